@@ -32,10 +32,7 @@ final class Admission {
       replica.role().wake(from);
     }
     if (message instanceof PreVote preVote) {
-      boolean granted = VoteRules.wouldVote(replica, preVote);
-      replica
-          .out()
-          .sendNow(from, new PreVoteReply(replica.term(), preVote.campaignTerm(), granted));
+      answerPreVote(from, preVote);
     } else if (message instanceof PreVoteReply reply) {
       preVoteAnswered(from, reply);
       // SAFETY old-terms-are-refused: who is behind in term is told so (5.1)
@@ -46,6 +43,16 @@ final class Admission {
     } else if (!disturbs(message)) {
       replica.enterTerm(message.term());
       replica.role().step(from, message);
+    }
+  }
+
+  /** An answer must not overtake a vote that waits for the disk: it would end that election. */
+  private void answerPreVote(int from, PreVote preVote) {
+    if (!replica.voteSync().isPending()) {
+      boolean granted = VoteRules.wouldVote(replica, preVote);
+      replica
+          .out()
+          .sendNow(from, new PreVoteReply(replica.term(), preVote.campaignTerm(), granted));
     }
   }
 

@@ -5,6 +5,7 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.quorum.JointQuorum;
+import java.util.Optional;
 
 /** Campaigns in a term of its own, having voted for itself (5.2). */
 final class Candidate implements Role {
@@ -40,8 +41,10 @@ final class Candidate implements Role {
   /** A split vote ends by asking again first, so that failed campaigns do not drive the term up. */
   @Override
   public void tick() {
-    if (replica.timer().isDue()) {
-      replica.preCampaign();
+    if (replica.voteSync().isTooEarlyForAnswers()) {
+      replica.timer().reset();
+    } else if (replica.timer().isDue()) {
+      replica.preCampaign(Optional.of(this));
     }
   }
 

@@ -17,6 +17,7 @@ import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 import io.flotilla.raft.core.message.Message.Wake;
+import java.util.Optional;
 
 /**
  * Answers candidates and the leader of its term, and takes the log from it (5.2, 5.3).
@@ -85,8 +86,8 @@ final class Follower implements Role {
     if (!replica.timer().isDue()) {
       return;
     }
-    if (replica.mayCampaign()) {
-      replica.preCampaign();
+    if (replica.mayCampaign() && !replica.voteSync().isPending()) {
+      replica.preCampaign(Optional.empty());
     } else {
       leader = 0;
       replica.timer().reset();

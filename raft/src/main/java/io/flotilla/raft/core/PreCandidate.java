@@ -5,7 +5,9 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
 import io.flotilla.raft.core.message.Message.RequestVote;
+import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.quorum.JointQuorum;
+import java.util.Optional;
 
 /**
  * Asks whether it could win before it raises its term: a node that was cut off, or that has a short
@@ -15,8 +17,12 @@ final class PreCandidate implements Role {
   private final Replica replica;
   private final Tally tally = new Tally();
 
-  PreCandidate(Replica replica) {
+  /** The campaign that timed out in this term. Votes that arrive late can still win it. */
+  private final Optional<Candidate> undecided;
+
+  PreCandidate(Replica replica, Optional<Candidate> undecided) {
     this.replica = replica;
+    this.undecided = undecided;
   }
 
   @Override
@@ -42,7 +48,7 @@ final class PreCandidate implements Role {
   @Override
   public void tick() {
     if (replica.timer().isDue()) {
-      replica.preCampaign();
+      replica.preCampaign(undecided);
     }
   }
 
@@ -57,6 +63,8 @@ final class PreCandidate implements Role {
   public void step(int from, Message message) {
     if (message instanceof RequestVote request) {
       replica.answerVote(from, request);
+    } else if (message instanceof VoteReply reply && reply.granted()) {
+      undecided.ifPresent(campaign -> campaign.step(from, reply));
     } else if (message.isLeaders()) {
       replica.follow(from);
       replica.role().step(from, message);

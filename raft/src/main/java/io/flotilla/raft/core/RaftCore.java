@@ -12,7 +12,9 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
+import io.flotilla.raft.core.message.Message.VoteReply;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -69,6 +71,23 @@ public final class RaftCore {
    */
   public void allowSleep() {
     replica.allowSleep();
+  }
+
+  /**
+   * The host will call {@link #sentAfterPersist}. Elections then wait for slow disks instead of
+   * timing out. Called before anything else.
+   */
+  public void expectVoteReports() {
+    replica.voteSync().expectReports();
+  }
+
+  /**
+   * The host has sent {@code message}, one of {@link Ready#sendAfterPersist} in the present term.
+   */
+  public void sentAfterPersist(Message message) {
+    if (message instanceof RequestVote || (message instanceof VoteReply reply && reply.granted())) {
+      replica.voteSync().sent();
+    }
   }
 
   /**

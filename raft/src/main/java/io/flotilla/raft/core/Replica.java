@@ -8,6 +8,7 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.Message.Wake;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,6 +20,7 @@ final class Replica {
   private final int self;
   private final ReplicaClock clock = new ReplicaClock();
   private final ElectionTimer timer;
+  private final VoteSync voteSync;
   private final RaftLog log;
   private final Amnesia amnesia = new Amnesia();
   private final ReadyBuilder out = new ReadyBuilder();
@@ -33,6 +35,7 @@ final class Replica {
     this.config = config;
     this.self = self;
     this.timer = new ElectionTimer(clock, config, random);
+    this.voteSync = new VoteSync(clock, config);
     this.log = new RaftLog(start, config.tailBytes());
     HardState hardState = start.hardState();
     // Entries of a later term than the hard state are a torn write: nothing was promised in it.
@@ -82,6 +85,10 @@ final class Replica {
 
   ElectionTimer timer() {
     return timer;
+  }
+
+  VoteSync voteSync() {
+    return voteSync;
   }
 
   long nowNanos() {
@@ -160,6 +167,7 @@ final class Replica {
     term = later;
     // SAFETY vote-is-for-one-term: a new term begins without a vote
     vote = 0;
+    voteSync.cancel();
     out.termChanged();
     wakeFollowers();
     role = new Follower(this, 0);
@@ -182,10 +190,14 @@ final class Replica {
     }
   }
 
-  /** Asks around before a real campaign. */
-  void preCampaign() {
+  /**
+   * Asks around before a real campaign.
+   *
+   * @param undecided this replica's campaign in the present term, if it timed out
+   */
+  void preCampaign(Optional<Candidate> undecided) {
     timer.reset();
-    PreCandidate candidate = new PreCandidate(this);
+    PreCandidate candidate = new PreCandidate(this, undecided);
     role = candidate;
     candidate.ask();
   }
@@ -197,6 +209,7 @@ final class Replica {
     term++;
     // SAFETY candidate-votes-for-itself: and for nobody else in that term (5.2)
     vote = self;
+    voteSync.begin();
     out.termChanged();
     Candidate candidate = new Candidate(this, transfer);
     role = candidate;
@@ -209,6 +222,7 @@ final class Replica {
    * @param voteDurable whether the own vote is known to be on disk; it is if others have answered
    */
   void lead(boolean voteDurable) {
+    voteSync.cancel();
     role = new Leader(this, voteDurable);
   }
 
@@ -217,6 +231,7 @@ final class Replica {
     boolean granted = VoteRules.votes(this, candidate, request);
     if (granted) {
       vote = candidate;
+      voteSync.begin();
       follow(0);
     }
     // SAFETY vote-before-reply: a vote that was heard of is on disk

@@ -292,6 +292,11 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     stirred(core.isAsleep());
   }
 
+  /** A message that waited for the disk has been sent. */
+  void sentAfterPersist(Message message) {
+    core.sentAfterPersist(message);
+  }
+
   boolean isClosed() {
     return desk.isClosed();
   }

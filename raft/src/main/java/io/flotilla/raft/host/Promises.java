@@ -120,6 +120,7 @@ final class Promises {
       // SAFETY promises-of-this-term: an old promise is not the word of the present term
       if (out.message().term() == runner.term()) {
         links.send(runner.id(), runner.replica(), out.to(), out.message());
+        runner.sentAfterPersist(out.message());
       }
     }
   }

@@ -116,6 +116,7 @@ public final class RaftHost {
     lost.map(upTo -> new LogPosition(Math.min(upTo.term(), term), upTo.index()))
         .ifPresent(upTo -> core.lost(upTo, spec.others()));
     core.allowSleep();
+    core.expectVoteReports();
     core.tick(ticks.now());
     return core;
   }
