@@ -128,6 +128,7 @@ final class Birth {
                     .setStore(unborn.store())
                     .setClient(config.clientAddress())
                     .setPeer(config.peerAddress()))
+            .setFeatureLevel(config.featureLevel())
             .build()
             .toByteString();
     seams
