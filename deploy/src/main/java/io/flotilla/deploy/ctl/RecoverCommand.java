@@ -14,6 +14,7 @@ import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -127,7 +128,7 @@ final class RecoverCommand extends ListingCommand {
 
   private void abandon(FlotillaClient client, int gid, String reason) {
     long version = await(client.admin().abandon(gid, reason)).getVersion();
-    shell().out().printf("group %d is given up, map version %d%n", gid, version);
+    shell().out().printf(Locale.ROOT, "group %d is given up, map version %d%n", gid, version);
   }
 
   private int recover(FlotillaClient client, ShardMap map, GroupMembers group, Prospect prospect)
@@ -147,7 +148,10 @@ final class RecoverCommand extends ListingCommand {
     if (map.groups().size() == 1) {
       shell()
           .out()
-          .printf("no group is left: make one with ctl join, then ctl restore %s%n", directory);
+          .printf(
+              Locale.ROOT,
+              "no group is left: make one with ctl join, then ctl restore %s%n",
+              directory);
       return Exit.DONE;
     }
     awaitOwners(client, shards);

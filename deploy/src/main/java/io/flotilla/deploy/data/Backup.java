@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -181,7 +182,7 @@ final class Backup {
 
     void write(List<BackupPage.Row> page) throws IOException {
       if (open.isEmpty()) {
-        name = String.format("records-%05d.jsonl", ++files);
+        name = String.format(Locale.ROOT, "records-%05d.jsonl", ++files);
         open = Optional.of(new BackupFile(directory.resolve(name)));
       }
       for (BackupPage.Row row : page) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -198,8 +199,12 @@ public final class DoctorCommand extends FlotillaCommand {
         holds,
         "broadcast time << election timeout",
         print(broadcast) + " << " + print(raft.electionMinNanos()),
-        "set raft.election to %dms-%dms and raft.heartbeat to %dms"
-            .formatted(least, 2 * least, least / 4));
+        String.format(
+            Locale.ROOT,
+            "set raft.election to %dms-%dms and raft.heartbeat to %dms",
+            least,
+            2 * least,
+            least / 4));
   }
 
   private static String print(long nanos) {

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -108,7 +109,9 @@ public final class DrillCommand extends FlotillaCommand {
         shell()
             .out()
             .printf(
-                "not run, as they need a cluster of their own: %s%n", String.join(", ", notRun));
+                Locale.ROOT,
+                "not run, as they need a cluster of their own: %s%n",
+                String.join(", ", notRun));
       }
     }
     return exit(reports);
@@ -232,6 +235,7 @@ public final class DrillCommand extends FlotillaCommand {
     shell()
         .out()
         .printf(
+            Locale.ROOT,
             "%s: %s, %d ops (%.0f/s), errors %d, unknown %d, lost %d, duplicated %d, moves %d,"
                 + " faults %d, unavailable %.0f ms, without a write %.0f ms; %s%n",
             held.drill(),
@@ -248,10 +252,10 @@ public final class DrillCommand extends FlotillaCommand {
             held.seen().all().withoutWriteMillis(),
             plan.directory());
     for (String problem : held.problems()) {
-      shell().out().printf("  %s%n", problem);
+      shell().out().printf(Locale.ROOT, "  %s%n", problem);
     }
     if (held.judgement().kind() != Judgement.Kind.LINEARIZABLE) {
-      shell().out().printf("  %s%n", held.judgement().text());
+      shell().out().printf(Locale.ROOT, "  %s%n", held.judgement().text());
     }
     shell().out().flush();
   }

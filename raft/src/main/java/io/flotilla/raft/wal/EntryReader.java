@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -39,8 +40,12 @@ final class EntryReader {
     List<Entry> entries = read(group, compacted + 1, last + 1, Long.MAX_VALUE);
     if (entries.size() != last - compacted) {
       throw new DiskException.Broken(
-          "log of group %s reads back up to %d, not %d"
-              .formatted(group.group(), compacted + entries.size(), last));
+          String.format(
+              Locale.ROOT,
+              "log of group %s reads back up to %d, not %d",
+              group.group(),
+              compacted + entries.size(),
+              last));
     }
     return entries;
   }

@@ -4,6 +4,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * One file of the log: batches from the start, behind them zeros or what an earlier segment has
@@ -32,7 +33,7 @@ final class Segment {
 
   /** The name of a segment in the log's directory. */
   static String name(long id) {
-    return String.format("%0" + ID_DIGITS + "d", id) + SUFFIX;
+    return String.format(Locale.ROOT, "%0" + ID_DIGITS + "d", id) + SUFFIX;
   }
 
   /** Whether {@code name} is one this class gives. */

@@ -6,6 +6,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.CtrlCommand.Assign;
 import io.flotilla.v1.MoveRequest;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -66,8 +67,10 @@ final class Assignments {
             reply.fail(
                 Failures.invalid(
                     String.format(
+                        Locale.ROOT,
                         "group %d has no leader and cannot take shard %d",
-                        assign.gid(), assign.shard())));
+                        assign.gid(),
+                        assign.shard())));
           }
         });
   }

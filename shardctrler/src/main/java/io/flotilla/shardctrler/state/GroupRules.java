@@ -15,6 +15,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import io.flotilla.shardctrler.state.CtrlResult.Refused;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -94,8 +95,10 @@ final class GroupRules {
       if (group.nodes().size() % 2 == 0) {
         warnings.add(
             String.format(
+                Locale.ROOT,
                 "group %d has %d voters: it survives no more failures than with one less",
-                group.gid(), group.nodes().size()));
+                group.gid(),
+                group.nodes().size()));
       }
     }
     if (!join.hold()) {
@@ -351,6 +354,6 @@ final class GroupRules {
 
   @FormatMethod
   private static Optional<String> fault(String format, Object... arguments) {
-    return Optional.of(String.format(format, arguments));
+    return Optional.of(String.format(Locale.ROOT, format, arguments));
   }
 }

@@ -12,6 +12,7 @@ import io.flotilla.shardctrler.state.CtrlResult.Refused;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -61,8 +62,10 @@ final class ReplicaRules {
       if (isOn(group, node) && target(group, node).isEmpty()) {
         return new Refused(
             String.format(
+                Locale.ROOT,
                 "%s has nowhere to go from node %d: no other node can take it",
-                nameOf(group.gid()), node));
+                nameOf(group.gid()),
+                node));
       }
     }
     state.replacements.drained.add(node);
@@ -93,8 +96,10 @@ final class ReplicaRules {
     if (found.isPresent() && found.get().isOfLostDisk()) {
       return new Refused(
           String.format(
+              Locale.ROOT,
               "node %d has lost what it had of group %d: nothing is left to go back to",
-              found.get().from(), found.get().gid()));
+              found.get().from(),
+              found.get().gid()));
     }
     found.ifPresent(live -> state.replacements.live.put(live.gid(), live.givenUp(giveUp.reason())));
     return shards.changed();
@@ -279,6 +284,6 @@ final class ReplicaRules {
 
   @FormatMethod
   private static Optional<String> fault(String format, Object... arguments) {
-    return Optional.of(String.format(format, arguments));
+    return Optional.of(String.format(Locale.ROOT, format, arguments));
   }
 }
