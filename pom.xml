@@ -58,6 +58,7 @@
     <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
   </properties>
 
   <dependencyManagement>
@@ -193,6 +194,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -5,7 +5,7 @@ import io.flotilla.sim.history.HistoryReader;
 import io.flotilla.sim.history.check.CheckBudget;
 import io.flotilla.sim.history.check.LinearizabilityChecker;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -15,23 +15,27 @@ public final class HistoryCheck {
   private HistoryCheck() {}
 
   /**
-   * Judges the history in {@code file}.
+   * Judges the history in {@code source}, which the caller closes.
    *
    * @throws IOException if it cannot be read or a line, named by its number, is no history line
    */
-  public static Judgement check(Path file) throws IOException {
-    return check(file, CheckBudget.DEFAULT);
+  public static Judgement check(InputStream source) throws IOException {
+    return check(source, CheckBudget.DEFAULT);
   }
 
   static Judgement check(Path file, CheckBudget budget) throws IOException {
-    try (Reader source = Files.newBufferedReader(file)) {
-      return Judgement.of(LinearizabilityChecker.check(new HistoryReader(source), budget));
+    try (InputStream source = Files.newInputStream(file)) {
+      return check(source, budget);
     }
+  }
+
+  private static Judgement check(InputStream source, CheckBudget budget) throws IOException {
+    return Judgement.of(LinearizabilityChecker.check(new HistoryReader(source), budget));
   }
 
   /** Hands every line of {@code file} to {@code consumer}. */
   static void read(Path file, Consumer<HistoryLine> consumer) throws IOException {
-    try (Reader source = Files.newBufferedReader(file)) {
+    try (InputStream source = Files.newInputStream(file)) {
       new HistoryReader(source).forEach(consumer);
     }
   }

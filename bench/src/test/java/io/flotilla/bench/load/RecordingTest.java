@@ -11,10 +11,11 @@ import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
 import io.flotilla.sim.history.check.CheckBudget;
 import io.flotilla.sim.history.check.LinearizabilityChecker;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,9 @@ class RecordingTest {
 
   private List<HistoryLine> lines() throws IOException {
     List<HistoryLine> lines = new ArrayList<>();
-    HistoryReader reader = new HistoryReader(new StringReader(sink.toString()));
+    HistoryReader reader =
+        new HistoryReader(
+            new ByteArrayInputStream(sink.toString().getBytes(StandardCharsets.UTF_8)));
     for (var line = reader.next(); line.isPresent(); line = reader.next()) {
       lines.add(line.get());
     }

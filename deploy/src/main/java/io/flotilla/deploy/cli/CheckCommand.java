@@ -5,10 +5,10 @@ import io.flotilla.bench.drill.Judgement;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
+import io.flotilla.deploy.shell.InputFile;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -19,8 +19,10 @@ import picocli.CommandLine.Parameters;
         "Say whether a recorded history is linearizable: exit code 0 yes, 1 no (the smallest"
             + " offending key is explained), 5 undecided.")
 final class CheckCommand extends FlotillaCommand {
-  @Parameters(paramLabel = "HISTORY.jsonl")
-  private Path file = Path.of("");
+  @Parameters(
+      paramLabel = "HISTORY.jsonl",
+      description = "A file, a pipe, or - for standard input.")
+  private String name = "";
 
   CheckCommand(Shell shell) {
     super(shell);
@@ -28,11 +30,9 @@ final class CheckCommand extends FlotillaCommand {
 
   @Override
   public Integer call() {
-    if (!Files.isRegularFile(file)) {
-      throw CommandFailure.usage("%s: no such file", file);
-    }
-    try {
-      Judgement judgement = HistoryCheck.check(file);
+    InputFile file = new InputFile(name);
+    try (InputStream in = file.open(shell())) {
+      Judgement judgement = HistoryCheck.check(in);
       shell().out().println(judgement.text());
       return exit(judgement.kind());
     } catch (IOException malformed) {

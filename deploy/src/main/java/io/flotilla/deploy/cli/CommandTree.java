@@ -27,9 +27,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -170,7 +172,7 @@ public final class CommandTree {
     }
     if (failure instanceof CommandFailure known) {
       if (!known.isSilent()) {
-        shell.say("flotilla: %s", CommandFailure.reasonOf(known));
+        shell.say("flotilla: %s", oneLine(CommandFailure.reasonOf(known)));
       }
       return known.exit();
     }
@@ -184,6 +186,13 @@ public final class CommandTree {
     }
     shell.say("flotilla: %s; run it with --debug for the place", failure);
     return Exit.UNKNOWN;
+  }
+
+  /** Messages quote their input, which can hold line breaks and invisible characters. */
+  private static String oneLine(String message) {
+    return Pattern.compile("[\\p{Cc}\u00a0\u200b\ufeff]")
+        .matcher(message)
+        .replaceAll(each -> String.format(Locale.ROOT, "<U+%04X>", each.group().codePointAt(0)));
   }
 
   private static String advice(FlotillaException.Code code) {

@@ -110,7 +110,7 @@ final class LogCommand extends FlotillaCommand {
       throw CommandFailure.usage("%s is not the data directory of a node: no %s", dir, IDENTITY);
     }
     try {
-      JsonNode identity = new ObjectMapper().readTree(file.toFile());
+      JsonNode identity = new ObjectMapper().readTree(Files.readAllBytes(file));
       return Long.parseUnsignedLong(identity.path("store").asText());
     } catch (IOException | NumberFormatException unreadable) {
       throw CommandFailure.usage("%s: not readable as an identity", file);

@@ -72,7 +72,7 @@ final class ServerCommand extends FlotillaCommand {
 
   private ServerConfig config() {
     try {
-      return ConfigReader.read(file, shell().env(), overrides);
+      return ConfigReader.read(file, shell().env(), overrides, shell()::warn);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", CommandFailure.reasonOf(wrong));
     }

@@ -6,6 +6,7 @@ import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.raft.ReplicaNumber;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ConfigCheck {
     if (found.text().isBlank()) {
       throw found.wrong("'node.dir' is empty");
     }
-    Path dir = Path.of(found.text());
+    Path dir = path(found);
     if (!dir.isAbsolute()) {
       throw found.wrong("'node.dir' must be an absolute path, not '%s'", dir);
     }
@@ -91,6 +92,19 @@ final class ConfigCheck {
       throw found.wrong("'node.dir' %s is not writable", dir);
     }
     return dir;
+  }
+
+  private static Path path(Setting found) throws ConfigException {
+    try {
+      Path path = Path.of(found.text());
+      // The JVM replaces bytes of a variable that it cannot decode: that is another directory.
+      if (found.text().contains("\ufffd") && !Files.exists(path)) {
+        throw found.wrong("'node.dir' has bytes that are not UTF-8");
+      }
+      return path;
+    } catch (InvalidPathException invalid) {
+      throw found.wrong("'node.dir' must be a path in UTF-8: %s", invalid.getReason());
+    }
   }
 
   private List<Role> roles() throws ConfigException {

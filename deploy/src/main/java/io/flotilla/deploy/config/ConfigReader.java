@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Reads a server's configuration: the file, over it the environment, over both the options.
@@ -13,48 +13,32 @@ import java.util.TreeMap;
  * <p>Strict, because a setting that is silently ignored is found out on the worst day.
  */
 public final class ConfigReader {
-  /** Belongs to clients; a machine that has both would otherwise start no server. */
-  private static final String CLIENT_VARIABLE = "FLOTILLA_ENDPOINTS";
-
-  private static final String VARIABLE_PREFIX = "FLOTILLA_";
-
   private ConfigReader() {}
+
+  /** The configuration in {@code file}, without warnings about ignored variables. */
+  public static ServerConfig read(Path file, Map<String, String> env, List<String> overrides)
+      throws ConfigException {
+    return read(file, env, overrides, warning -> {});
+  }
 
   /**
    * The configuration in {@code file}.
    *
    * @param env the environment
    * @param overrides {@code key=value}, later ones win
+   * @param warnings receives a line for each variable that is ignored
    * @throws ConfigException with one line for the operator
    */
-  public static ServerConfig read(Path file, Map<String, String> env, List<String> overrides)
+  public static ServerConfig read(
+      Path file, Map<String, String> env, List<String> overrides, Consumer<String> warnings)
       throws ConfigException {
     Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
     settings.putAll(YamlFile.read(file));
-    for (Map.Entry<String, String> variable : new TreeMap<>(env).entrySet()) {
-      String name = variable.getKey();
-      if (name.startsWith(VARIABLE_PREFIX) && !name.equals(CLIENT_VARIABLE)) {
-        settings.put(ofVariable(name), Setting.raw(name, variable.getValue()));
-      }
-    }
+    settings.putAll(Variables.read(env, warnings));
     for (String override : overrides) {
       override(settings, override);
     }
     return new ConfigCheck(new Settings(file.toString(), settings)).config();
-  }
-
-  private static Keys ofVariable(String name) throws ConfigException {
-    Optional<Keys> key =
-        List.of(Keys.values()).stream().filter(each -> each.variable().equals(name)).findFirst();
-    if (key.isEmpty()) {
-      throw new ConfigException(
-          "unknown variable '"
-              + name
-              + "'; the nearest known one is '"
-              + Keys.nearestVariable(name)
-              + "'");
-    }
-    return key.get();
   }
 
   private static void override(Map<Keys, Setting> settings, String override)

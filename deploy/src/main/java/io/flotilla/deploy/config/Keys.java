@@ -32,7 +32,7 @@ enum Keys {
   TLS_CA("tls.ca", Kind.TEXT),
   INSECURE("insecure", Kind.FLAG);
 
-  private static final String VARIABLE_PREFIX = "FLOTILLA_";
+  static final String VARIABLE_PREFIX = "FLOTILLA_";
 
   private final String path;
   private final Kind kind;
@@ -42,30 +42,24 @@ enum Keys {
     this.kind = kind;
   }
 
-  /** What a key holds, as YAML sees it. */
+  /** What a key holds. */
   enum Kind {
-    TEXT("text", Setting.Shape.TEXT),
-    NUMBER("a whole number", Setting.Shape.NUMBER),
-    FLAG("true or false", Setting.Shape.FLAG),
-    LIST("a list", Setting.Shape.LIST),
-    DURATION("a duration as in 100ms", Setting.Shape.TEXT),
-    RANGE("a range of durations as in 400ms-800ms", Setting.Shape.TEXT),
-    SIZE("a size as in 64MiB", Setting.Shape.TEXT);
+    TEXT("text"),
+    NUMBER("a whole number"),
+    FLAG("true or false"),
+    LIST("a list"),
+    DURATION("a duration as in 100ms"),
+    RANGE("a range of durations as in 400ms-800ms"),
+    SIZE("a size as in 64MiB");
 
     private final String form;
-    private final Setting.Shape shape;
 
-    Kind(String form, Setting.Shape shape) {
+    Kind(String form) {
       this.form = form;
-      this.shape = shape;
     }
 
     String form() {
       return form;
-    }
-
-    boolean takes(Setting.Shape found) {
-      return found == shape || found == Setting.Shape.RAW;
     }
   }
 
@@ -93,12 +87,16 @@ enum Keys {
 
   /** The key or section that was probably meant. */
   static String nearest(String path) {
-    return Spelling.nearest(
-        path,
+    // A known name in another section is usually indented wrongly.
+    String name = path.substring(path.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    List<String> known =
         List.of(values()).stream()
             .flatMap(key -> key.path.contains(".") ? sectionAnd(key) : List.of(key.path).stream())
             .distinct()
-            .toList());
+            .toList();
+    List<String> misplaced =
+        known.stream().filter(each -> ("." + each).endsWith("." + name)).toList();
+    return Spelling.nearest(path.toLowerCase(Locale.ROOT), misplaced.isEmpty() ? known : misplaced);
   }
 
   static String nearestVariable(String name) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.config;
 
+import com.google.common.base.CharMatcher;
 import com.google.errorprone.annotations.FormatMethod;
 import java.util.List;
 import java.util.Locale;
@@ -8,26 +9,17 @@ import java.util.Locale;
  * What somebody wrote for one key.
  *
  * @param where file and line, or the name of the option or variable
- * @param shape what kind of value it was written as
+ * @param isList whether it was written as a YAML list
  * @param values the text of the value; several for a list
  */
-record Setting(String where, Shape shape, List<String> values) {
+record Setting(String where, boolean isList, List<String> values) {
   Setting {
     values = List.copyOf(values);
   }
 
-  /** Options and variables carry plain text; a file says more. */
-  enum Shape {
-    /** From an option or a variable: becomes what the key needs. */
-    RAW,
-    NUMBER,
-    FLAG,
-    TEXT,
-    LIST
-  }
-
+  /** One value. Environment files with CRLF and YAML block scalars leave a line end on it. */
   static Setting raw(String where, String value) {
-    return new Setting(where, Shape.RAW, List.of(value));
+    return new Setting(where, false, List.of(CharMatcher.anyOf("\r\n").trimTrailingFrom(value)));
   }
 
   String text() {

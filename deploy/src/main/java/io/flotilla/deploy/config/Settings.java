@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.shell.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,10 +41,13 @@ final class Settings {
     if (found.isEmpty()) {
       return false;
     }
-    return switch (found.get().text()) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw found.get().wrong("'%s' must be true or false", key.path());
+    return switch (found.get().text().toLowerCase(Locale.ROOT)) {
+      case "true", "yes", "on" -> true;
+      case "false", "no", "off" -> false;
+      default ->
+          throw found
+              .get()
+              .wrong("'%s' must be true or false, not '%s'", key.path(), found.get().text());
     };
   }
 
@@ -70,7 +74,7 @@ final class Settings {
       return List.of();
     }
     Setting setting = found.get();
-    if (setting.shape() != Setting.Shape.RAW) {
+    if (setting.isList()) {
       return setting.values();
     }
     String inner = setting.text().trim();

@@ -1,14 +1,13 @@
 package io.flotilla.deploy.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.google.errorprone.annotations.FormatMethod;
-import io.flotilla.deploy.config.Setting.Shape;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import io.flotilla.deploy.shell.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,127 +16,132 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
-/** Reads a YAML file into settings; every fault is reported with its line. One thread. */
+/**
+ * Reads a YAML file into settings; every fault is reported with its line. The key decides the type
+ * of a value, so {@code zone: no} and {@code zone: 01} are text. One thread.
+ */
 final class YamlFile {
+  /** Word processors and web pages put these around a value, and YAML keeps them in it. */
+  private static final Pattern PASTED =
+      Pattern.compile("^[\u2018-\u201e\u00a0\u200b]|[\u00a0\u200b]$");
+
   private final Path file;
-  private final JsonParser yaml;
+  private final YamlDocument document;
   private final Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
   private final TreeSet<String> seen = new TreeSet<>();
 
-  private YamlFile(Path file, JsonParser yaml) {
+  private YamlFile(Path file, YamlDocument document) {
     this.file = file;
-    this.yaml = yaml;
+    this.document = document;
   }
 
   static Map<Keys, Setting> read(Path file) throws ConfigException {
-    if (!Files.isRegularFile(file)) {
+    if (Files.isDirectory(file)) {
+      throw new ConfigException(file + ": is a directory; name the configuration with --config");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return new YamlFile(file, new YamlDocument(TextLines.of(in))).settings();
+    } catch (TextException bad) {
+      throw new ConfigException(file + ":" + bad.line() + ": " + bad.reason());
+    } catch (NoSuchFileException missing) {
       throw new ConfigException(file + ": no such file; name the configuration with --config");
-    }
-    try (InputStream in = Files.newInputStream(file);
-        JsonParser yaml = new YAMLFactory().createParser(in)) {
-      YamlFile reader = new YamlFile(file, yaml);
-      reader.document();
-      return reader.settings;
-    } catch (JsonProcessingException malformed) {
-      String reason = malformed.getOriginalMessage().lines().findFirst().orElse("");
-      int line = malformed.getLocation() == null ? 1 : malformed.getLocation().getLineNr();
-      throw new ConfigException(file + ":" + line + ": not YAML: " + reason);
-    } catch (IOException unreadable) {
-      throw new ConfigException(file + ": cannot be read: " + unreadable.getMessage());
+    } catch (IOException refused) {
+      throw new ConfigException(
+          "cannot read the configuration: " + CommandFailure.reasonOf(refused));
     }
   }
 
-  private void document() throws IOException, ConfigException {
-    JsonToken first = yaml.nextToken();
-    if (first == null) {
-      throw wrong("the file is empty; a node needs at least node.id and node.dir");
+  private Map<Keys, Setting> settings() throws TextException {
+    Node root = document.root();
+    if (!(root instanceof MappingNode all)) {
+      throw wrong(root, "keys with values are needed, as in 'node: {id: 1}'");
     }
-    if (first != JsonToken.START_OBJECT) {
-      throw wrong("keys with values are needed, as in 'node: {id: 1}'");
-    }
-    section("");
-    if (yaml.nextToken() != null) {
-      throw wrong("a second document");
-    }
+    section("", all);
+    return settings;
   }
 
-  private void section(String prefix) throws IOException, ConfigException {
-    while (yaml.nextToken() == JsonToken.FIELD_NAME) {
-      String path = prefix + yaml.currentName();
+  private void section(String prefix, MappingNode section) throws TextException {
+    for (NodeTuple entry : section.getValue()) {
+      String path = path(prefix, entry.getKeyNode());
       Optional<Keys> key = Keys.of(path);
-      if (key.isEmpty() && !Keys.isSection(path)) {
-        throw wrong("unknown key '%s'; the nearest known one is '%s'", path, Keys.nearest(path));
-      }
-      if (!seen.add(path)) {
-        throw wrong("duplicate key '%s'", path);
-      }
-      JsonToken value = yaml.nextToken();
+      Node value = entry.getValueNode();
       if (key.isPresent()) {
-        Setting setting = setting(key.get(), value);
-        settings.put(key.get(), setting);
-      } else if (value == JsonToken.START_OBJECT) {
-        section(path + ".");
-      } else {
-        throw wrong("'%s' is a section with keys of its own, not %s", path, form(value));
+        String where = file + ":" + YamlDocument.lineOf(entry.getKeyNode());
+        settings.put(key.get(), setting(where, key.get(), value));
+      } else if (value instanceof MappingNode inner) {
+        section(path + ".", inner);
+      } else if (!isNull(value)) {
+        throw wrong(value, "'%s' is a section with keys of its own, not %s", path, form(value));
       }
     }
   }
 
-  private Setting setting(Keys key, JsonToken value) throws IOException, ConfigException {
-    String where = where();
-    if (value == JsonToken.START_ARRAY) {
-      List<String> values = new ArrayList<>();
-      JsonToken next = yaml.nextToken();
-      while (next != JsonToken.END_ARRAY) {
-        if (next == null || !next.isScalarValue()) {
-          throw wrong("'%s' is a list of plain values", key.path());
-        }
-        values.add(yaml.getText());
-        next = yaml.nextToken();
+  private String path(String prefix, Node key) throws TextException {
+    if (!(key instanceof ScalarNode name)) {
+      throw wrong(key, "a key must be text, not %s", form(key));
+    }
+    String path = prefix + name.getValue();
+    if (path.contains(":")) {
+      throw wrong(key, "a space is missing after the colon in '%s'", name.getValue());
+    }
+    if (Keys.of(path).isEmpty() && !Keys.isSection(path)) {
+      throw wrong(key, "unknown key '%s'; the nearest known one is '%s'", path, Keys.nearest(path));
+    }
+    if (!seen.add(path)) {
+      throw wrong(key, "duplicate key '%s'", path);
+    }
+    return path;
+  }
+
+  private Setting setting(String where, Keys key, Node value) throws TextException {
+    boolean isList = key.kind() == Keys.Kind.LIST;
+    if (!isList && value instanceof ScalarNode scalar && !isNull(value)) {
+      return Setting.raw(where, text(key, scalar));
+    }
+    if (!isList || !(value instanceof SequenceNode list)) {
+      throw wrong(value, "'%s' must be %s, not %s", key.path(), key.kind().form(), form(value));
+    }
+    List<String> values = new ArrayList<>();
+    for (Node each : list.getValue()) {
+      if (!(each instanceof ScalarNode scalar)) {
+        throw wrong(each, "'%s' is a list of plain values", key.path());
       }
-      return typed(key, new Setting(where, Shape.LIST, values), value);
+      values.add(text(key, scalar));
     }
-    Shape shape = shape(value);
-    if (value == null || !value.isScalarValue() || value == JsonToken.VALUE_NULL) {
-      throw wrong("'%s' must be %s, not %s", key.path(), key.kind().form(), form(value));
+    return new Setting(where, true, values);
+  }
+
+  private String text(Keys key, ScalarNode value) throws TextException {
+    if (!value.getTag().startsWith(Tag.PREFIX) || value.getTag().equals(Tag.BINARY)) {
+      throw wrong(value, "'%s': the tag %s is not supported", key.path(), value.getTag());
     }
-    return typed(key, new Setting(where, shape, List.of(yaml.getText())), value);
-  }
-
-  private Setting typed(Keys key, Setting setting, JsonToken value) throws ConfigException {
-    if (!key.kind().takes(setting.shape())) {
-      throw setting.wrong("'%s' must be %s, not %s", key.path(), key.kind().form(), form(value));
+    if (value.isPlain() && PASTED.matcher(value.getValue()).find()) {
+      throw wrong(value, "'%s' has curly quotes or an invisible space around it", key.path());
     }
-    return setting;
+    return value.getValue();
   }
 
-  private static Shape shape(JsonToken value) {
-    return switch (value) {
-      case VALUE_NUMBER_INT -> Shape.NUMBER;
-      case VALUE_TRUE, VALUE_FALSE -> Shape.FLAG;
-      default -> Shape.TEXT;
-    };
+  private static boolean isNull(Node value) {
+    return value.getTag().equals(Tag.NULL);
   }
 
-  private static String form(JsonToken value) {
-    return switch (value) {
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> "a number";
-      case VALUE_TRUE, VALUE_FALSE -> "true or false";
-      case VALUE_STRING -> "text";
-      case VALUE_NULL -> "nothing";
-      case START_ARRAY -> "a list";
-      case START_OBJECT -> "a section";
-      default -> "the end of the file";
-    };
-  }
-
-  private String where() {
-    return file + ":" + yaml.currentTokenLocation().getLineNr();
+  private static String form(Node value) {
+    if (value instanceof ScalarNode scalar) {
+      return isNull(value) ? "nothing" : "'" + scalar.getValue() + "'";
+    }
+    return value instanceof SequenceNode ? "a list" : "a section";
   }
 
   @FormatMethod
-  private ConfigException wrong(String format, Object... arguments) {
-    return new ConfigException(where() + ": " + String.format(Locale.ROOT, format, arguments));
+  private TextException wrong(Node node, String format, Object... arguments) {
+    return document.wrong(node, String.format(Locale.ROOT, format, arguments));
   }
 }

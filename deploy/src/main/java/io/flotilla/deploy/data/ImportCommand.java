@@ -1,19 +1,20 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
+import io.flotilla.deploy.shell.InputFile;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.SignalStop;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Puts every record of a file. */
@@ -22,18 +23,12 @@ import picocli.CommandLine.Parameters;
     description =
         "Put every record of FILE (- is standard input). tsv: key, tab, value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
-            + " UTF-8. Stops at the first bad line; nothing is skipped.")
+            + " UTF-8. The whole file is checked first: with a bad line nothing is stored.")
 public final class ImportCommand extends ClientCommand {
-  private static final String STANDARD_INPUT = "-";
-
-  @Option(
-      names = "--format",
-      paramLabel = "tsv|jsonl",
-      description = "Format of the file (default: as its name ends).")
-  private Optional<RecordFormat> format = Optional.empty();
+  @Mixin private ImportOptions options = new ImportOptions();
 
   @Parameters(paramLabel = "FILE")
-  private String file = "";
+  private String name = "";
 
   public ImportCommand(Shell shell) {
     super(shell);
@@ -41,35 +36,51 @@ public final class ImportCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    RecordFormat known =
-        format
-            .or(() -> RecordFormat.of(file))
-            .orElseThrow(
-                () -> CommandFailure.usage("%s: give --format tsv or --format jsonl", file));
-    boolean isFile = !file.equals(STANDARD_INPUT);
-    if (isFile && !Files.isReadable(Path.of(file))) {
-      throw CommandFailure.usage("%s: no such file, or not readable", file);
-    }
-    if (isFile && Files.isDirectory(Path.of(file))) {
-      throw CommandFailure.usage("%s: is a directory", file);
-    }
-    Importer importer = new Importer(client, file);
-    try (InputStream in = isFile ? Files.newInputStream(Path.of(file)) : shell().in();
-        SignalStop stop = new SignalStop(shell(), () -> interrupted(importer), Exit.UNKNOWN)) {
-      stop.arm();
-      long total = isFile ? Files.size(Path.of(file)) : 0;
-      Progress progress = new Progress(shell(), "records");
-      long imported =
-          importer.run(
-              new LineReader(in),
-              known,
-              (records, bytes) -> progress.at(records, total == 0 ? 0 : (double) bytes / total));
-      progress.end("imported", imported);
+    InputFile file = new InputFile(name);
+    options.check(file);
+    try (RereadableInput input = new RereadableInput(file, shell())) {
+      long total = check(file, input);
+      try (InputStream in = input.again()) {
+        store(client, file, options.reader(file, in, (warning, line) -> {}), total);
+      }
     }
     return Exit.DONE;
   }
 
-  private void interrupted(Importer importer) {
+  /** Reads the whole file and counts its records. Each kind of warning is given once. */
+  private long check(InputFile file, InputStream in) throws IOException {
+    Map<TsvWarning, Long> firstLines = new LinkedHashMap<>();
+    long total = 0;
+    try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
+      stop.arm();
+      RecordReader records = options.reader(file, in, firstLines::putIfAbsent);
+      while (records.next().isPresent()) {
+        total++;
+      }
+    } catch (TextException bad) {
+      throw CommandFailure.usage("%s:%d: %s; nothing was imported", file, bad.line(), bad.reason());
+    }
+    firstLines.forEach((warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
+    return total;
+  }
+
+  private void store(FlotillaClient client, InputFile file, RecordReader records, long total)
+      throws IOException {
+    Importer importer = new Importer(client, file.toString());
+    try (SignalStop stop =
+        new SignalStop(shell(), () -> interrupted(file, importer), Exit.UNKNOWN)) {
+      stop.arm();
+      Progress progress = new Progress(shell(), "records");
+      long imported = importer.run(records, done -> progress.at(done, (double) done / total));
+      progress.end("imported", imported);
+    }
+  }
+
+  private void interrupted(InputFile file) {
+    shell().say("flotilla: %s: interrupted; nothing was imported", file);
+  }
+
+  private void interrupted(InputFile file, Importer importer) {
     shell()
         .say(
             "flotilla: %s: interrupted; the first %d records were imported, and maybe some after"

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.shell.CommandFailure;
@@ -8,11 +9,11 @@ import io.flotilla.deploy.shell.Exit;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /**
  * Puts the records of a file, many at a time. One thread.
@@ -43,20 +44,26 @@ final class Importer {
     this.file = file;
   }
 
-  /** Imports all lines, or throws where it stopped and how many were imported before. */
-  long run(LineReader lines, RecordFormat format, Watcher watcher) throws IOException {
+  /**
+   * Imports all records, or throws where it stopped and how many were imported before.
+   *
+   * @param progress receives the number of acknowledged records
+   */
+  long run(RecordReader records, LongConsumer progress) throws IOException {
     try {
-      Optional<byte[]> line = lines.next();
-      while (line.isPresent()) {
-        send(lines.line(), format.read(line.get()));
-        watcher.at(imported.get(), lines.bytes());
-        line = lines.next();
+      for (var next = records.next(); next.isPresent(); next = records.next()) {
+        send(records.line(), next.get());
+        progress.accept(imported.get());
       }
-    } catch (BadRecord bad) {
+    } catch (TextException bad) {
       drain();
-      throw CommandFailure.usage(
-          "%s:%d: %s; %d records before it were imported, mend the line and import again",
-          file, lines.line(), CommandFailure.reasonOf(bad), imported.get());
+      throw CommandFailure.of(
+          Exit.UNKNOWN,
+          "%s:%d: %s; the file changed after it was checked; %d records were imported",
+          file,
+          bad.line(),
+          bad.reason(),
+          imported.get());
     }
     drain();
     return imported.get();
@@ -125,10 +132,5 @@ final class Importer {
   /** Brings one record into the cluster. */
   interface Write {
     CompletableFuture<?> write(ByteString key, ByteString value);
-  }
-
-  /** Hears how far it is. */
-  interface Watcher {
-    void at(long records, long bytes);
   }
 }

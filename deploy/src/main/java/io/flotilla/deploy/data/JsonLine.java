@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.JsonMistake;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,21 +42,19 @@ final class JsonLine {
   }
 
   /** Reads one line; whatever is not exactly a record is refused. */
-  static ImportRecord read(byte[] line) throws BadRecord {
+  static ImportRecord read(String line) throws BadRecord, IOException {
     Optional<ByteString> key = Optional.empty();
     Optional<ByteString> value = Optional.empty();
     try (JsonParser json = JSON.createParser(line)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
-        throw new BadRecord("not a JSON object");
+        throw new BadRecord(
+            json.hasToken(JsonToken.START_ARRAY) ? JsonMistake.ARRAY : "not a JSON object");
       }
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String name = json.currentName();
-        if (json.nextToken() != JsonToken.VALUE_STRING) {
-          throw new BadRecord("'" + name + "' is not a string");
-        }
         switch (name) {
-          case "key", "key_b64" -> key = once(key, "key", bytes(name, json.getText()));
-          case "value", "value_b64" -> value = once(value, "value", bytes(name, json.getText()));
+          case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
+          case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
           default ->
               throw new BadRecord(
                   "unknown field '" + name + "': key or key_b64, value or value_b64 are known");
@@ -68,9 +67,8 @@ final class JsonLine {
         throw new BadRecord("more than one JSON object");
       }
     } catch (JsonProcessingException malformed) {
-      throw new BadRecord("not JSON: " + malformed.getOriginalMessage());
-    } catch (IOException unreadable) {
-      throw new BadRecord("not UTF-8: " + unreadable.getMessage());
+      int column = malformed.getLocation() == null ? 0 : malformed.getLocation().getColumnNr();
+      throw new BadRecord(JsonMistake.explain(malformed.getOriginalMessage(), column));
     }
     if (key.isEmpty() || value.isEmpty()) {
       throw new BadRecord(key.isEmpty() ? "no key" : "no value");
@@ -86,7 +84,11 @@ final class JsonLine {
     return Optional.of(found);
   }
 
-  private static ByteString bytes(String name, String text) throws BadRecord {
+  private static ByteString bytes(String name, JsonParser json) throws BadRecord, IOException {
+    if (json.nextToken() != JsonToken.VALUE_STRING) {
+      throw new BadRecord("'" + name + "' is not a string: write it in quotes");
+    }
+    String text = json.getText();
     if (!name.endsWith("_b64")) {
       for (int i = 0; i < text.length(); i++) {
         if (isAlone(text, i)) {

@@ -1,10 +1,11 @@
 package io.flotilla.deploy.data;
 
+import com.google.common.io.CountingInputStream;
+import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,13 +51,12 @@ final class Restore {
     for (Path file : files) {
       long recordsBefore = records;
       long bytesBefore = bytes;
-      try (InputStream in = Files.newInputStream(file)) {
+      try (CountingInputStream in = new CountingInputStream(Files.newInputStream(file))) {
         records +=
             new Importer(write, file.toString())
                 .run(
-                    new LineReader(in),
-                    RecordFormat.JSONL,
-                    (done, read) -> progress.at(recordsBefore + done, (bytesBefore + read) / all));
+                    new JsonLinesReader(TextLines.of(in)),
+                    done -> progress.at(recordsBefore + done, (bytesBefore + in.getCount()) / all));
       }
       bytes += Files.size(file);
     }

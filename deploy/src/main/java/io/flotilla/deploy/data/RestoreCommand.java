@@ -8,7 +8,6 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ public final class RestoreCommand extends ClientCommand {
   private void requireWhole() {
     JsonNode without;
     try {
-      File about = directory.resolve(Backup.ABOUT).toFile();
+      byte[] about = Files.readAllBytes(directory.resolve(Backup.ABOUT));
       without = new ObjectMapper().readTree(about).path(Backup.WITHOUT);
     } catch (IOException damaged) {
       return; // Its checksum will say so.

@@ -91,7 +91,7 @@ public final class DoctorCommand extends FlotillaCommand {
       return Optional.empty();
     }
     try {
-      return Optional.of(ConfigReader.read(config.get(), shell().env(), List.of()));
+      return Optional.of(ConfigReader.read(config.get(), shell().env(), List.of(), shell()::warn));
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", CommandFailure.reasonOf(wrong));
     }

@@ -43,4 +43,9 @@ public record Shell(
     err.writeBytes(ByteText.bytes(line));
     err.flush();
   }
+
+  /** Reports something that does not end the command. */
+  public void warn(String warning) {
+    say("flotilla: warning: %s", warning);
+  }
 }

@@ -161,7 +161,7 @@ final class CommandTreeTest {
   void badLineIsNamedByNumberBeforeItIsSent() throws IOException {
     Path file = Files.writeString(temp.resolve("x.jsonl"), "{\"key\":\"a\"}\n");
     assertThat(run("import", file.toString(), "--endpoints", nobody())).isEqualTo(2);
-    assertThat(err()).contains("x.jsonl:1: no value; 0 records before it were imported");
+    assertThat(err()).contains("x.jsonl:1: no value; nothing was imported");
   }
 
   @Test

@@ -35,7 +35,15 @@ final class RealCommandTest {
   void fileIsFoundByTheBytesOfItsName() throws Exception {
     Said said =
         run("name=$(printf 'k\\377\\303\\274'); : >\"$name\"; " + FLOTILLA + "check \"$name\"");
-    assertThat(said.text()).doesNotContain("no such file");
+    assertThat(said).isEqualTo(new Said(0, ""));
+  }
+
+  @Test
+  void historyIsReadFromStandardInputAndFromAPipe() throws Exception {
+    String history = "printf '{\"meta\":{}}\\n\\374\\n'";
+    Said said =
+        run(history + " | " + FLOTILLA + "check -; " + FLOTILLA + "check <(" + history + ")");
+    assertThat(said.text().lines()).hasSize(2).allMatch(line -> line.contains("line 2: not UTF-8"));
   }
 
   @Test

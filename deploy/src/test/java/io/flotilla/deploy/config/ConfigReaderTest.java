@@ -8,12 +8,14 @@ import io.flotilla.raft.RaftConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A configuration is read to the letter, or refused with the place of the fault. */
 final class ConfigReaderTest {
@@ -97,15 +99,15 @@ final class ConfigReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "id: 2|id: two|:3: 'node.id' must be a whole number, not text",
+        "id: 2|id: two|:3: 'node.id' must be a whole number, not 'two'",
         "id: 2|id: 0|:3: 'node.id' must be at least 1",
-        "id: 2|id: 2.5|:3: 'node.id' must be a whole number, not a number",
+        "id: 2|id: 2.5|:3: 'node.id' must be a whole number, not '2.5'",
         "cluster: demo|cluster: [demo]|:1: 'cluster' must be text, not a list",
         "cluster: demo|cluster:|:1: 'cluster' must be text, not nothing",
         "7102|70000|'127.0.0.1:70000' is not host:port",
         "7102|0|'127.0.0.1:0' is not host:port",
         "7302|7102|share port 7102",
-        "50ms|50|:13: 'raft.heartbeat' must be a duration as in 100ms, not a number",
+        "50ms|50|:13: '50' is not a duration",
         "50ms|50min|:13: '50min' is not a duration",
         "200ms-400ms|200ms|must be a range",
         "200ms-400ms|100ms-400ms|3 times 'raft.heartbeat'",
@@ -119,10 +121,111 @@ final class ConfigReaderTest {
         "client: 127.0.0.1|client: 10.0.0.1|without TLS",
         "cluster: demo|cluster: {name: x}|:1: 'cluster' must be text, not a section",
         "cluster: demo|raft: 5|:1: 'raft' is a section",
+        "`  id`|`\tid`|:3: found a tab",
+        "id: 2|id:2|:3: a space is missing after the colon",
+        "id: 2|id = 2|:3: found '='",
+        "id: 2|id:\u00a02|:3: found a no-break space",
+        "heartbeat: 50ms|heartbeat:50ms|:13: a space is missing after the colon",
+        "`  roles`|roles|:5: unknown key 'roles'; the nearest known one is 'node.roles'",
+        "`  roles`|` roles`|:5: not YAML: wrong indentation",
+        "demo|\"demo|quoted scalar that begins on line 1",
+        "demo|\u201cdemo\u201d|:1: 'cluster' has curly quotes",
+        "demo|*name|:1: not YAML: found undefined alias name",
+        "demo|!env NAME|:1: 'cluster': the tag !env is not supported",
+        "dir: .*|dir: \"/a\\\\0b\"|:4: 'node.dir' must be a path",
+        "client: 127|client: http://127|is not host:port",
+        "client: .*|client: '::1:7102'|is not host:port",
         "cluster: demo|cluster: ]|not YAML"
       })
   void faultIsRefusedInOneLine(String from, String to, String message) {
     refused(good().replaceFirst(from, to), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void fileFromWindowsReadsLikeTheCleanOne(String encoding) throws Exception {
+    byte[] saved = ("\ufeff" + good().replace("\n", "\r\n")).getBytes(encoding);
+    Path file = Files.write(temp.resolve("windows.yaml"), saved);
+    assertThat(ConfigReader.read(file, Map.of(), List.of())).isEqualTo(read(good()));
+  }
+
+  @Test
+  void bytesThatAreNotTextAreNamedByLine() throws Exception {
+    refused(good().replace("roles", "ro\0les"), ":5: found the control character U+0000");
+    Path file =
+        Files.write(temp.resolve("latin.yaml"), (good() + "# caf\u00e9\n").getBytes("ISO-8859-1"));
+    assertThatThrownBy(() -> ConfigReader.read(file, Map.of(), List.of()))
+        .hasMessageContaining(":15: not UTF-8");
+  }
+
+  @Test
+  void aliasesAndMergeKeysGiveTheirValues() throws Exception {
+    String text =
+        good()
+            .replace("id: 2", "id: &id 2\n  zone: *id")
+            .replace(
+                "listen:\n  client: 127.0.0.1:7102",
+                "listen:\n  <<: &shared {client: '127.0.0.1:7109'}");
+    ServerConfig config = read(text + "advertise: *shared\n");
+    assertThat(config.zone()).isEqualTo("2");
+    assertThat(config.listen().client()).hasToString("127.0.0.1:7109");
+    assertThat(config.advertised().client()).isEqualTo("127.0.0.1:7109");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "01", "1.10", "2026-01-02", "12:30"})
+  void textIsKeptAsWritten(String name) throws Exception {
+    assertThat(read(good().replace("demo", name)).cluster()).isEqualTo(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True,False", "TRUE,FALSE", "yes,no", "On,Off", "\"true\",\"false\""})
+  void flagsHaveTheirUsualSpellings(String yes, String no) throws Exception {
+    String open = good().replace("admin: 127.0.0.1", "admin: 0.0.0.0") + "insecure: ";
+    assertThat(read(open + yes).listen().admin()).hasToString("0.0.0.0:7202");
+    refused(open + no, "without TLS");
+  }
+
+  @Test
+  void emptySectionsAndDocumentsAreNoSettings() throws Exception {
+    assertThat(read("---\n" + good() + "tls:\n  # cert: x\n\t\n---\n")).isEqualTo(read(good()));
+    refused(good() + "---\ncluster: x\n", ":16: a second document");
+  }
+
+  @Test
+  void localhostIsLoopbackInAnyCase() throws Exception {
+    assertThat(read(good().replace("127.0.0.1", "LocalHost")).listen().peer().isLoopback())
+        .isTrue();
+  }
+
+  @Test
+  void kubernetesVariablesAreIgnoredAndOtherForeignOnesAreReported() throws Exception {
+    Map<String, String> env =
+        Map.of(
+            "FLOTILLA_PORT", "tcp://127.0.0.9:7101",
+            "FLOTILLA_PORT_7101_TCP", "tcp://127.0.0.9:7101",
+            "FLOTILLA_PORT_7101_TCP_ADDR", "127.0.0.9",
+            "FLOTILLA_SERVICE_HOST", "127.0.0.9",
+            "FLOTILLA_SERVICE_PORT", "7101",
+            "FLOTILLA_NODE_1_SERVICE_PORT_GRPC", "7101",
+            "FLOTILLA_RAFT_PORT", "tcp://127.0.0.9:7301",
+            "FLOTILLA_HOME", "/opt/flotilla",
+            "FLOTILLA_CLUSTER", "demo\r");
+    List<String> warnings = new ArrayList<>();
+    assertThat(ConfigReader.read(write(good()), env, List.of(), warnings::add))
+        .isEqualTo(read(good()));
+    assertThat(warnings).singleElement().asString().contains("FLOTILLA_HOME");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FLOTILLA_INSECUER,FLOTILLA_INSECURE",
+    "FLOTILLA_cluster,FLOTILLA_CLUSTER",
+    "FLOTILLA_LISTEN_CLIENT_PORT,FLOTILLA_LISTEN_CLIENT"
+  })
+  void misspeltVariableIsRefused(String typed, String meant) {
+    assertThatThrownBy(() -> ConfigReader.read(write(good()), Map.of(typed, "1"), List.of()))
+        .hasMessageEndingWith("'" + meant + "'");
   }
 
   @Test

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +26,7 @@ final class RecordFormatTest {
       ByteArrayOutputStream line = new ByteArrayOutputStream();
       JsonLine.write(line, key, value);
       assertThat(line.toString(StandardCharsets.UTF_8)).doesNotContain("\n");
-      assertThat(RecordFormat.JSONL.read(line.toByteArray()))
-          .isEqualTo(new ImportRecord(key, value));
+      assertThat(json(line.toByteArray())).isEqualTo(new ImportRecord(key, value));
     }
   }
 
@@ -41,7 +41,7 @@ final class RecordFormatTest {
 
   @Test
   void tsvSplitsAtTheFirstTab() throws Exception {
-    assertThat(RecordFormat.TSV.read("a\tb\tc".getBytes(StandardCharsets.UTF_8)))
+    assertThat(tsv("a\tb\tc".getBytes(StandardCharsets.UTF_8)))
         .isEqualTo(new ImportRecord(ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("b\tc")));
   }
 
@@ -63,37 +63,45 @@ final class RecordFormatTest {
         "{\"key\":\"a\",\"value\":\"c\"}{}|more than one",
         "[1]|not a JSON object",
         "{\"key\":\"a\"|not JSON",
-        "``|not a JSON object"
+        "7|not a JSON object",
+        "[|an array",
+        "{|the object does not end on this line",
+        "{\"key\":\"a\",|the object does not end on this line",
+        "// exported|a comment; JSON has none",
+        "`# exported`|a comment; JSON has none",
+        "{'key':'a'}|JSON needs plain \" quotes",
+        "{key:\"a\"}|a field name without",
+        "{\"key\":\"a\",}|a comma before the closing brace",
+        "{\"key\":\"a\",\"value\":\"c\"},|a comma too many",
+        "{\"key\":\"C:\\data\"}|write a backslash as",
+        "{\"key\":NaN}|NaN",
+        "{\"key\":\"a\"]|expected '}'"
       })
   void malformedLineIsRefused(String line, String message) {
-    assertThatThrownBy(() -> RecordFormat.JSONL.read(line.getBytes(StandardCharsets.UTF_8)))
-        .isInstanceOf(BadRecord.class)
-        .hasMessageContaining(message);
+    assertThatThrownBy(() -> json(line.getBytes(StandardCharsets.UTF_8)))
+        .isInstanceOf(TextException.class)
+        .hasMessageContaining(message)
+        .message()
+        .doesNotContain("`", "Source", "Feature");
   }
 
   @Test
   void oversizedKeyAndValueAreRefusedBeforeTheyAreSent() {
-    assertThatThrownBy(() -> RecordFormat.TSV.read(tabbed(4097, 1)))
-        .isInstanceOf(BadRecord.class)
+    assertThatThrownBy(() -> tsv(tabbed(4097, 1)))
+        .isInstanceOf(TextException.class)
         .hasMessageContaining("4 KiB");
-    assertThatThrownBy(() -> RecordFormat.TSV.read(tabbed(1, (1 << 20) + 1)))
-        .isInstanceOf(BadRecord.class)
+    assertThatThrownBy(() -> tsv(tabbed(1, (1 << 20) + 1)))
+        .isInstanceOf(TextException.class)
         .hasMessageContaining("1 MiB");
   }
 
-  @Test
-  void linesAreNumberedAndTheLastNeedsNoEnd() throws Exception {
-    LineReader lines =
-        new LineReader(new ByteArrayInputStream("a\n\nb".getBytes(StandardCharsets.UTF_8)));
-    assertThat(next(lines)).contains("a");
-    assertThat(next(lines)).contains("");
-    assertThat(next(lines)).contains("b");
-    assertThat(lines.line()).isEqualTo(3);
-    assertThat(next(lines)).isEmpty();
+  private static ImportRecord json(byte[] file) throws IOException {
+    return new JsonLinesReader(TextLines.of(new ByteArrayInputStream(file))).next().orElseThrow();
   }
 
-  private static Optional<String> next(LineReader lines) throws IOException, BadRecord {
-    return lines.next().map(line -> new String(line, StandardCharsets.UTF_8));
+  private static ImportRecord tsv(byte[] file) throws IOException {
+    TextLines lines = TextLines.of(new ByteArrayInputStream(file));
+    return new TsvReader(lines, false, false, (warning, line) -> {}).next().orElseThrow();
   }
 
   private static byte[] tabbed(int keyBytes, int valueBytes) {

@@ -112,16 +112,6 @@ final class InProcessTest {
   }
 
   @Test
-  void badLineStopsTheImportAndSaysWhatWasDone() throws IOException {
-    Path file =
-        Files.writeString(temp.resolve("bad.tsv"), "bad/1\ta\nbad/2\tb\nno tab\nbad/4\tc\n");
-    assertThat(run("import", file.toString())).isEqualTo(2);
-    assertThat(err()).contains("bad.tsv:3: no tab").contains("2 records before it were imported");
-    assertThat(run("get", "bad/2")).isZero();
-    assertThat(run("get", "bad/4")).isEqualTo(1);
-  }
-
-  @Test
   void controllerAnswersAndRefuses() {
     assertThat(run("ctl", "status", "-o", "json")).isZero();
     assertThat(out()).contains("\"groups\":[{\"gid\":1,");

@@ -5,62 +5,55 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.flotilla.base.text.JsonMistake;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
 import java.io.IOException;
-import java.io.Reader;
-import java.util.Arrays;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Reads a history line by line, in constant memory.
  *
- * <p>Strict: the first line that is no history line ends the reading with a {@link
- * HistoryFormatException} that names it, also the torn last line of a recorder that died. Fields
- * nobody knows are ignored. A line is at most {@link #LINE_CHARS_MAX} characters. Owned by one
- * thread; closing the source is the owner's.
+ * <p>The first line that is not a history line ends the reading with a {@link TextException}, also
+ * the torn last line of a recorder that died. Blank lines and unknown fields are ignored. One
+ * thread; the caller closes the source.
  */
 public final class HistoryReader {
-  /** A read of a 1 MiB value in which every byte is escaped, and its envelope. */
-  public static final int LINE_CHARS_MAX = 8 << 20;
-
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .streamReadConstraints(
               StreamReadConstraints.builder()
-                  .maxStringLength(LINE_CHARS_MAX)
+                  .maxStringLength(TextLines.LINE_BYTES_MAX)
                   .maxNestingDepth(100)
                   .build())
           .build();
 
-  private final Reader source;
-  private final char[] block = new char[1 << 16];
-  private int blockStart;
-  private int blockEnd;
-  private char[] line = new char[1 << 10];
-  private int lineChars;
-  private long lineNumber;
+  private final TextLines lines;
 
-  public HistoryReader(Reader source) {
-    this.source = source;
+  public HistoryReader(InputStream source) throws IOException {
+    this.lines = TextLines.of(source);
   }
 
   /** The next line, or empty at the end. */
   public Optional<HistoryLine> next() throws IOException {
-    if (!readLine()) {
+    Optional<String> line = lines.nextNonBlank();
+    if (line.isEmpty()) {
       return Optional.empty();
     }
-    lineNumber++;
-    try (JsonParser parser = JSON.createParser(line, 0, lineChars)) {
+    try (JsonParser parser = JSON.createParser(line.get())) {
       HistoryLine parsed = LineFields.parse(parser).toLine();
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("more than one object on the line");
       }
       return Optional.of(parsed);
     } catch (JacksonException e) {
-      throw new HistoryFormatException(lineNumber, "not JSON: " + e.getOriginalMessage());
+      int column = e.getLocation() == null ? 0 : e.getLocation().getColumnNr();
+      throw rejected(JsonMistake.explain(e.getOriginalMessage(), column));
     } catch (IllegalArgumentException e) {
-      throw new HistoryFormatException(lineNumber, String.valueOf(e.getMessage()));
+      throw rejected(String.valueOf(e.getMessage()));
     }
   }
 
@@ -72,45 +65,8 @@ public final class HistoryReader {
   }
 
   /** What to throw when the line returned last cannot stand after those before it. */
-  public HistoryFormatException rejected(String reason) {
-    return new HistoryFormatException(lineNumber, reason);
-  }
-
-  private boolean readLine() throws IOException {
-    lineChars = 0;
-    boolean any = false;
-    while (true) {
-      if (blockStart == blockEnd) {
-        blockStart = 0;
-        blockEnd = Math.max(0, source.read(block));
-        if (blockEnd == 0) {
-          return any;
-        }
-      }
-      any = true;
-      int end = blockStart;
-      while (end < blockEnd && block[end] != '\n') {
-        end++;
-      }
-      keep(end);
-      if (end < blockEnd) {
-        blockStart = end + 1;
-        return true;
-      }
-      blockStart = end;
-    }
-  }
-
-  private void keep(int end) throws IOException {
-    int more = end - blockStart;
-    if (lineChars + more > LINE_CHARS_MAX) {
-      throw new HistoryFormatException(lineNumber + 1, "longer than " + LINE_CHARS_MAX);
-    }
-    if (lineChars + more > line.length) {
-      line = Arrays.copyOf(line, Math.max(lineChars + more, line.length * 2));
-    }
-    System.arraycopy(block, blockStart, line, lineChars, more);
-    lineChars += more;
+  public TextException rejected(String reason) {
+    return new TextException(lines.line(), reason);
   }
 
   static JsonFactory json() {

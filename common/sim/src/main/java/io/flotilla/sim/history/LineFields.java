@@ -3,6 +3,7 @@ package io.flotilla.sim.history;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.flotilla.base.text.JsonMistake;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Map;
@@ -21,6 +22,9 @@ final class LineFields {
     NULL
   }
 
+  /** A fraction, or a number beyond 64 bits. */
+  private record OtherNumber(String text) {}
+
   private final Map<String, Object> fields = new TreeMap<>();
 
   private LineFields() {}
@@ -28,25 +32,29 @@ final class LineFields {
   static LineFields parse(JsonParser parser) throws IOException {
     LineFields line = new LineFields();
     if (parser.nextToken() != JsonToken.START_OBJECT) {
-      throw new IllegalArgumentException("not a JSON object");
+      throw new IllegalArgumentException(
+          parser.hasToken(JsonToken.START_ARRAY) ? JsonMistake.ARRAY : "not a JSON object");
     }
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
-      line.fields.put(name, scalar(name, parser));
+      line.fields.put(name, scalar(parser));
     }
     return line;
   }
 
-  private static Object scalar(String name, JsonParser parser) throws IOException {
+  private static Object scalar(JsonParser parser) throws IOException {
     JsonToken token = parser.nextToken();
     return switch (token) {
       case VALUE_STRING -> parser.getText();
-      case VALUE_NUMBER_INT -> parser.getLongValue();
+      case VALUE_NUMBER_INT ->
+          parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? new OtherNumber(parser.getText())
+              : parser.getLongValue();
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
       case VALUE_NULL -> Null.NULL;
       case START_OBJECT, START_ARRAY -> nested(parser);
-      default -> throw new IllegalArgumentException(name + ": a kind of value no field has");
+      default -> new OtherNumber(parser.getText());
     };
   }
 
@@ -117,6 +125,9 @@ final class LineFields {
     if (client instanceof String || client instanceof Long) {
       return client.toString();
     }
+    if (client instanceof OtherNumber number) {
+      return number.text();
+    }
     throw new IllegalArgumentException("client: not a number or string");
   }
 
@@ -142,7 +153,8 @@ final class LineFields {
     if (field(name) instanceof Long time) {
       return time;
     }
-    throw new IllegalArgumentException(name + ": not a whole number of nanoseconds");
+    throw new IllegalArgumentException(
+        name + ": not a whole number of nanoseconds (64 bits, no quotes, point or exponent)");
   }
 
   private OptionalLong optionalTime(String name) {

@@ -3,9 +3,12 @@ package io.flotilla.sim.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HistoryFormatTest {
   private static List<HistoryLine> read(String text) throws IOException {
     List<HistoryLine> lines = new ArrayList<>();
-    new HistoryReader(new StringReader(text)).forEach(lines::add);
+    new HistoryReader(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)))
+        .forEach(lines::add);
     return lines;
   }
 
@@ -100,19 +104,28 @@ class HistoryFormatTest {
   void badLineIsNamedByItsNumber(String line, String reason) {
     String good = "{\"op\":\"init\",\"key\":\"k\",\"value\":\"v\"}\n";
     assertThatThrownBy(() -> read(good + good + line + "\n" + good))
-        .isInstanceOf(HistoryFormatException.class)
+        .isInstanceOf(TextException.class)
         .hasMessageStartingWith("line 3: ")
         .hasMessageContaining(reason);
   }
 
   @Test
-  void emptyLineIsBad() {
-    assertThatThrownBy(() -> read("\n")).hasMessageStartingWith("line 1: ");
+  void byteOrderMarkAndBlankLinesAreSkipped() throws IOException {
+    String line = "{\"op\":\"init\",\"key\":\"k\",\"value\":\"v\"}";
+    assertThat(read("\ufeff" + line + "\n \n\n")).containsExactly(new InitLine("k", "v"));
+  }
+
+  @Test
+  void unknownFieldsMayHoldAnyNumber() throws IOException {
+    String extra = "\"load\":0.75,\"span\":123456789012345678901234,\"e\":[1e999]";
+    assertThat(read("{" + extra + ",\"op\":\"init\",\"key\":\"k\",\"value\":\"v\"}"))
+        .containsExactly(new InitLine("k", "v"));
   }
 
   @Test
   void lineThatNeverEndsIsBad() {
-    String endless = "{\"op\":\"" + "x".repeat(HistoryReader.LINE_CHARS_MAX) + "\"}";
-    assertThatThrownBy(() -> read(endless)).hasMessageStartingWith("line 1: longer than ");
+    String endless = "{\"op\":\"" + "x".repeat(TextLines.LINE_BYTES_MAX) + "\"}";
+    assertThatThrownBy(() -> read(endless))
+        .hasMessageStartingWith("line 1: the line is longer than ");
   }
 }

@@ -3,12 +3,14 @@ package io.flotilla.sim.history.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.sim.history.HistoryFormatException;
+import io.flotilla.base.text.TextException;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.HistoryReader;
 import io.flotilla.sim.history.InitLine;
 import io.flotilla.sim.history.Operation;
-import java.io.StringReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -305,11 +307,12 @@ class NamedHistoriesTest {
   }
 
   @Test
-  void secondInitialValueOfAKeyIsRefusedWithItsLine() {
+  void secondInitialValueOfAKeyIsRefusedWithItsLine() throws IOException {
     String init = "{\"op\":\"init\",\"key\":\"k\",\"value\":\"v\"}\n";
-    HistoryReader lines = new HistoryReader(new StringReader(init + init));
+    HistoryReader lines =
+        new HistoryReader(new ByteArrayInputStream((init + init).getBytes(StandardCharsets.UTF_8)));
     assertThatThrownBy(() -> LinearizabilityChecker.check(lines, CheckBudget.DEFAULT))
-        .isInstanceOf(HistoryFormatException.class)
+        .isInstanceOf(TextException.class)
         .hasMessage("line 2: init: a second one for key \"k\"");
   }
 }

@@ -1,0 +1,8 @@
+/**
+ * Decodes the text files that users bring: imports, configurations and histories.
+ *
+ * <p>{@link io.flotilla.base.text.TextLines} turns a stream into lines of UTF-8. {@code Signature}
+ * recognizes encodings and binary formats by their first bytes, and {@code Utf8Stream} converts
+ * other encodings. {@link io.flotilla.base.text.JsonMistake} explains a line that is not JSON.
+ */
+package io.flotilla.base.text;

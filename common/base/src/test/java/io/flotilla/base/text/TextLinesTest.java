@@ -1,0 +1,115 @@
+package io.flotilla.base.text;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every way to save a text gives the same lines, or an error with the cause and the line. */
+final class TextLinesTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void encodingsAndLineEndsGiveTheSameLines(String encoding) throws IOException {
+    List<String> lines =
+        List.of("\u010a\u0d0a", "", "x\ud83d\udea2".repeat(30_000), "\ufffd\u2028");
+    for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
+      String text = "\ufeff" + String.join(end, lines);
+      assertThat(read(text.getBytes(encoding))).isEqualTo(lines);
+      assertThat(read((text + end).getBytes(encoding))).isEqualTo(lines);
+    }
+  }
+
+  @Test
+  void controlCharactersInsideALineAreData() throws IOException {
+    assertThat(read("a\rb\nc".getBytes(UTF_8))).containsExactly("a\rb", "c");
+    assertThat(read("ab\t\0xyz\n".getBytes(UTF_8))).containsExactly("ab\t\0xyz");
+  }
+
+  @Test
+  void concatenatedFilesLoseEachMark() throws IOException {
+    assertThat(read("\ufeffa\n\ufeffb\r\n".getBytes(UTF_8))).containsExactly("a", "b");
+  }
+
+  @Test
+  void invalidBytesAreNamedByLine() {
+    assertThatThrownBy(() -> read("a\n\u00fc\n".getBytes(ISO_8859_1)))
+        .hasMessageStartingWith("line 2: not UTF-8");
+    byte[] whole = "\ufeffa\nb\nc".getBytes(UTF_16LE);
+    assertThatThrownBy(() -> read(Arrays.copyOf(whole, whole.length - 1)))
+        .hasMessageStartingWith("line 3: not UTF-16LE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void wideEncodingWithoutAMarkIsRefused(String encoding) {
+    assertThatThrownBy(() -> read("\u6e2f\t1\n".getBytes(encoding)))
+        .hasMessageContaining(encoding + " without a byte order mark");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1f8b0800,gzip",
+    "28b52ffd04,zstd",
+    "425a6839314159265359,bzip2",
+    "504b030414,workbook"
+  })
+  void binaryFormatIsNamed(String hex, String format) {
+    assertThatThrownBy(() -> read(HexFormat.of().parseHex(hex))).hasMessageContaining(format);
+  }
+
+  @Test
+  void endlessLineIsRefused() {
+    assertThatThrownBy(() -> TextLines.of(endless("x")).next())
+        .hasMessage("line 1: the line is longer than 16 MiB");
+  }
+
+  @Test
+  void fileWithCarriageReturnsMayBeLargerThanALine() throws IOException {
+    String line = "x".repeat(1 << 20);
+    TextLines lines = TextLines.of(endless(line + "\r"));
+    for (int i = 0; i < 20; i++) {
+      assertThat(lines.next()).contains(line);
+    }
+  }
+
+  private static InputStream endless(String unit) {
+    return new InputStream() {
+      private int position;
+
+      @Override
+      public int read() {
+        return unit.charAt(position++ % unit.length());
+      }
+    };
+  }
+
+  /** Delivers an odd number of bytes at a time, as a pipe may. */
+  private static List<String> read(byte[] file) throws IOException {
+    TextLines lines =
+        TextLines.of(
+            new ByteArrayInputStream(file) {
+              @Override
+              public int read(byte[] target, int offset, int length) {
+                return super.read(target, offset, Math.min(length, 7));
+              }
+            });
+    List<String> all = new ArrayList<>();
+    for (var line = lines.next(); line.isPresent(); line = lines.next()) {
+      all.add(line.get());
+    }
+    return all;
+  }
+}

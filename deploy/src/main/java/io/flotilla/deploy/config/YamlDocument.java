@@ -1,0 +1,125 @@
+package io.flotilla.deploy.config;
+
+import com.google.common.base.CharMatcher;
+import io.flotilla.base.text.TextException;
+import io.flotilla.base.text.TextLines;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.StreamReader;
+
+/** Parses a file into one YAML tree, with aliases resolved, and explains syntax errors. */
+final class YamlDocument {
+  private static final int CHARS_MAX = 1 << 20;
+
+  /** YAML reads these as text and fails later, or on another line. */
+  private static final List<Mistake> MISTAKES =
+      List.of(
+          mistake("^\\s*\t", "found a tab; YAML is indented with spaces"),
+          mistake("^[^#'\"]*\u00a0", "found a no-break space; use a plain space"),
+          mistake("^ *[a-z.-]+:\\S", "a space is missing after the colon"),
+          mistake("^ *[a-z.-]+ *=", "found '='; write 'key: value'"),
+          mistake("^ *-[^-\\s]", "a space is missing after the dash"),
+          mistake("^ *(//|;)", "a comment begins with #"));
+
+  private final List<String> lines = new ArrayList<>();
+
+  YamlDocument(TextLines text) throws IOException {
+    int chars = 0;
+    for (var line = text.next(); line.isPresent(); line = text.next()) {
+      chars += line.get().length() + 1;
+      if (chars > CHARS_MAX) {
+        throw new TextException(text.line(), "the file is larger than 1 MiB");
+      }
+      OptionalInt control =
+          line.get().codePoints().filter(each -> !StreamReader.isPrintable(each)).findFirst();
+      if (control.isPresent()) {
+        throw new TextException(
+            text.line(),
+            String.format(Locale.ROOT, "found the control character U+%04X", control.getAsInt()));
+      }
+      // YAML allows tabs on a blank line and at a line's end, but the parser refuses some.
+      lines.add(CharMatcher.anyOf(" \t").trimTrailingFrom(line.get()));
+    }
+  }
+
+  /** The root of the only document that has content. */
+  Node root() throws TextException {
+    List<Node> documents = documents();
+    if (documents.isEmpty()) {
+      throw new TextException(1, "the file is empty; a node needs at least node.id and node.dir");
+    }
+    if (documents.size() > 1) {
+      throw new TextException(lineOf(documents.get(1)), "a second document");
+    }
+    return documents.get(0);
+  }
+
+  /** An error at {@code node}, unless a typing mistake up to its line explains it better. */
+  TextException wrong(Node node, String reason) {
+    return wrong(lineOf(node), reason);
+  }
+
+  static int lineOf(Node node) {
+    return node.getStartMark().getLine() + 1;
+  }
+
+  private TextException wrong(int line, String reason) {
+    for (int i = 0; i < Math.min(line, lines.size()); i++) {
+      for (Mistake each : MISTAKES) {
+        if (each.pattern().matcher(lines.get(i)).find()) {
+          return new TextException(i + 1L, each.cause());
+        }
+      }
+    }
+    return new TextException(line, reason);
+  }
+
+  private List<Node> documents() throws TextException {
+    LoaderOptions options = new LoaderOptions();
+    options.setMergeOnCompose(true);
+    List<Node> documents = new ArrayList<>();
+    try {
+      new Yaml(options)
+          .composeAll(new StringReader(String.join("\n", lines)))
+          .forEach(documents::add);
+    } catch (MarkedYAMLException malformed) {
+      throw wrong(malformed.getProblemMark().getLine() + 1, "not YAML: " + problem(malformed));
+    } catch (YAMLException beyondLimits) {
+      throw new TextException(1, "not YAML: " + beyondLimits.getMessage());
+    }
+    documents.removeIf(each -> each.getTag().equals(Tag.NULL));
+    return documents;
+  }
+
+  private static String problem(MarkedYAMLException malformed) {
+    String problem = malformed.getProblem();
+    if (problem.contains("(TAB)")) {
+      return "found a tab; use spaces";
+    }
+    if (problem.startsWith("mapping values") || problem.startsWith("expected <block end>")) {
+      return "wrong indentation, or a value that needs quotes";
+    }
+    if (malformed.getContext() == null || malformed.getContextMark() == null) {
+      return problem;
+    }
+    int start = malformed.getContextMark().getLine() + 1;
+    return problem + " " + malformed.getContext() + " that begins on line " + start;
+  }
+
+  private static Mistake mistake(String pattern, String cause) {
+    return new Mistake(Pattern.compile(pattern), cause);
+  }
+
+  private record Mistake(Pattern pattern, String cause) {}
+}

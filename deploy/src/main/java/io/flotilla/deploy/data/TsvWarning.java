@@ -1,0 +1,59 @@
+package io.flotilla.deploy.data;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** A valid TSV record that may not be what the user means. It is stored as it is written. */
+enum TsvWarning {
+  ENCODING("not UTF-8; to convert the text give --encoding, as in --encoding windows-1252"),
+  HEADER("looks like a header; to skip the first row give --header"),
+  QUOTES("a cell begins with a quote; to remove a spreadsheet's quotes give --quoted"),
+  COLUMNS("more than two columns; the value is everything after the first tab"),
+  CARRIAGE_RETURN("a carriage return inside the line; the file may mix line ends"),
+  SPACES("a cell begins or ends with a space");
+
+  private static final Pattern KEY_TITLE = Pattern.compile("(?i)\\W*+(keys?|id|name)\\W*+");
+  private static final Pattern VALUE_TITLE = Pattern.compile("(?i)\\W*+(values?|val)\\W*+");
+
+  /** The two bytes of U+00A0. */
+  private static final String NO_BREAK_SPACE = "\u00c2\u00a0";
+
+  private final String text;
+
+  TsvWarning(String text) {
+    this.text = text;
+  }
+
+  String text() {
+    return text;
+  }
+
+  /** The warnings about the layout of one row, whose cells have one character for each byte. */
+  static Set<TsvWarning> of(String key, String value, boolean isQuoted) {
+    Set<TsvWarning> found = EnumSet.noneOf(TsvWarning.class);
+    if (KEY_TITLE.matcher(key).matches() && VALUE_TITLE.matcher(value).matches()) {
+      found.add(HEADER);
+    }
+    if (!isQuoted && (key.startsWith("\"") || value.startsWith("\""))) {
+      found.add(QUOTES);
+    }
+    if (!isQuoted && value.contains("\t")) {
+      found.add(COLUMNS);
+    }
+    if (key.contains("\r") || value.contains("\r")) {
+      found.add(CARRIAGE_RETURN);
+    }
+    if (isPadded(key) || isPadded(value)) {
+      found.add(SPACES);
+    }
+    return found;
+  }
+
+  private static boolean isPadded(String cell) {
+    return cell.startsWith(" ")
+        || cell.endsWith(" ")
+        || cell.startsWith(NO_BREAK_SPACE)
+        || cell.endsWith(NO_BREAK_SPACE);
+  }
+}

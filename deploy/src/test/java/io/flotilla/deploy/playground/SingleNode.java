@@ -1,0 +1,45 @@
+package io.flotilla.deploy.playground;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.shell.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** A real cluster of one node in this process. Its data is in {@code node1} of its directory. */
+public final class SingleNode implements AutoCloseable {
+  private final Playground playground;
+
+  /** Bootstraps a cluster or opens the one that is there, and returns when it serves. */
+  public SingleNode(Path directory) throws IOException {
+    Layout layout = new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1));
+    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
+    try {
+      playground.start(line -> {});
+    } catch (IOException | RuntimeException failure) {
+      playground.close();
+      throw failure;
+    }
+  }
+
+  public String endpoint() {
+    return playground.layout().endpoints().get(0);
+  }
+
+  public String admin() {
+    return playground.layout().admins().get(0);
+  }
+
+  public CommandResult run(String... arguments) {
+    return run(new byte[0], arguments);
+  }
+
+  public CommandResult run(byte[] in, String... arguments) {
+    return CommandResult.run(Map.of("FLOTILLA_ENDPOINTS", endpoint()), in, arguments);
+  }
+
+  @Override
+  public void close() {
+    playground.close();
+  }
+}
