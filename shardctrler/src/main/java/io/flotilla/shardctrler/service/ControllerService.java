@@ -11,6 +11,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
+import io.flotilla.internal.v1.EvacuateRequest;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.internal.v1.MoveReport;
@@ -139,6 +140,8 @@ final class ControllerService implements Backend {
       case Methods.STATUS -> log.read(reply, () -> status(reply));
       case Methods.MOVE ->
           assignments.serve(MoveRequest.parseFrom(bytes), call.remainingNanos(), reply);
+      case Methods.EVACUATE ->
+          new EvacuateCall(log, machine, EvacuateRequest.parseFrom(bytes), reply).serve();
       case Methods.REBALANCE -> rebalancing.serve(RebalanceRequest.parseFrom(bytes), reply);
       case Methods.TRANSFER_LEADER -> {
         TransferLeaderRequest transfer = TransferLeaderRequest.parseFrom(bytes);

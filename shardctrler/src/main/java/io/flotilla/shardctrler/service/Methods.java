@@ -24,6 +24,7 @@ final class Methods {
   static final String REGISTER = "flotilla.internal.v1.Node/Register";
   static final String LEASE_BLOCK = "flotilla.internal.v1.Node/LeaseBlock";
   static final String REPORT = "flotilla.internal.v1.Group/Report";
+  static final String EVACUATE = "flotilla.internal.v1.Recovery/Evacuate";
   static final String FORWARD = "flotilla.internal.v1.Forward/Controller";
   static final String HELLO = "flotilla.internal.v1.Node/Hello";
   static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
@@ -34,6 +35,7 @@ final class Methods {
           JOIN,
           LEAVE,
           ABANDON,
+          EVACUATE,
           MOVE,
           REBALANCE,
           CANCEL,

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
@@ -14,6 +15,7 @@ import io.flotilla.internal.v1.BackupOpenResponse;
 import io.flotilla.internal.v1.BackupPageRequest;
 import io.flotilla.internal.v1.BackupPageResponse;
 import io.flotilla.internal.v1.BackupRow;
+import io.flotilla.internal.v1.BackupRowsRequest;
 import io.flotilla.internal.v1.BackupShard;
 import io.flotilla.internal.v1.NotLeader;
 import io.flotilla.raft.Entry;
@@ -24,9 +26,11 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.Limits;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.group.ScanPage;
+import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.PageRow;
+import io.flotilla.shardkv.store.RowKind;
 import io.flotilla.shardkv.store.StoreDamage;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +79,7 @@ public final class BackupService {
     LoopServer calls = new LoopServer(node.seams().loop(), server);
     calls.bind(SERVICE + "Open", this::open);
     calls.bind(SERVICE + "Page", this::page);
+    calls.bind(SERVICE + "Rows", this::rows);
     calls.bind(SERVICE + "Close", this::close);
   }
 
@@ -117,15 +122,14 @@ public final class BackupService {
         reply,
         pinned -> {
           List<Entry> log = node.host().probe(id).map(GroupProbe::window).orElse(List.of());
-          node.seams().fileLoop().execute(() -> replay(group, pinned, log, reply));
+          node.seams().fileLoop().execute(() -> replay(pinned, log, reply));
         });
   }
 
-  private void replay(OpenGroup group, PinnedGroup pinned, List<Entry> log, RpcReply reply) {
+  private void replay(PinnedGroup pinned, List<Entry> log, RpcReply reply) {
     try {
       long from = pinned.position().index();
-      pinned.replay(
-          log.stream().filter(entry -> entry.index() > from).toList(), group.machine().sizes());
+      pinned.replay(log.stream().filter(entry -> entry.index() > from).toList());
       node.seams().loop().execute(() -> keep(pinned, pinned.complete(), reply));
     } catch (StoreDamage damage) {
       pinned.close();
@@ -171,14 +175,19 @@ public final class BackupService {
             .setNode(node.self().node())
             .setTerm(pinned.position().term())
             .setIndex(pinned.position().index());
-    for (int shard : shards) {
-      response.addShards(
-          BackupShard.newBuilder()
-              .setShard(shard)
-              .setEpoch(pinned.shard(shard).epoch())
-              .setRows(pinned.shard(shard).tally().rows()));
-    }
+    shards.forEach(shard -> response.addShards(describe(pinned, shard)));
+    pinned.partial().forEach(shard -> response.addPartial(describe(pinned, shard)));
     reply.answer(response.build().toByteString());
+  }
+
+  private static BackupShard describe(PinnedGroup pinned, int shard) {
+    ShardState state = pinned.shard(shard);
+    return BackupShard.newBuilder()
+        .setShard(shard)
+        .setEpoch(state.epoch())
+        .setRows(state.tally().rows())
+        .setExpireBefore(state.tally().expireBefore())
+        .build();
   }
 
   private void letGo(long id) {
@@ -197,32 +206,52 @@ public final class BackupService {
 
   private void page(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     BackupPageRequest request = BackupPageRequest.parseFrom(call.request());
-    Kept one = kept.get(request.getBackup());
+    int shard = request.getShard();
+    ByteString after = request.getAfter();
+    read(request.getBackup(), shard, after, reply, group -> toProto(group.page(shard, after)));
+  }
+
+  private void rows(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    BackupRowsRequest request = BackupRowsRequest.parseFrom(call.request());
+    int shard = request.getShard();
+    ByteString after = request.getAfter();
+    RowKind kind = request.getSessions() ? RowKind.SESSION : RowKind.DATA;
+    read(request.getBackup(), shard, after, reply, group -> group.rows(shard, kind, after));
+  }
+
+  /** Reads one page, on the file loop. */
+  private interface PageReader {
+    MessageLite read(PinnedGroup group) throws StoreDamage;
+  }
+
+  private void read(long backup, int shard, ByteString after, RpcReply reply, PageReader reader) {
+    Kept one = kept.get(backup);
     if (one == null) {
       fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "this backup is not kept here any more");
       return;
     }
-    int shard = request.getShard();
-    ByteString after = request.getAfter();
-    if (!one.group.complete().contains(shard) || after.size() > Limits.KEY_BYTES_MAX) {
+    if (!one.group.holds(shard) || after.size() > Limits.KEY_BYTES_MAX) {
       fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "no such place in this backup");
       return;
     }
     one.readNanos = node.seams().loop().nanoTime();
-    node.seams().fileLoop().execute(() -> read(one.group, shard, after, reply));
+    node.seams().fileLoop().execute(() -> answer(one.group, reader, reply));
   }
 
-  private static void read(PinnedGroup group, int shard, ByteString after, RpcReply reply) {
+  private static void answer(PinnedGroup group, PageReader reader, RpcReply reply) {
     try {
-      ScanPage page = group.page(shard, after);
-      BackupPageResponse.Builder response = BackupPageResponse.newBuilder().setMore(page.more());
-      for (PageRow row : page.rows()) {
-        response.addRows(BackupRow.newBuilder().setKey(row.key()).setValue(row.row().value()));
-      }
-      reply.answer(response.build().toByteString());
+      reply.answer(reader.read(group).toByteString());
     } catch (StoreDamage damage) {
       fail(reply, RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
     }
+  }
+
+  private static BackupPageResponse toProto(ScanPage page) {
+    BackupPageResponse.Builder response = BackupPageResponse.newBuilder().setMore(page.more());
+    for (PageRow row : page.rows()) {
+      response.addRows(BackupRow.newBuilder().setKey(row.key()).setValue(row.row().value()));
+    }
+    return response.build();
   }
 
   private void close(Call call, RpcReply reply) throws InvalidProtocolBufferException {

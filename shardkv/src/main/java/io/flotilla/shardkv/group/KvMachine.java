@@ -12,6 +12,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.raft.StateMachine.Room;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.Namespace;
 import io.flotilla.shardkv.store.StoreDamage;
@@ -270,7 +271,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Keeps the newest durable checkpoint for reading; see {@link RaftGroup#checkpoint}. */
   public PinnedGroup pin() {
-    return new PinnedGroup(group, store.pin());
+    return new PinnedGroup(group, store.pin(), sizes);
   }
 
   /** How much of a move is sent and remembered at once. */

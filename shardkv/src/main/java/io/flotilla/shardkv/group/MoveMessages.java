@@ -136,12 +136,7 @@ public final class MoveMessages {
             .setFrom(piece.from())
             .setTo(piece.to());
     for (KvCommand.MovedRow row : piece.rows()) {
-      request.addRows(
-          MovedRow.newBuilder()
-              .setKind(proto(row.kind()))
-              .setKey(row.key())
-              .setValue(row.value())
-              .setCounter(row.counter()));
+      request.addRows(toProto(row));
     }
     piece
         .last()
@@ -155,6 +150,16 @@ public final class MoveMessages {
                         .setCounter(last.counter())
                         .setExpireBefore(last.expireBefore())));
     return request.setCrc32C(crc(request.getRowsList())).build();
+  }
+
+  /** A row as a message. */
+  static MovedRow toProto(KvCommand.MovedRow row) {
+    return MovedRow.newBuilder()
+        .setKind(proto(row.kind()))
+        .setKey(row.key())
+        .setValue(row.value())
+        .setCounter(row.counter())
+        .build();
   }
 
   /** The trimming a message is; empty if it makes no sense. */
@@ -251,8 +256,8 @@ public final class MoveMessages {
     };
   }
 
-  /** Of a piece for each replica, and for the leader twice: so all rows share a buffer. */
-  private static int crc(List<MovedRow> rows) {
+  /** The checksum of a piece. Every replica computes it, so all rows share one buffer. */
+  public static int crc(List<MovedRow> rows) {
     CRC32C crc = new CRC32C();
     byte[] buffer = new byte[0];
     for (MovedRow row : rows) {

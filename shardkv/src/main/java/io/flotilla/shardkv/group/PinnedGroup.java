@@ -2,17 +2,20 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.internal.v1.BackupRows;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
+import io.flotilla.shardkv.store.Row;
 import io.flotilla.shardkv.store.RowCursor;
 import io.flotilla.shardkv.store.RowKind;
 import io.flotilla.shardkv.store.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * What a group held at one position of its log, kept for reading it at leisure. Rows are read on a
@@ -22,9 +25,11 @@ public final class PinnedGroup implements AutoCloseable {
   private final PinnedRows pinned;
   private final LaterRows rows;
   private final ShardStates states;
+  private final MoveSizes sizes;
   private LogPosition position;
 
-  PinnedGroup(GroupId group, PinnedRows pinned) {
+  PinnedGroup(GroupId group, PinnedRows pinned, MoveSizes sizes) {
+    this.sizes = sizes;
     this.pinned = pinned;
     this.rows = new LaterRows(pinned);
     this.states = new ShardStates(group, (shard, before, after) -> {});
@@ -36,7 +41,7 @@ public final class PinnedGroup implements AutoCloseable {
    * Applies what follows in the log, committed or not, here and nowhere else: what a group holds
    * that cannot commit any more. On a file loop, before anything else is asked.
    */
-  public void replay(List<Entry> entries, MoveSizes sizes) throws StoreDamage {
+  public void replay(List<Entry> entries) throws StoreDamage {
     GroupRules rules = new GroupRules(states, rows, sizes);
     for (Entry entry : entries) {
       Check.that(entry.index() == position.index() + 1, "a gap in the log before %s", entry);
@@ -79,6 +84,19 @@ public final class PinnedGroup implements AutoCloseable {
     return complete;
   }
 
+  /** The shards that were still being copied to the group. */
+  public List<Integer> partial() {
+    return IntStream.range(0, states.bound())
+        .filter(shard -> states.get(shard).phase() == Phase.STAGING)
+        .boxed()
+        .toList();
+  }
+
+  /** Whether a shard is {@link #complete} or {@link #partial}. */
+  public boolean holds(int shard) {
+    return shard >= 0 && shard < states.bound() && states.get(shard).phase() != Phase.ABSENT;
+  }
+
   /** How the group stood to a shard. */
   public ShardState shard(int shard) {
     return states.get(shard);
@@ -102,6 +120,24 @@ public final class PinnedGroup implements AutoCloseable {
       }
     }
     return new ScanPage(page, false, List.of(shard));
+  }
+
+  /** The data or session rows after {@code after}, as many as one piece of a move carries. */
+  public BackupRows rows(int shard, RowKind kind, ByteString after) throws StoreDamage {
+    KvCommand.MovedRow.Kind moved =
+        kind == RowKind.DATA ? KvCommand.MovedRow.Kind.DATA : KvCommand.MovedRow.Kind.SESSION;
+    PieceCut cut = new PieceCut(PieceCursor.START, sizes.pieceBytes());
+    RowCursor cursor = rows.scan(states.get(shard).namespace(shard), kind, after);
+    boolean isFull = false;
+    while (!isFull && cursor.next()) {
+      Row row = cursor.row();
+      if (!cursor.key().equals(after) && !row.isTombstone()) {
+        isFull = !cut.take(new KvCommand.MovedRow(moved, cursor.key(), row.value(), row.counter()));
+      }
+    }
+    BackupRows.Builder page = BackupRows.newBuilder().setMore(isFull);
+    cut.rows().forEach(row -> page.addRows(MoveMessages.toProto(row)));
+    return page.build();
   }
 
   @Override

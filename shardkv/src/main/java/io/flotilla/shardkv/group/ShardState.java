@@ -136,7 +136,7 @@ public record ShardState(
      * serve as fencing tokens: they go on above all that any group can have given under earlier
      * epochs.
      */
-    static Tally ofNew(long epoch) {
+    public static Tally ofNew(long epoch) {
       return new Tally((epoch - 1) * CHANGES_OF_EPOCH, 0, 0, 0, 0);
     }
 
