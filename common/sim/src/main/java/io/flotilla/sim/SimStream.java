@@ -66,6 +66,15 @@ final class SimStream {
 
     @Override
     public void close() {
+      end(noAnswer("closed by the other side"));
+    }
+
+    @Override
+    public void fail(RpcFailure failure) {
+      end(this == client ? noAnswer("closed by the other side") : failure);
+    }
+
+    private void end(RpcFailure reason) {
       if (closed || !life.isAlive()) {
         return;
       }
@@ -76,7 +85,7 @@ final class SimStream {
           ByteString.EMPTY,
           () -> {
             if (!breaks()) {
-              peer.over(noAnswer("closed by the other side"));
+              peer.over(reason);
             }
           });
     }

@@ -49,6 +49,9 @@ final class Switchboard implements RpcServer {
   /** Plain calls that one node passes on to another, as the bytes they came in. */
   private static final String PASSED_ON = "flotilla.internal.v1.Kv/Execute";
 
+  /** Reflection lists only the services of this package. */
+  private static final String PUBLIC_PACKAGE = "flotilla.v1";
+
   private static final Set<String> KNOWN = known();
 
   private final Map<String, RpcHandler> handlers = new ConcurrentHashMap<>();
@@ -69,12 +72,16 @@ final class Switchboard implements RpcServer {
   /** Makes {@code port} answer every declared method from here. */
   void connect(GrpcServerHost port) {
     for (FileDescriptor file : FILES) {
-      port.describe(file);
+      if (file.getPackage().equals(PUBLIC_PACKAGE)) {
+        port.describe(file);
+      }
       for (ServiceDescriptor service : file.getServices()) {
         service.getMethods().forEach(method -> connect(port, method));
       }
     }
     port.bind(PASSED_ON, this::handle);
+    port.offer(this::serves);
+    port.reflect();
   }
 
   private void connect(GrpcServerHost port, MethodDescriptor method) {
@@ -105,12 +112,19 @@ final class Switchboard implements RpcServer {
     return method.getService().getFullName() + "/" + method.getName();
   }
 
+  private boolean serves(String service) {
+    return handlers.keySet().stream().anyMatch(method -> method.startsWith(service + "/"));
+  }
+
+  private static RpcFailure notServed(String method) {
+    return new RpcFailure(
+        RpcFailure.Code.UNAVAILABLE, "this node does not serve " + method + " now");
+  }
+
   private void handle(Call call, RpcReply reply) {
     RpcHandler handler = handlers.get(call.method());
     if (handler == null) {
-      reply.fail(
-          new RpcFailure(
-              RpcFailure.Code.UNAVAILABLE, "this node does not serve " + call.method() + " now"));
+      reply.fail(notServed(call.method()));
     } else {
       handler.handle(call, reply);
     }
@@ -119,7 +133,7 @@ final class Switchboard implements RpcServer {
   private RpcStream.Listener accept(String method, RpcStream stream) {
     StreamHandler handler = streams.get(method);
     if (handler == null) {
-      stream.close();
+      stream.fail(notServed(method));
       return Deaf.LISTENER;
     }
     return handler.accept(stream);

@@ -69,7 +69,7 @@ final class WatchStream implements RpcStream.Listener {
       // Closed below, like any other frame that is not the one request.
     }
     isClosed = true;
-    stream.close();
+    stream.fail(Failures.invalid("Watch takes one request, with after_version below 2^63"));
   }
 
   private void poll() {

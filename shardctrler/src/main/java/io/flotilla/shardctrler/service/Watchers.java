@@ -46,7 +46,9 @@ final class Watchers {
 
   /** Answers as soon as there is a map after {@code after}, or without a map in the end. */
   void await(long after, long remainingNanos, RpcReply reply) {
-    if (version.getAsLong() > after) {
+    if (after < 0) {
+      reply.fail(Failures.invalid("after_version must be below 2^63"));
+    } else if (version.getAsLong() > after) {
       reply.answer(latest());
     } else if (waiting.size() >= WAITING_MAX) {
       reply.fail(Failures.busy("too many watchers"));

@@ -10,12 +10,16 @@ import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.ArrayDeque;
-import java.util.TreeSet;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The batched stream of one client: one hand-over to the loop for each frame that comes, one frame
  * back for all answers of a turn. Frames are parsed on the transport's thread, everything else
  * belongs to the loop.
+ *
+ * <p>After a half-close or a malformed frame, the stream ends once every earlier operation has its
+ * outcome.
  */
 final class BatchConnection implements RpcStream.Listener {
   private static final int UNANSWERED_MAX = 65_536;
@@ -32,8 +36,11 @@ final class BatchConnection implements RpcStream.Listener {
   private final Operations operations;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
 
-  /** Scans under way, by the number of their call; one that is taken out is cancelled. */
-  private final TreeSet<Long> scans = new TreeSet<>();
+  /** Scans under way, by call number. Of several with one number, the last can be cancelled. */
+  private final TreeMap<Long, ScanCaller> scans = new TreeMap<>();
+
+  /** Ends the stream after the last outcome; present once no more requests are taken. */
+  private Optional<Runnable> end = Optional.empty();
 
   private long outboxBytes;
   private int unanswered;
@@ -57,8 +64,15 @@ final class BatchConnection implements RpcStream.Listener {
           });
     } catch (InvalidProtocolBufferException malformed) {
       taken.run();
-      stream.close();
+      RpcFailure failure = new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
+      loop.execute(() -> drain(() -> stream.fail(failure)));
     }
+  }
+
+  @Override
+  public boolean onHalfClosed() {
+    loop.execute(() -> drain(stream::close));
+    return true;
   }
 
   @Override
@@ -71,13 +85,27 @@ final class BatchConnection implements RpcStream.Listener {
     loop.execute(
         () -> {
           isClosed = true;
-          scans.clear();
           outbox.clear();
         });
   }
 
+  private void drain(Runnable then) {
+    if (end.isEmpty()) {
+      end = Optional.of(then);
+      flush();
+    }
+  }
+
   private void take(BatchRequest request) {
-    request.getCancelledList().forEach(scans::remove);
+    if (end.isPresent()) {
+      return;
+    }
+    for (long call : request.getCancelledList()) {
+      ScanCaller scan = scans.get(call);
+      if (scan != null) {
+        scan.isCancelled = true;
+      }
+    }
     long now = loop.nanoTime();
     for (Operation operation : request.getOperationsList()) {
       if (unanswered >= UNANSWERED_MAX) {
@@ -95,20 +123,9 @@ final class BatchConnection implements RpcStream.Listener {
     if (!operation.hasScan()) {
       return this::answered;
     }
-    long call = operation.getCall();
-    scans.add(call);
-    return new Caller() {
-      @Override
-      public void answer(Outcome outcome) {
-        scans.remove(call);
-        answered(outcome);
-      }
-
-      @Override
-      public boolean isGone() {
-        return !scans.contains(call);
-      }
-    };
+    ScanCaller scan = new ScanCaller();
+    scans.put(operation.getCall(), scan);
+    return scan;
   }
 
   private void answered(Outcome outcome) {
@@ -127,7 +144,8 @@ final class BatchConnection implements RpcStream.Listener {
       // A client that does not read must not cost the node its memory.
       isClosed = true;
       outbox.clear();
-      stream.close();
+      stream.fail(
+          new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "the caller does not read its outcomes"));
     } else if (!isFlushQueued) {
       isFlushQueued = true;
       loop.execute(this::flush);
@@ -159,6 +177,25 @@ final class BatchConnection implements RpcStream.Listener {
       }
       outboxBytes -= bytes;
       stream.send(frame.build().toByteString());
+    }
+    if (end.isPresent() && !isClosed && unanswered == 0 && outbox.isEmpty()) {
+      isClosed = true;
+      end.get().run();
+    }
+  }
+
+  private final class ScanCaller implements Caller {
+    private boolean isCancelled;
+
+    @Override
+    public void answer(Outcome outcome) {
+      scans.remove(outcome.getCall(), this);
+      answered(outcome);
+    }
+
+    @Override
+    public boolean isGone() {
+      return isCancelled || isClosed;
     }
   }
 }

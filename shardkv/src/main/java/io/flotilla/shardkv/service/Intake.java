@@ -25,13 +25,19 @@ final class Intake {
 
   /** Why {@code operation} cannot be served by anybody; empty if it can. */
   static Optional<String> problemOf(Operation operation, int shardCount) {
+    if (operation.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
+      return Optional.of("the operation has no request that this release knows");
+    }
     if (operation.getShardCount() != shardCount) {
       return Optional.of(
-          "the cluster has " + shardCount + " shards, not " + operation.getShardCount());
+          "shard_count must be "
+              + shardCount
+              + ", not "
+              + Integer.toUnsignedString(operation.getShardCount()));
     }
     int shard = operation.getShard();
     if (shard < 0 || shard >= shardCount) {
-      return Optional.of("shard " + shard + " of " + shardCount);
+      return Optional.of("there is no shard " + Integer.toUnsignedString(shard));
     }
     if (operation.hasScan()) {
       return scanProblem(operation, shardCount);
@@ -50,6 +56,13 @@ final class Intake {
     if (operation.hasPutIfVersion() && operation.getPutIfVersion().getVersion() < 0) {
       // On the wire it is unsigned; no counter will ever come that far.
       return Optional.of("a version is at most " + Long.MAX_VALUE);
+    }
+    if (operation.hasCompareAndSet() && !hasExpectation(operation.getCompareAndSet())) {
+      return Optional.of(
+          "CompareAndSet needs 'present' with the expected value, or 'absent: true'");
+    }
+    if (operation.hasGet() && operation.getGet().getLevel() == GetRequest.Level.UNRECOGNIZED) {
+      return Optional.of("there is no read level " + operation.getGet().getLevelValue());
     }
     return opProblem(operation);
   }
@@ -87,6 +100,10 @@ final class Intake {
     };
   }
 
+  private static boolean hasExpectation(CompareAndSetRequest request) {
+    return request.hasPresent() || request.getAbsent();
+  }
+
   private static Optional<String> scanProblem(Operation operation, int shardCount) {
     int limit = operation.getScan().getLimit();
     if (limit < 1 || limit > SCAN_ROWS_MAX) {
@@ -98,6 +115,9 @@ final class Intake {
             Math.max(operation.getScan().getAfter().size(), operation.getScan().getTo().size()));
     if (keyBytes > Limits.KEY_BYTES_MAX + 1) {
       return Optional.of("a scan's prefix and ends are no longer than keys");
+    }
+    if (operation.getScan().getShardsCount() == 0) {
+      return Optional.of("a scan in a Batch must list its shards");
     }
     if (operation.getScan().getShardsCount() > shardCount) {
       return Optional.of("more shards than there are");

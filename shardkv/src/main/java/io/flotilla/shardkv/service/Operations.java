@@ -109,8 +109,9 @@ public final class Operations {
     Optional<String> problem = Intake.problemOf(request, map.get().shardCount());
     if (problem.isPresent()) {
       operation.complete(Refusals.invalid(problem.get()));
-    } else if (request.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
-      operation.complete(Refusals.invalid("an operation this version does not know"));
+    } else if (request.getGroup() < 1) {
+      operation.complete(
+          Refusals.invalid("there is no group " + Integer.toUnsignedString(request.getGroup())));
     } else {
       if (!request.hasScan()) { // A scan is of all shards of a group alike.
         traffic.count(request.getShard());
@@ -154,7 +155,10 @@ public final class Operations {
     } else if (!group.isLedHere()) {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
     } else if (operation.deadlineNanos() <= loop.nanoTime()) {
-      operation.complete(Refusals.outOfTime());
+      operation.complete(
+          operation.request().getRemainingNanos() > 0
+              ? Refusals.outOfTime()
+              : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
     } else if (isServedOrHandled(group, operation)) {
       if (Intake.isRead(operation.request())) {
         read(group, operation);

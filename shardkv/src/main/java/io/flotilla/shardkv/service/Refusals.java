@@ -34,7 +34,7 @@ final class Refusals {
   }
 
   static Outcome outOfTime() {
-    return of(Refusal.Code.UNAVAILABLE, "its time ran out before it was proposed");
+    return of(Refusal.Code.UNAVAILABLE, "deadline exceeded; nothing was changed");
   }
 
   static Outcome unavailable(String message) {

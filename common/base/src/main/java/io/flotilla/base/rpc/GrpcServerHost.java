@@ -5,10 +5,12 @@ import io.flotilla.base.check.Check;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.net.BindException;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * One listening port: the methods bound to it, and gRPC's standard health service.
@@ -40,6 +43,9 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private final TreeMap<String, StreamHandler> streamHandlers = new TreeMap<>();
   private final List<FileDescriptor> files = new ArrayList<>();
   private final HealthStatusManager health = new HealthStatusManager();
+  private Predicate<String> isOffered = service -> true;
+  private List<String> services = List.of();
+  private boolean isServing;
   private boolean reflecting;
   private Optional<Server> server = Optional.empty();
 
@@ -84,6 +90,11 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     reflecting = true;
   }
 
+  /** Says by full name which services can be healthy here; by default all that are bound. */
+  public synchronized void offer(Predicate<String> offered) {
+    isOffered = offered;
+  }
+
   /**
    * Opens the port.
    *
@@ -92,10 +103,13 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   public void open() throws IOException {
     Check.that(server.isEmpty(), "a host opens once");
     NettyServerBuilder builder = builder();
-    new ByteServices(limits, files).build(handlers, streamHandlers).forEach(builder::addService);
+    List<ServerServiceDefinition> bound =
+        new ByteServices(limits, files).build(handlers, streamHandlers);
+    builder.addServices(bound);
+    reportHealthOf(bound);
     builder.addService(health.getHealthService());
     if (reflecting) {
-      builder.addService(ProtoReflectionServiceV1.newInstance());
+      addReflection(builder);
     }
     try {
       server = Optional.of(builder.build().start());
@@ -109,11 +123,13 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     return host + ":" + server.orElseThrow().getPort();
   }
 
-  /** What the health service answers; at first false. Any thread. */
-  public void serving(boolean serving) {
-    health.setStatus(
-        HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-        serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  /**
+   * What the health service answers, for the server and each service; at first false. Any thread.
+   */
+  public synchronized void serving(boolean serving) {
+    isServing = serving;
+    report(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, serving);
+    services.forEach(service -> report(service, serving && isOffered.test(service)));
   }
 
   /** Stops accepting, gives calls under way a moment, then breaks them. Never blocks for long. */
@@ -136,6 +152,22 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
           running.shutdownNow();
           awaitEnd(running);
         });
+  }
+
+  private synchronized void reportHealthOf(List<ServerServiceDefinition> bound) {
+    services = bound.stream().map(each -> each.getServiceDescriptor().getName()).toList();
+    serving(isServing);
+  }
+
+  private void report(String service, boolean serving) {
+    health.setStatus(service, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  /** Older tools speak only the deprecated v1alpha protocol. */
+  @SuppressWarnings("deprecation")
+  private static void addReflection(NettyServerBuilder builder) {
+    builder.addService(ProtoReflectionServiceV1.newInstance());
+    builder.addService(ProtoReflectionService.newInstance());
   }
 
   private static void awaitEnd(Server running) {

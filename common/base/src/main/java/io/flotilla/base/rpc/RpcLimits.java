@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
  * @param messageBytesMax largest message taken or sent
  * @param metadataBytesMax largest set of headers taken
  * @param callsPerConnectionMax calls and streams open at once on one connection
- * @param resetsMax streams a peer may reset within 30 s before its connection is closed
+ * @param resetsMax streams a peer may reset within 30 s before its connection is closed. Every
+ *     cancelled or timed-out call is a reset, so the default allows all calls of a connection to
+ *     time out 30 times a second
  * @param handshakeNanos how long a new connection may take to speak HTTP/2
  * @param keepAliveNanos silence after which the other side is asked for a sign of life; the library
  *     never asks more often than every 10 s
@@ -37,7 +39,7 @@ public record RpcLimits(
           (4 << 20) + (64 << 10),
           16 << 10,
           1_024,
-          1_000,
+          1_000_000,
           TimeUnit.SECONDS.toNanos(10),
           TimeUnit.SECONDS.toNanos(10),
           TimeUnit.SECONDS.toNanos(5),

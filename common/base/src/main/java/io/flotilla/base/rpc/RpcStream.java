@@ -20,6 +20,11 @@ public interface RpcStream {
    */
   void close();
 
+  /** Like {@link #close}, but a server's caller gets {@code failure} as the status of its call. */
+  default void fail(RpcFailure failure) {
+    close();
+  }
+
   /** What a stream tells its owner, on a transport thread, one call at a time. */
   interface Listener {
     /**
@@ -30,6 +35,15 @@ public interface RpcStream {
 
     /** {@link RpcStream#isReady} turned from false to true. */
     void onReady();
+
+    /**
+     * The caller has sent its last frame and may still be listening. Only a server hears this.
+     *
+     * @return true if the listener will close the stream after its last answer; false ends it now
+     */
+    default boolean onHalfClosed() {
+      return false;
+    }
 
     /** The stream is over; nothing follows. Frames sent and not answered may have been received. */
     void onClosed(RpcFailure reason);

@@ -5,11 +5,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import java.util.Optional;
 
 /** The accepting side of a stream; see {@link BoundedStream} for its threads. */
 final class ServerStream extends BoundedStream {
   private final ServerCall<ByteString, ByteString> call;
   private volatile boolean isCancelled;
+  private volatile Optional<RpcFailure> failure = Optional.empty();
 
   private ServerStream(ServerCall<ByteString, ByteString> call, RpcLimits limits) {
     super(limits);
@@ -34,6 +36,12 @@ final class ServerStream extends BoundedStream {
   }
 
   @Override
+  public void fail(RpcFailure reason) {
+    failure = Optional.of(reason);
+    close();
+  }
+
+  @Override
   boolean callIsReady() {
     return call.isReady();
   }
@@ -52,7 +60,9 @@ final class ServerStream extends BoundedStream {
   @Override
   void finish() {
     if (!isCancelled) {
-      call.close(Status.OK, new Metadata());
+      call.close(
+          failure.map(FailureStatus::status).orElse(Status.OK),
+          failure.map(FailureStatus::trailers).orElseGet(Metadata::new));
     }
   }
 
@@ -91,8 +101,12 @@ final class ServerStream extends BoundedStream {
 
     @Override
     public void onHalfClose() {
-      // Whoever closes without a question will never get an answer either.
-      if (!asksOnce || !hasAsked) {
+      if (asksOnce && !hasAsked) {
+        failure =
+            Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "the request is missing"));
+      }
+      boolean staysOpen = asksOnce ? hasAsked : isListening() && listener.onHalfClosed();
+      if (!staysOpen) {
         over("closed by the other side");
       }
     }

@@ -141,6 +141,26 @@ public abstract class RpcStreamContract {
   }
 
   @Test
+  void aServerThatFailsAStreamGivesItsReasonAfterItsLastFrame() {
+    RpcFailure reason = new RpcFailure(Code.UNAVAILABLE, "not now");
+    Ear client = new Ear();
+    String address =
+        serve(
+            s ->
+                s.bindStream(
+                    METHOD,
+                    stream -> {
+                      stream.send(frame(1));
+                      stream.fail(reason);
+                      return new Ear();
+                    }));
+    rpc().open(address, METHOD, client);
+    await(() -> !client.closes.isEmpty());
+    assertThat(client.frames).containsExactly(frame(1));
+    assertThat(client.closes).containsExactly(reason);
+  }
+
+  @Test
   void aStreamToNobodyClosesUnsent() {
     Ear client = new Ear();
     RpcStream stream = rpc().open(deadAddress(), METHOD, client);

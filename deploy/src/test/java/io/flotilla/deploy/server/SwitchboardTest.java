@@ -1,0 +1,78 @@
+package io.flotilla.deploy.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.base.rpc.GrpcServerHost;
+import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.v1.QueryResponse;
+import io.flotilla.v1.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A port whose node serves only some of the declared methods. */
+final class SwitchboardTest {
+  private final GrpcServerHost port = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
+  private ManagedChannel channel;
+
+  @BeforeEach
+  void open() throws IOException {
+    Switchboard switchboard = new Switchboard();
+    switchboard.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
+    switchboard.connect(port);
+    port.open();
+    channel = NettyChannelBuilder.forTarget(port.address()).usePlaintext().build();
+  }
+
+  @AfterEach
+  void close() {
+    channel.shutdownNow();
+    port.kill();
+  }
+
+  @Test
+  void aStreamThatIsNotServedIsUnavailable() {
+    var watch =
+        MethodDescriptor.newBuilder(
+                ProtoUtils.marshaller(WatchRequest.getDefaultInstance()),
+                ProtoUtils.marshaller(QueryResponse.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName("flotilla.v1.Controller/Watch")
+            .build();
+    var maps =
+        ClientCalls.blockingServerStreamingCall(
+            channel,
+            watch,
+            CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES),
+            WatchRequest.getDefaultInstance());
+    assertThatThrownBy(maps::hasNext)
+        .hasMessageStartingWith("UNAVAILABLE: this node does not serve");
+  }
+
+  @Test
+  void aServiceIsHealthyOnlyWhereItIsServed() {
+    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.NOT_SERVING);
+    port.serving(true);
+    assertThat(health("flotilla.v1.Controller")).isEqualTo(ServingStatus.SERVING);
+    assertThat(health("flotilla.v1.Kv")).isEqualTo(ServingStatus.NOT_SERVING);
+  }
+
+  private ServingStatus health(String service) {
+    return HealthGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(1, TimeUnit.MINUTES)
+        .check(HealthCheckRequest.newBuilder().setService(service).build())
+        .getStatus();
+  }
+}
