@@ -316,8 +316,9 @@ final class Calls {
   /** Took too long. If it is still queued it never leaves; else its answer may still come. */
   private void giveUp(Attempt attempt) {
     awaited.remove(attempt);
-    if (attempt.call.isScan()) {
-      attempt.stream.forget(attempt); // Or both would be done.
+    if (attempt.call.isScan() && attempt.call.isRepetition(attempt)) {
+      // The first scan at a node goes on, or a slow page would never arrive. Copies only add load.
+      attempt.stream.forget(attempt);
       attempt.call.over(attempt);
     } else if (attempt.stream.withdraw(attempt)) {
       attempt.call.over(attempt);

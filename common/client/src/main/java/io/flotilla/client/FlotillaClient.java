@@ -9,6 +9,8 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,9 +177,27 @@ public final class FlotillaClient implements AutoCloseable {
    */
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
-    CompletableFuture<ScanPage> page = new CompletableFuture<>();
+    return scan(
+        ScanRequest.newBuilder()
+            .setPrefix(prefix)
+            .setAfter(token.orElse(ByteString.EMPTY))
+            .setLimit(limit)
+            .build(),
+        ScanRows::page);
+  }
+
+  /**
+   * One page of a scan with the options of the unary {@code Scan} call: an upper bound, and keys
+   * without values. While the response has {@code more}, the next page begins after its last key.
+   */
+  public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+    return scan(request, rows -> rows.response(router.map().orElseThrow().shardCount()));
+  }
+
+  private <T> CompletableFuture<T> scan(ScanRequest request, Function<ScanRows, T> result) {
+    CompletableFuture<T> page = new CompletableFuture<>();
     try {
-      Requests.checkScan(prefix, limit, token.orElse(ByteString.EMPTY));
+      Requests.checkScan(request);
       enter(0);
     } catch (FlotillaException invalid) {
       page.completeExceptionally(invalid);
@@ -186,9 +206,10 @@ public final class FlotillaClient implements AutoCloseable {
     long deadline = seams.loop().nanoTime() + deadlineNanos;
     Scan scan =
         new Scan(
-            new Scan.Request(prefix, token.orElse(ByteString.EMPTY), limit, deadline),
+            new Scan.Request(request, deadline),
             new Scan.Surroundings(seams, router, watch, calls),
             page,
+            rows -> page.complete(result.apply(rows)),
             this::over);
     scanInbox.add(scan);
     var unused =

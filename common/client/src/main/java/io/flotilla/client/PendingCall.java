@@ -128,6 +128,11 @@ final class PendingCall extends DueHeap.Entry {
     return List.of(open.remove(0));
   }
 
+  /** Whether an earlier attempt is still open on the same stream. */
+  boolean isRepetition(Attempt attempt) {
+    return open.stream().anyMatch(other -> other.stream == attempt.stream && other.id < attempt.id);
+  }
+
   /** The attempt of which nothing has left yet, if there is one. */
   Optional<Attempt> queued() {
     return open.stream().filter(Attempt::isQueued).findFirst();

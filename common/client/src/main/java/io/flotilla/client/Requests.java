@@ -9,6 +9,7 @@ import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.ScanRequest;
 import java.util.Optional;
 
 /**
@@ -67,14 +68,20 @@ final class Requests {
             PutIfVersionRequest.newBuilder().setKey(key).setValue(value).setVersion(version));
   }
 
-  static void checkScan(ByteString prefix, int limit, ByteString after) {
-    if (prefix.size() > KEY_BYTES_MAX) {
+  static void checkScan(ScanRequest scan) {
+    if (scan.getShardsCount() > 0) {
+      throw invalid("shards are for scans in a Batch");
+    }
+    if (scan.getTo().size() > KEY_BYTES_MAX + 1) {
+      throw invalid("the end of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");
+    }
+    if (scan.getPrefix().size() > KEY_BYTES_MAX) {
       throw invalid("a prefix has at most " + KEY_BYTES_MAX + " bytes");
     }
-    if (after.size() > KEY_BYTES_MAX) {
+    if (scan.getAfter().size() > KEY_BYTES_MAX) {
       throw invalid("a token is the key of a row, which has at most " + KEY_BYTES_MAX + " bytes");
     }
-    if (limit < 1 || limit > SCAN_ROWS_MAX) {
+    if (scan.getLimit() < 1 || scan.getLimit() > SCAN_ROWS_MAX) {
       throw invalid("a scan's limit is 1 to " + SCAN_ROWS_MAX);
     }
   }

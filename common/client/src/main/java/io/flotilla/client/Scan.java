@@ -27,7 +27,11 @@ final class Scan {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /** What is asked for. */
-  record Request(ByteString prefix, ByteString after, int limit, long deadlineNanos) {}
+  record Request(ScanRequest scan, long deadlineNanos) {
+    boolean isForKeys() {
+      return scan.hasValueBytes() && scan.getValueBytes() == 0;
+    }
+  }
 
   /** What a scan works with. */
   record Surroundings(ClientSeams seams, ShardRouter router, MapWatch watch, Calls calls) {}
@@ -35,7 +39,8 @@ final class Scan {
   private final Request request;
   private final Surroundings client;
   private final Backoff backoff;
-  private final CompletableFuture<ScanPage> page;
+  private final CompletableFuture<?> page;
+  private final Consumer<ScanRows> onRows;
   private final Consumer<Scan> onOver;
   private final TreeSet<Integer> missing = new TreeSet<>();
   private ScanRows rows;
@@ -46,19 +51,22 @@ final class Scan {
   private boolean isOver;
 
   /**
+   * @param onRows completes {@code page}
    * @param onOver hears once that the page is complete or has failed
    */
   Scan(
       Request request,
       Surroundings client,
-      CompletableFuture<ScanPage> page,
+      CompletableFuture<?> page,
+      Consumer<ScanRows> onRows,
       Consumer<Scan> onOver) {
     this.request = request;
     this.client = client;
     this.backoff = new Backoff(client.seams().random());
     this.page = page;
+    this.onRows = onRows;
     this.onOver = onOver;
-    this.rows = new ScanRows(request.limit());
+    this.rows = new ScanRows(request.scan());
   }
 
   /** Begins as soon as there is a map. */
@@ -67,7 +75,7 @@ final class Scan {
       later(this::start);
       return;
     }
-    rows = new ScanRows(request.limit());
+    rows = new ScanRows(request.scan());
     wantsAllValues = false;
     for (int shard = 0; shard < shardCount(); shard++) {
       missing.add(shard);
@@ -109,9 +117,10 @@ final class Scan {
     }
     asked.clear();
     underWay = byOwner.size();
-    boolean isWhole = wantsAllValues || underWay == 1;
     ScanRequest.Builder scan = scan();
-    if (!isWhole) {
+    if (request.isForKeys()) {
+      scan.setValueBytes(0);
+    } else if (underWay > 1 && !wantsAllValues) {
       scan.setValueBytes(ScanRows.BYTES_MAX / underWay);
     }
     byOwner.values().forEach(shards -> ask(scan, shards));
@@ -122,11 +131,7 @@ final class Scan {
   }
 
   private ScanRequest.Builder scan() {
-    ScanRequest.Builder scan =
-        ScanRequest.newBuilder()
-            .setPrefix(request.prefix())
-            .setAfter(request.after())
-            .setLimit(request.limit());
+    ScanRequest.Builder scan = request.scan().toBuilder().clearValueBytes();
     rows.end().ifPresent(end -> scan.setTo(end.concat(ZERO)));
     return scan;
   }
@@ -169,7 +174,7 @@ final class Scan {
   }
 
   private void merged() {
-    List<ByteString> keys = rows.endWithValues();
+    List<ByteString> keys = request.isForKeys() ? List.of() : rows.endWithValues();
     if (!keys.isEmpty()) {
       wantsAllValues = true;
       keys.forEach(key -> missing.add(KeySlot.shard(key, shardCount())));
@@ -185,7 +190,7 @@ final class Scan {
   private void finish() {
     isOver = true;
     onOver.accept(this);
-    page.complete(rows.page());
+    onRows.accept(rows);
   }
 
   private void later(Runnable step) {

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * What the owners of shards have said of one page, merged. An owner that had more rows than it sent
@@ -22,12 +24,12 @@ final class ScanRows {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
-  private final int limit;
+  private final ScanRequest request;
   private final TreeMap<ByteString, KeyValue> rows = new TreeMap<>(ORDER);
   private Optional<ByteString> end = Optional.empty();
 
-  ScanRows(int limit) {
-    this.limit = limit;
+  ScanRows(ScanRequest request) {
+    this.request = request;
   }
 
   /** The last key that the page says something about; empty if it says something about all. */
@@ -41,16 +43,19 @@ final class ScanRows {
 
   /** Adds what one owner holds. */
   void add(ScanResponse response) {
+    boolean hasMore = response.getMore();
     for (KeyValue row : response.getRowsList()) {
-      if (end.isEmpty() || ORDER.compare(row.getKey(), end.get()) <= 0) {
+      if (!request.getTo().isEmpty() && ORDER.compare(row.getKey(), request.getTo()) >= 0) {
+        hasMore = false; // Servers of release 0.1.0 ignore the upper bound.
+      } else if (end.isEmpty() || ORDER.compare(row.getKey(), end.get()) <= 0) {
         rows.put(row.getKey(), row);
       }
     }
-    if (response.getMore() && response.getRowsCount() > 0) {
+    if (hasMore && response.getRowsCount() > 0) {
       endAt(response.getRows(response.getRowsCount() - 1).getKey());
     }
-    if (rows.size() > limit) {
-      endAt(keyAt(limit));
+    if (rows.size() > request.getLimit()) {
+      endAt(keyAt(request.getLimit()));
     }
   }
 
@@ -94,6 +99,28 @@ final class ScanRows {
           new ScanPage.Row(row.getKey(), new VersionedValue(row.getValue(), row.getVersion())));
     }
     return new ScanPage(page, end);
+  }
+
+  /** The page as one message, with the values that the request has room for. */
+  ScanResponse response(int shardCount) {
+    ScanResponse.Builder response = ScanResponse.newBuilder().setMore(end.isPresent());
+    IntStream.range(0, shardCount).forEach(response::addCovered);
+    long room =
+        request.hasValueBytes() ? Integer.toUnsignedLong(request.getValueBytes()) : Long.MAX_VALUE;
+    long bytes = 0;
+    for (KeyValue row : rows.values()) {
+      room -= row.getValue().size();
+      KeyValue sent =
+          room >= 0 || isMissing(row)
+              ? row
+              : row.toBuilder().clearValue().setOmittedBytes(row.getValue().size()).build();
+      bytes += (long) sent.getKey().size() + sent.getValue().size();
+      if (bytes > BYTES_MAX && response.getRowsCount() > 0) {
+        return response.setMore(true).build();
+      }
+      response.addRows(sent);
+    }
+    return response.build();
   }
 
   /** Nothing is known of what lies beyond {@code key}, or it is for another page. */

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -174,6 +177,56 @@ final class ScanTest {
     assertThat(page).isNotDone();
     cluster.simulation.runFor(SECOND + SECOND / 20);
     assertThat(page).isCompletedExceptionally();
+  }
+
+  @Test
+  void aScanWaitsWhileNoShardHasAnOwner() {
+    FakeCluster cluster = new FakeCluster(1, 1);
+    cluster.rows.put(text("k"), VALUE);
+    Arrays.fill(cluster.owners, 0);
+    cluster.publish();
+    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    cluster.simulation.runFor(SECOND);
+    assertThat(page).isNotDone();
+    Arrays.fill(cluster.owners, 1);
+    cluster.publish();
+    assertThat(cluster.await(page).join().rows()).hasSize(1);
+  }
+
+  @Test
+  void aPageThatTakesSecondsArrivesAndItsRepetitionsAreCancelled() {
+    FakeCluster cluster = new FakeCluster(1, 1);
+    cluster.rows.put(text("k"), VALUE);
+    cluster.script =
+        (node, operation) -> {
+          cluster.delayNanos = node == 1 ? 7 * SECOND : 0;
+          return cluster.serve(node, operation);
+        };
+    CompletableFuture<ScanPage> page = cluster.client().scan(text("k"), 10, Optional.empty());
+    cluster.simulation.runFor(6 * SECOND);
+    assertThat(cluster.received)
+        .filteredOn(
+            each -> each.node() == 1 && !cluster.cancelled.contains(each.operation().getCall()))
+        .hasSizeLessThanOrEqualTo(2);
+    assertThat(cluster.await(page).join().rows()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void keysBelowABoundAreTheSameFromOldAndNewServers(boolean isNew) {
+    FakeCluster cluster = new FakeCluster(1, 3);
+    cluster.isNew = isNew;
+    for (int i = 10; i < 90; i++) {
+      cluster.rows.put(text("k" + i), VALUE);
+    }
+    ScanRequest request =
+        ScanRequest.newBuilder().setLimit(5).setTo(text("k13")).setValueBytes(0).build();
+    ScanResponse page = cluster.await(cluster.client().scan(request)).join();
+    assertThat(page.getRowsList())
+        .hasSize(3)
+        .allMatch(row -> row.getValue().isEmpty() && row.getOmittedBytes() == 1);
+    assertThat(page.getMore()).isFalse();
+    assertThat(cluster.valueBytesSent == 0).isEqualTo(isNew);
   }
 
   @Test

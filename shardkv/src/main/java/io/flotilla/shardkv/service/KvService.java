@@ -54,7 +54,7 @@ public final class KvService {
     bindUnary(server, "Delete", Operation.RequestCase.DELETE);
     bindUnary(server, "CompareAndSet", Operation.RequestCase.COMPARE_AND_SET);
     bindUnary(server, "PutIfVersion", Operation.RequestCase.PUT_IF_VERSION);
-    new PlainScan(loop, operations, scans).bind(server);
+    new PlainScan(loop, scans).bind(server);
     server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
   }
 

@@ -92,7 +92,8 @@ final class Scans {
 
     @Override
     public void lost() {
-      answer.accept(Refusals.notLeader(0)); // Another replica will lead.
+      // If the store is lost, another replica will lead.
+      answer.accept(isGone() ? Refusals.outOfTime() : Refusals.notLeader(0));
     }
   }
 }

@@ -12,15 +12,21 @@ import java.util.Optional;
  * @param unread the keys that were not looked at; empty if all were
  */
 record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
+  /** Keys that one read looks at, deleted ones included. */
+  static final int KEYS_MAX = 4_096;
+
+  /** Bytes of keys and small values that one read brings into memory. */
+  private static final long HELD_BYTES_MAX = 2 << 20;
+
   /** A row and whose it is. */
   record FiledRow(Namespace namespace, ByteString key, StoredRow row) {}
 
   /**
-   * Reads on from the start of {@code range}: as many rows as can be in the page that is asked for,
-   * and no more than {@code keysMax} keys, deleted ones included.
+   * Reads on from the start of {@code range}: rows for so many {@code pages} of the query and one
+   * more, within the bounds of one read.
    */
   static FiledPage read(
-      Checkpoint files, List<Namespace> namespaces, PageQuery query, KeyRange range, int keysMax)
+      Checkpoint files, List<Namespace> namespaces, PageQuery query, KeyRange range, int pages)
       throws StoreDamage {
     NamespacesWalk walk = new NamespacesWalk(range);
     for (Namespace namespace : namespaces) {
@@ -28,14 +34,19 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
     }
     List<FiledRow> rows = new ArrayList<>();
     long bytes = 0;
+    long heldBytes = 0;
     for (int keys = 0; !walk.atEnd(); keys++) {
-      if (keys >= keysMax || rows.size() >= query.rowsMax() || bytes >= query.bytesMax()) {
+      boolean isEnough =
+          rows.size() > (long) pages * query.rowsMax()
+              || (rows.size() > 1 && bytes / pages > query.bytesMax());
+      if (isEnough || keys >= KEYS_MAX || heldBytes >= HELD_BYTES_MAX) {
         return new FiledPage(rows, Optional.of(new KeyRange(walk.key(), range.to())));
       }
       if (walk.row().isPresent()) {
         StoredRow row = walk.row().get();
         rows.add(new FiledRow(walk.namespace(), walk.key(), row));
         bytes += query.bytesOf(walk.key(), row);
+        heldBytes += walk.key().size() + row.row().value().size();
       }
       walk.advance();
     }

@@ -50,10 +50,6 @@ final class PageCut {
     return true;
   }
 
-  boolean isEmpty() {
-    return taken.isEmpty();
-  }
-
   /** Whether {@link #rows} has to look into files. */
   boolean isElsewhere() {
     return taken.stream().anyMatch(Taken::isElsewhere);

@@ -11,15 +11,13 @@ import java.util.Optional;
  * large values of the rows that are sent. In between one step of the group's loop decides which
  * rows these are, from what files and memory have together: so all of a page is of one moment.
  *
- * <p>That step may come to nothing, if all that was read from files has been deleted since; then
+ * <p>If that step cannot fill the page, for example because rows in files have been deleted since,
  * more is read. What was passed over stays so: memory has the say about those keys until there is
  * another checkpoint, with which the page begins anew. Owned by the loop.
  */
 final class PageRun {
-  /** Keys read from files at once, at first and at most. */
-  private static final int KEYS_MIN = 256;
-
-  private static final int KEYS_MAX = 4_096;
+  /** By how much each read of files is larger than the one before. */
+  private static final int GROWTH = 4;
 
   /** Keys of rows in memory that are put in order in one turn of the loop. */
   private static final int ORDERED_MAX = 1_024;
@@ -33,7 +31,7 @@ final class PageRun {
   private final List<FiledRow> filed = new ArrayList<>();
   private Optional<KeyRange> unread = Optional.empty();
   private Checkpoint view = Checkpoint.NONE;
-  private int keysMax = KEYS_MIN;
+  private int pagesToRead = 1;
 
   PageRun(
       EventLoop loop,
@@ -64,10 +62,10 @@ final class PageRun {
     }
     Checkpoint from = view;
     KeyRange range = unread.get();
-    int keys = keysMax;
-    keysMax = Math.min(KEYS_MAX, 2 * keysMax);
+    int pages = pagesToRead;
+    pagesToRead = Math.min(FiledPage.KEYS_MAX, GROWTH * pages);
     files.look(
-        () -> FiledPage.read(from, namespaces, query, range, keys),
+        () -> FiledPage.read(from, namespaces, query, range, pages),
         new Heard<FiledPage>() {
           @Override
           public void found(FiledPage page) {
@@ -107,9 +105,8 @@ final class PageRun {
 
   private void cut() throws StoreDamage {
     PageCut page = new PageCut(query);
-    boolean isFull = !merge(page);
-    boolean hasMore = isFull || unread.isPresent();
-    if (page.isEmpty() && hasMore) {
+    boolean hasMore = !merge(page);
+    if (!hasMore && unread.isPresent()) {
       readOn();
     } else if (page.isElsewhere()) {
       files.look(

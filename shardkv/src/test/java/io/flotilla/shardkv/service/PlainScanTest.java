@@ -80,7 +80,7 @@ class PlainScanTest {
     List<String> found = new ArrayList<>();
     ByteString after = ByteString.EMPTY;
     do {
-      ScanResponse page = scan(after);
+      ScanResponse page = scan(ScanRequest.newBuilder().setAfter(after));
       assertThat(page.getSerializedSize()).isLessThan(MESSAGE_BYTES_MAX);
       page.getRowsList().stream()
           .map(KeyValue::getKey)
@@ -91,12 +91,51 @@ class PlainScanTest {
     assertThat(found).hasSize(3 * GROUPS).isSorted().doesNotHaveDuplicates();
   }
 
-  private ScanResponse scan(ByteString after) {
+  @Test
+  void aScanEndsBeforeItsUpperBound() {
+    fill(10);
+    ScanResponse page = scan(ScanRequest.newBuilder().setTo(ByteString.copyFromUtf8("k3")));
+    assertThat(page.getRowsList())
+        .extracting(row -> row.getKey().toStringUtf8())
+        .containsExactly("k0", "k1", "k2");
+    assertThat(page.getMore()).isFalse();
+  }
+
+  @Test
+  void keysAloneFitOnePageHoweverLargeTheirValues() {
+    fill(1 << 20);
+    assertThat(scan(ScanRequest.newBuilder().setValueBytes(0)).getRowsList())
+        .extracting(KeyValue::getOmittedBytes)
+        .hasSize(6)
+        .containsOnly(1 << 20);
+  }
+
+  @Test
+  void valuesBeyondTheWantedBytesAreLeftOut() {
+    fill(10);
+    assertThat(scan(ScanRequest.newBuilder().setValueBytes(25)).getRowsList())
+        .extracting(row -> row.getValue().size())
+        .containsExactly(10, 10, 0, 0, 0, 0);
+    assertThat(scan(ScanRequest.newBuilder().setValueBytes(-1)).getRowsList())
+        .extracting(row -> row.getValue().size())
+        .containsOnly(10);
+  }
+
+  private void fill(int valueBytes) {
+    Change put = new Change.Put(ByteString.copyFrom(new byte[valueBytes]));
+    for (int i = 0; i < 6; i++) {
+      ByteString key = ByteString.copyFromUtf8("k" + i);
+      int shard = map.shardOf(key);
+      groups.get(shard).apply(new KvCommand.Mutate(shard, OpId.NONE, key, put));
+    }
+  }
+
+  private ScanResponse scan(ScanRequest.Builder request) {
     int before = pages.size();
     asker.ask(
         ADDRESS,
         "flotilla.v1.Kv/Scan",
-        ScanRequest.newBuilder().setAfter(after).setLimit(100).build().toByteString(),
+        request.setLimit(100).build().toByteString(),
         10_000_000_000L,
         new RpcReply() {
           @Override
