@@ -215,6 +215,18 @@ public final class SimDisk implements Disk {
     used = 0;
   }
 
+  /** A copy of all files as they are now; works on a dead node too. */
+  public DiskImage image() {
+    return new DiskImage(names);
+  }
+
+  /** Replaces all files by those of {@code image}; only while the node is dead. */
+  public void restore(DiskImage image) {
+    wipe();
+    image.copyTo(names);
+    recount();
+  }
+
   /** Paths of all files, sorted; works on a dead node too. */
   public List<String> files() {
     List<String> files = new ArrayList<>();

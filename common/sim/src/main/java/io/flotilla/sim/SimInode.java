@@ -154,6 +154,17 @@ final class SimInode {
     return copy.flip().asReadOnlyBuffer();
   }
 
+  SimInode durableCopy() {
+    SimInode copy = new SimInode(directory);
+    copy.pages =
+        Arrays.stream(pages)
+            .map(page -> page == ZEROS ? ZEROS : page.clone())
+            .toArray(byte[][]::new);
+    copy.size = size;
+    copy.sync();
+    return copy;
+  }
+
   long digest() {
     CRC32C crc = new CRC32C();
     crc.update(snapshot());

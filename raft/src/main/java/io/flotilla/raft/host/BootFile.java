@@ -51,6 +51,11 @@ final class BootFile {
    * @param promiseNanos what is promised from now on
    */
   long next(long promiseNanos) throws DiskException {
+    return next(promiseNanos, 0);
+  }
+
+  /** The same, and larger than {@code used}, even if this file was lost. */
+  long next(long promiseNanos, long used) throws DiskException {
     if (!disk.exists(NAME)) {
       try (DiskFile created = disk.create(NAME)) {
         created.preallocate(2L * SLOT_BYTES);
@@ -67,6 +72,9 @@ final class BootFile {
       // An unreadable slot may have held the number after the known one. Three on, because its
       // successor would be written over the slot that is left.
       long number = Math.min(first, second) == UNREADABLE.number() ? known + 3 : known + 1;
+      while (number <= used) {
+        number += 2; // Stays in its slot.
+      }
       file.write(number % 2 * SLOT_BYTES, record(new Life(number, promiseNanos)));
       file.datasync();
       return number;

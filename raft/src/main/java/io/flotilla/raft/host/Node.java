@@ -1,10 +1,14 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.rollback.HistoryFile;
+import io.flotilla.raft.rollback.HistoryWriter;
+import io.flotilla.raft.rollback.RollbackGuard;
 import io.flotilla.raft.transport.PeerDirectory;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.RefusalLog;
@@ -46,6 +50,9 @@ public final class Node {
   private final PeerDirectory directory = new PeerDirectory();
   private Optional<Disk.Lock> lock = Optional.empty();
   private long boot;
+  private long nonce;
+  private Optional<HistoryFile> history = Optional.empty();
+  private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
   private Optional<Introductions> introductions = Optional.empty();
   private final DirectoryWatch watch;
@@ -62,6 +69,7 @@ public final class Node {
   /** Begins to start; the listener hears how it went. Any thread, once. */
   public void start() {
     long newStore = seams.random().nextLong();
+    nonce = newStore >>> Integer.SIZE;
     seams.fileLoop().execute(() -> openDirectory(newStore));
   }
 
@@ -78,13 +86,15 @@ public final class Node {
           }
         };
     seams.loop().schedule(RESIGN_NANOS_MAX, end);
-    host.ifPresentOrElse(running -> running.resign(end), end);
+    Runnable save = () -> guard.ifPresentOrElse(running -> running.save(end), end);
+    host.ifPresentOrElse(running -> running.resign(save), end);
   }
 
   /** Stops roles and replicas and unlocks the directory; what is durable stays. On the loop. */
   public void stop() {
     isStopped = true;
     watch.stop();
+    guard.ifPresent(RollbackGuard::stop);
     introductions.ifPresent(Introductions::stop);
     if (host.isPresent()) {
       roles.forEach(NodeRole::stop);
@@ -116,8 +126,14 @@ public final class Node {
 
   private void boot(Disk.Lock taken, Identity identity) {
     try {
-      long number = new BootFile(seams.disk()).next(config.raft().promiseNanos());
-      seams.loop().execute(() -> directoryOpen(taken, identity, number));
+      HistoryFile past = HistoryFile.read(seams.disk());
+      if (past.refusal().isPresent()) {
+        taken.close();
+        fail(past.refusal().get());
+        return;
+      }
+      long number = new BootFile(seams.disk()).next(config.raft().promiseNanos(), past.lastStart());
+      seams.loop().execute(() -> directoryOpen(taken, identity, number, past));
     } catch (DiskException failure) {
       fail(reasonOf(failure));
     }
@@ -144,7 +160,8 @@ public final class Node {
     return unborn;
   }
 
-  private void directoryOpen(Disk.Lock taken, Identity identity, long number) {
+  private void directoryOpen(Disk.Lock taken, Identity identity, long number, HistoryFile past) {
+    history = Optional.of(past);
     lock = Optional.of(taken);
     boot = number;
     watch.start();
@@ -247,6 +264,9 @@ public final class Node {
     RaftHost started =
         new RaftHost(identity.node(), seams, config.raft(), log.wal(), links, log.groups());
     host = Optional.of(started);
+    if (config.featureLevel() > FeatureLevel.FIRST) {
+      startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));
+    }
     NodeAccess access =
         new NodeAccess(
             seams,
@@ -265,6 +285,15 @@ public final class Node {
     } catch (StartFailure failure) {
       fail(reasonOf(failure));
     }
+  }
+
+  private void startGuard(GuardedNode node) {
+    HistoryWriter writer =
+        new HistoryWriter(seams.loop(), seams.fileLoop(), seams.meter(), history.orElseThrow());
+    RollbackGuard started = new RollbackGuard(seams.loop(), directory, writer, node);
+    guard = Optional.of(started);
+    node.links().guardWith(started);
+    started.start();
   }
 
   private void healing(WalDamage damage) {
@@ -316,6 +345,7 @@ public final class Node {
   }
 
   private void latch(DiskException failure) {
+    guard.ifPresent(RollbackGuard::stop);
     host.ifPresent(broken -> broken.latch(failure));
     listener.latched(reasonOf(failure));
   }

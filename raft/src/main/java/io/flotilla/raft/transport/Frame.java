@@ -14,12 +14,18 @@ import java.util.Optional;
  *
  * @param header who speaks to whom
  * @param items the messages, in the order they were made
+ * @param stamps the history of both data directories
  */
-public record Frame(FrameHeader header, List<Item> items) {
+public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
   /** First bytes of every frame: a name and the format's version. */
   static final int MAGIC = 0x464c5435; // "FLT5"
 
   private static final int CLUSTER_CHARS_MAX = 256;
+
+  /** A frame without stamps. */
+  public Frame(FrameHeader header, List<Item> items) {
+    this(header, items, Stamps.NONE);
+  }
 
   /**
    * A message in a group.
@@ -54,11 +60,17 @@ public record Frame(FrameHeader header, List<Item> items) {
         return Optional.empty();
       }
       List<Item> items = new ArrayList<>();
+      Stamps stamps = Stamps.NONE;
       while (!in.isAtEnd()) {
         GroupId group = new GroupId(in.readInt32(), in.readInt64());
-        items.add(new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in)));
+        Item item = new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in));
+        if (item.from() == Stamps.NO_REPLICA) {
+          stamps = stamps.with(item);
+        } else {
+          items.add(item);
+        }
       }
-      return Optional.of(new Frame(header, items));
+      return Optional.of(new Frame(header, items, stamps));
     } catch (IOException malformed) {
       return Optional.empty();
     }

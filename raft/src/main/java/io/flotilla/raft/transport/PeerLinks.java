@@ -37,6 +37,7 @@ public final class PeerLinks {
   private long life;
   private final TreeMap<Integer, Integer> writeDelays = new TreeMap<>();
   private int writeDelayMillis;
+  private FrameGate gate = FrameGate.OPEN;
 
   /** The latest life of a peer that was heard of. */
   private record Life(long store, long number) {}
@@ -65,6 +66,11 @@ public final class PeerLinks {
     this.refusals = refusals;
   }
 
+  /** Lets {@code next} stamp and judge all frames from now on. */
+  public void guardWith(FrameGate next) {
+    gate = next;
+  }
+
   /** Starts to receive; {@code receiver} is called on {@code loop}. */
   public void listen(EventLoop loop, Received receiver) {
     wire.listen(
@@ -81,6 +87,7 @@ public final class PeerLinks {
           @Override
           public void onDown(String address) {
             meter.count("flotilla_raft_link_down_total", 1);
+            loop.execute(() -> directory.nodesAt(address).forEach(gate::unreachable));
             loop.execute(() -> directory.nodesAt(address).forEach(receiver::onUnreachable));
           }
         });
@@ -149,6 +156,8 @@ public final class PeerLinks {
     meter.count("flotilla_raft_frames_sent_total", 1);
     meter.count("flotilla_raft_messages_sent_total", frame.messages());
     Optional<NodeAddress> peer = directory.find(to);
+    // Stamped last: the stamp must cover everything that the messages promise.
+    peer.ifPresent(known -> gate.stampsFor(known.store()).addTo(frame));
     if (peer.isEmpty() || !wire.send(peer.get().peer(), frame.frame())) {
       meter.count("flotilla_raft_frames_dropped_total", 1);
     }
@@ -158,11 +167,18 @@ public final class PeerLinks {
     Optional<Frame> frame = Frame.parse(bytes);
     String problem = frame.map(read -> problemOf(read.header())).orElse("not a frame");
     if (!problem.isEmpty()) {
-      meter.count("flotilla_raft_frames_refused_total", 1);
-      refusals.refused(problem);
+      refuse(problem);
       return;
     }
     FrameHeader header = frame.orElseThrow().header();
+    // The gate comes first: a restored copy looks like an earlier life and needs an answer.
+    if (!gate.admits(frame.orElseThrow())) {
+      return;
+    }
+    if (isOver(header)) {
+      refuse("from a life of node " + header.from() + " that is over");
+      return;
+    }
     Life now = new Life(header.fromStore(), header.life());
     Life before = lives.put(header.from(), now);
     receiver.onFrame(header.from(), !now.equals(before));
@@ -194,7 +210,12 @@ public final class PeerLinks {
     if (header.promiseNanos() != self.promiseNanos()) {
       return "from node " + header.from() + ", whose raft.lease or raft.election is another";
     }
-    return isOver(header) ? "from a life of node " + header.from() + " that is over" : "";
+    return "";
+  }
+
+  private void refuse(String problem) {
+    meter.count("flotilla_raft_frames_refused_total", 1);
+    refusals.refused(problem);
   }
 
   private boolean isOver(FrameHeader header) {

@@ -54,6 +54,7 @@ public final class Wal {
   private boolean isIdleAwaited;
   private boolean isFull;
   private boolean latched;
+  private volatile long durableBatch;
 
   /** Whom entries are read for. */
   private record Reader(GroupId group, int peer) {}
@@ -70,6 +71,7 @@ public final class Wal {
     this.meter = meter;
     this.listener = listener;
     this.tail = found.tail();
+    this.durableBatch = tail.lastBatch();
     this.index = found.index();
     this.reader = reader;
     this.cleaner = new WalCleaner(config, reader);
@@ -149,6 +151,14 @@ public final class Wal {
         });
   }
 
+  /**
+   * The number of a durable batch, at or behind all appends that were answered. No crash and no
+   * healing takes it back. Any loop.
+   */
+  public long durableBatch() {
+    return durableBatch;
+  }
+
   /** See {@link WalConfig#maxWaitingBytes}. Any loop. */
   public long maxWaitingBytes() {
     return config.maxWaitingBytes();
@@ -196,6 +206,7 @@ public final class Wal {
         tail.makeRoom(batch.length());
         write();
       }
+      durableBatch = tail.claims().syncedThrough();
       appends.acknowledge();
       serveReads();
       if (!appends.isEmpty()) {

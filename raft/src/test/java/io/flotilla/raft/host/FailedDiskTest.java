@@ -35,7 +35,7 @@ final class FailedDiskTest {
     simulation.runFor(SECOND);
     SimRaftNode leader = cluster.leader(ledger).orElseThrow();
     SimRaftNode voter = cluster.node(leader.id() % 3 + 1);
-    voter.process().disk().fail(kind, 1);
+    simulation.afterEveryEvent(() -> voter.process().disk().fail(kind, 1));
 
     leader.crash(true);
     simulation.runFor(5 * SECOND);

@@ -94,6 +94,7 @@ final class BareNode {
     Rpc rpc = simulation.network().rpc(simulation.node("operator"));
     ask(rpc, "Hello", ByteString.EMPTY, hello -> ask(rpc, "Init", init(hello), done -> {}));
     assertThat(simulation.runUntil(() -> access.isPresent(), SECOND)).isTrue();
+    simulation.runFor(SECOND / 100); // The writes of the start must not meet the test's faults.
   }
 
   private static ByteString init(ByteString answer) {

@@ -1,0 +1,21 @@
+package io.flotilla.sim;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** All files of a {@link SimDisk} at one moment, as a snapshot of a file system keeps them. */
+public final class DiskImage {
+  private final SortedMap<String, SimInode> inodes = new TreeMap<>();
+
+  DiskImage(SimNames names) {
+    names.all().forEach((path, inode) -> inodes.put(path, inode.durableCopy()));
+  }
+
+  void copyTo(SimNames names) {
+    inodes.forEach(
+        (path, inode) -> {
+          names.add(path, inode.durableCopy());
+          names.sync(SimNames.parent(path));
+        });
+  }
+}

@@ -1,0 +1,20 @@
+package io.flotilla.raft.transport;
+
+/** Stamps the frames that leave a node and judges those that arrive. Called on the node's loop. */
+public interface FrameGate {
+  /** Stamps nothing and admits everything. */
+  FrameGate OPEN = new FrameGate() {};
+
+  /** The stamps of a frame that leaves now for the data directory {@code store}. */
+  default Stamps stampsFor(long store) {
+    return Stamps.NONE;
+  }
+
+  /** Whether the replicas may hear a frame of a known peer. */
+  default boolean admits(Frame frame) {
+    return true;
+  }
+
+  /** The connection to {@code node} has broken, or none can be made. */
+  default void unreachable(int node) {}
+}
