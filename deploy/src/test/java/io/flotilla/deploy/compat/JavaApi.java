@@ -1,0 +1,95 @@
+package io.flotilla.deploy.compat;
+
+import com.google.common.reflect.ClassPath;
+import com.google.common.reflect.TypeToken;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Lists the public signatures that programs use. */
+final class JavaApi {
+  private static final List<String> PACKAGES =
+      List.of(
+          "io.flotilla.client",
+          "io.flotilla.base.shard",
+          "io.flotilla.raft",
+          "io.flotilla.raft.host");
+
+  /** What else the example of docs/raft.md needs for its state machine and its node. */
+  private static final List<String> TYPES =
+      List.of(
+          "io.flotilla.base.Meter",
+          "io.flotilla.base.runtime.Disk",
+          "io.flotilla.base.runtime.DiskException",
+          "io.flotilla.base.runtime.DiskFile",
+          "io.flotilla.base.runtime.EventLoop",
+          "io.flotilla.raft.snapshot.BlobStateMachine",
+          "io.flotilla.raft.snapshot.SnapshotLoops",
+          "io.flotilla.raft.wal.WalConfig");
+
+  private JavaApi() {}
+
+  static SortedSet<String> list() throws IOException {
+    SortedSet<String> lines = new TreeSet<>();
+    ClassPath.from(JavaApi.class.getClassLoader()).getTopLevelClasses().stream()
+        .filter(each -> PACKAGES.contains(each.getPackageName()) || TYPES.contains(each.getName()))
+        .forEach(each -> add(each.load(), lines));
+    return lines;
+  }
+
+  private static void add(Class<?> type, SortedSet<String> lines) {
+    if (Modifier.isPublic(type.getModifiers())) {
+      Stream.concat(shape(type), members(type)).forEach(each -> lines.add(line(type, each)));
+      Arrays.stream(type.getDeclaredClasses()).forEach(inner -> add(inner, lines));
+    }
+  }
+
+  private static Stream<String> shape(Class<?> type) {
+    Stream.Builder<String> facts = Stream.builder();
+    facts.add(type.isInterface() ? "interface" : "class");
+    TypeToken.of(type).getTypes().rawTypes().stream()
+        .filter(
+            each -> each != type && each != Object.class && Modifier.isPublic(each.getModifiers()))
+        .forEach(each -> facts.add("is a " + each.getName()));
+    if (type.isInterface() && !type.isSealed()) {
+      // A new abstract method breaks every program that implements the interface.
+      facts.add(
+          "implementations define "
+              + Arrays.stream(type.getMethods())
+                  .filter(each -> Modifier.isAbstract(each.getModifiers()))
+                  .map(Method::getName)
+                  .sorted()
+                  .toList());
+    }
+    return facts.build();
+  }
+
+  private static Stream<String> members(Class<?> type) {
+    return Stream.of(
+            Arrays.stream(type.getConstructors())
+                .map(each -> each.toGenericString().replace(type.getName() + "(", "new(")),
+            Arrays.stream(type.getFields()).map(each -> each.toGenericString()),
+            Arrays.stream(type.getMethods())
+                .filter(JavaApi::isOwn)
+                .map(each -> each.toGenericString()))
+        .flatMap(each -> each);
+  }
+
+  private static boolean isOwn(Method method) {
+    return !method.isSynthetic()
+        && method.getDeclaringClass().getName().startsWith("io.flotilla.")
+        && !List.of("equals", "hashCode", "toString").contains(method.getName());
+  }
+
+  /** Leaves out modifiers that callers do not notice, and the most common packages. */
+  private static String line(Class<?> type, String fact) {
+    return (type.getName() + ": " + fact.replace(type.getName() + ".", ""))
+        .replaceAll("\\b(public|final|abstract|default|synchronized) ", "")
+        .replaceAll("io\\.flotilla\\.|java\\.(lang|util)\\.|com\\.google\\.protobuf\\.", "");
+  }
+}
