@@ -30,6 +30,7 @@ final class YamlDocument {
           mistake("^ *[a-z.-]+:\\S", "a space is missing after the colon"),
           mistake("^ *[a-z.-]+ *=", "found '='; write 'key: value'"),
           mistake("^ *-[^-\\s]", "a space is missing after the dash"),
+          mistake("^ *```", "a Markdown fence; remove the line"),
           mistake("^ *(//|;)", "a comment begins with #"));
 
   private final List<String> lines = new ArrayList<>();

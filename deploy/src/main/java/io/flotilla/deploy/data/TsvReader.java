@@ -73,6 +73,9 @@ final class TsvReader implements RecordReader {
     if (!found.key().isValidUtf8() || !found.value().isValidUtf8()) {
       warnings.accept(TsvWarning.ENCODING, line);
     }
+    if (line == 1 && row.value().isBlank()) {
+      warnings.accept(TsvWarning.TITLE, line);
+    }
     TsvWarning.of(row.key(), row.value(), isQuoted).forEach(each -> warnings.accept(each, line));
     return found;
   }

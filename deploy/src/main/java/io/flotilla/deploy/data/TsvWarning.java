@@ -8,13 +8,16 @@ import java.util.regex.Pattern;
 enum TsvWarning {
   ENCODING("not UTF-8; to convert the text give --encoding, as in --encoding windows-1252"),
   HEADER("looks like a header; to skip the first row give --header"),
+  SWAPPED("looks like a header with the value first; the first column is the key"),
+  TITLE("the first row has no value and may be a title; to skip it give --header"),
   QUOTES("a cell begins with a quote; to remove a spreadsheet's quotes give --quoted"),
   COLUMNS("more than two columns; the value is everything after the first tab"),
   CARRIAGE_RETURN("a carriage return inside the line; the file may mix line ends"),
   SPACES("a cell begins or ends with a space");
 
   private static final Pattern KEY_TITLE = Pattern.compile("(?i)\\W*+(keys?|id|name)\\W*+");
-  private static final Pattern VALUE_TITLE = Pattern.compile("(?i)\\W*+(values?|val)\\W*+");
+  private static final Pattern VALUE_TITLE =
+      Pattern.compile("(?i)\\W*+(values?|val)[^\\w\t]*+(\t.*)?");
 
   /** The two bytes of U+00A0. */
   private static final String NO_BREAK_SPACE = "\u00c2\u00a0";
@@ -34,6 +37,9 @@ enum TsvWarning {
     Set<TsvWarning> found = EnumSet.noneOf(TsvWarning.class);
     if (KEY_TITLE.matcher(key).matches() && VALUE_TITLE.matcher(value).matches()) {
       found.add(HEADER);
+    }
+    if (VALUE_TITLE.matcher(key).matches() && KEY_TITLE.matcher(value).matches()) {
+      found.add(SWAPPED);
     }
     if (!isQuoted && (key.startsWith("\"") || value.startsWith("\""))) {
       found.add(QUOTES);

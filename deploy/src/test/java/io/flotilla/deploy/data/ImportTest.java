@@ -109,6 +109,7 @@ final class ImportTest {
   @ParameterizedTest
   @CsvSource({
     "Value,--header",
+    "'',title",
     "\"x\",--quoted",
     "\u00ff,--encoding",
     "'x\ty',columns",
@@ -121,7 +122,8 @@ final class ImportTest {
   }
 
   @Test
-  void mixedLineEndsAreReported() {
+  void swappedColumnsAndMixedLineEndsAreReported() {
+    assertThat(pipe("value\tkey\n").err()).contains(":1: looks like a header with the value first");
     assertThat(pipe("a\t1\rb\t2\n").err()).contains(":1: a carriage return");
   }
 
