@@ -35,6 +35,17 @@
       <message key="matchxpath.match" value="Import this name instead of writing it out."/>
     </module>
 
+    <!-- Error Prone's DefaultLocale misses printf, and formats that are not constants. -->
+    <module name="MatchXpath">
+      <property name="id" value="formatLocale"/>
+      <property name="query" value="//METHOD_CALL
+          [DOT[IDENT[last()][@text = ('printf', 'formatted')]
+            or IDENT[last()][@text = 'format']
+              and (IDENT[1][@text = 'String'] or ../ELIST/EXPR[1]/STRING_LITERAL)]]
+          [not(ELIST/EXPR[1]/DOT[IDENT[1][@text = 'Locale']])]"/>
+      <message key="matchxpath.match" value="Use String.format or printf with Locale.ROOT."/>
+    </module>
+
     <!-- Transactions of mapdb are not crash-safe; the other two hide damage. -->
     <module name="MatchXpath">
       <property name="id" value="mapdbTraps"/>

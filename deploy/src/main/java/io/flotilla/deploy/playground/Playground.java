@@ -98,10 +98,10 @@ final class Playground implements AutoCloseable {
     }
     String first = layout.endpoints().get(0);
     shell.out().println("try:");
-    shell.out().printf("  %s put greeting hello --endpoints %s%n", command, first);
-    shell.out().printf("  %s get greeting --endpoints %s%n", command, first);
-    shell.out().printf("  %s ctl status --endpoints %s%n", command, first);
-    shell.out().printf("or look at http://%s in a browser%n", layout.admins().get(0));
+    shell.out().printf(Locale.ROOT, "  %s put greeting hello --endpoints %s%n", command, first);
+    shell.out().printf(Locale.ROOT, "  %s get greeting --endpoints %s%n", command, first);
+    shell.out().printf(Locale.ROOT, "  %s ctl status --endpoints %s%n", command, first);
+    shell.out().printf(Locale.ROOT, "or look at http://%s in a browser%n", layout.admins().get(0));
     shell.out().flush();
   }
 

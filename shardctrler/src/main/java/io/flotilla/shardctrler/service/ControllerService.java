@@ -35,6 +35,7 @@ import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.WatchRequest;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
@@ -173,8 +174,10 @@ final class ControllerService implements Backend {
             reply.fail(
                 Failures.invalid(
                     String.format(
+                        Locale.ROOT,
                         "version %d is not kept any more; the oldest is %d",
-                        version, state().oldestVersion())));
+                        version,
+                        state().oldestVersion())));
           }
         });
   }

@@ -40,7 +40,9 @@ public record Violation(
   /** The explanation for people: several lines, without a line break at the end. */
   public String text() {
     StringJoiner lines = new StringJoiner("\n");
-    lines.add("key %s (before the first operation: %s)".formatted(quoted(key), shown(initial)));
+    lines.add(
+        String.format(
+            Locale.ROOT, "key %s (before the first operation: %s)", quoted(key), shown(initial)));
     lines.add("  " + reason);
     lines.add(
         String.format(
@@ -66,7 +68,8 @@ public record Violation(
         operation.returned().isPresent()
             ? String.valueOf(operation.returned().getAsLong())
             : operation.status() == OpStatus.FAIL ? "refused" : "no answer";
-    return "[%s .. %s] client %s: %s".formatted(from, to, operation.client(), words(operation));
+    return String.format(
+        Locale.ROOT, "[%s .. %s] client %s: %s", from, to, operation.client(), words(operation));
   }
 
   private static String words(Operation operation) {
