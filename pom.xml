@@ -6,7 +6,7 @@
 
   <groupId>io.flotilla</groupId>
   <artifactId>flotilla</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Flotilla</name>
   <description>A sharded, linearizable, fault-tolerant key-value store: many Raft groups, one fleet.</description>
@@ -33,6 +33,9 @@
     <javac.lint>-Xlint:all,-processing,-serial,-classfile</javac.lint>
     <!-- One argument: the plugin reads its own options out of it. Warnings fail the build too. -->
     <error-prone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:StringSplitter:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flotilla -XepOpt:NullAway:UnannotatedSubPackages=io.flotilla.v1,io.flotilla.internal.v1</error-prone.plugin>
+    <!-- Bounds for one test and for the tests of one module. Build machines can be very slow. -->
+    <test.timeout>30m</test.timeout>
+    <surefire.timeout>7200</surefire.timeout>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -303,6 +306,13 @@
           <configuration>
             <argLine>--enable-native-access=ALL-UNNAMED</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <properties>
+              <!-- A separate thread, because a simulation that spins ignores interrupts. -->
+              <configurationParameters>
+                junit.jupiter.execution.timeout.default = ${test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -465,6 +475,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The user has chosen how long the seeds run. -->
+      <id>long-run</id>
+      <activation>
+        <property>
+          <name>flotilla.minutes</name>
+        </property>
+      </activation>
+      <properties>
+        <test.timeout>30d</test.timeout>
+        <surefire.timeout>0</surefire.timeout>
+      </properties>
+    </profile>
     <profile>
       <!-- A lint that JDK 17 does not know; generated messages trip it. -->
       <id>newer-jdk</id>
