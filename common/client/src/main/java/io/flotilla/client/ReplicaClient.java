@@ -190,7 +190,7 @@ public final class ReplicaClient {
       Reader<T> reader) {
     seams
         .rpc()
-        .ask(
+        .askWhenConnected(
             node.client(),
             method,
             request,

@@ -22,7 +22,7 @@ final class Question {
   <T> CompletableFuture<Answer<T>> ask(
       String address, String method, MessageLite request, Parser<T> parser) {
     CompletableFuture<Answer<T>> future = new CompletableFuture<>();
-    rpc.ask(
+    rpc.askWhenConnected(
         address,
         method,
         request.toByteString(),

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.rpc.NameCache;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.shell.Shell;
 
@@ -14,6 +15,7 @@ public final class Flotilla {
   public static void main(String[] arguments) {
     Shell shell = Shell.real();
     Logs.silence();
+    NameCache.shorten();
     System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
     int exit = new CommandTree(shell).runTyped(arguments);
     shell.err().flush();

@@ -88,7 +88,7 @@ final class Measure {
 
   private static boolean ask(Rpc rpc, String address) {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    rpc.ask(
+    rpc.askWhenConnected(
         address,
         HELLO,
         ByteString.EMPTY,

@@ -1,6 +1,7 @@
 package io.flotilla.base.rpc;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.util.Map;
@@ -27,6 +28,8 @@ final class Connections {
    */
   private static final int ACCEPT_MILLIS_MAX = 2_000;
 
+  private static final String CLOSED = "the connection was closed";
+
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final RpcLimits limits;
   private final Optional<NetworkLoop> loop;
@@ -51,12 +54,18 @@ final class Connections {
     return slot.connection(address);
   }
 
-  /** The connection could not be made. */
-  void failed(String address, Connection connection) {
+  /** The connection could not be made; gRPC said {@code status}. */
+  void failed(String address, Connection connection, Status status) {
     Slot slot = slots.get(address);
     if (slot != null) {
-      slot.drop(connection);
+      slot.drop(connection, status);
     }
+  }
+
+  /** Why the last connection to {@code address} could not be made. */
+  String failureOf(String address) {
+    Slot slot = slots.get(address);
+    return slot == null || closed ? CLOSED : slot.failure;
   }
 
   void close() {
@@ -87,15 +96,17 @@ final class Connections {
     }
   }
 
-  private ManagedChannel connect(String address) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + address);
+  /** The alternative to the deprecated factory is a registry shared with the application. */
+  @SuppressWarnings("deprecation")
+  private ManagedChannel connect(NameLookup lookup) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(NameLookup.TARGET).nameResolverFactory(lookup);
     loop.ifPresent(given -> given.carry(builder));
     return builder
         .usePlaintext()
         .directExecutor()
         .disableRetry()
         .disableServiceConfigLookUp()
-        .proxyDetector(Detour.CONFIGURED)
         .maxInboundMessageSize(limits.messageBytesMax())
         .maxInboundMetadataSize(limits.metadataBytesMax())
         .keepAliveTime(limits.keepAliveNanos(), TimeUnit.NANOSECONDS)
@@ -109,6 +120,8 @@ final class Connections {
   private final class Slot {
     private Optional<Long> failedNanos = Optional.empty();
     private Patience given = patience;
+    private Optional<NameLookup> lookup = Optional.empty();
+    private volatile String failure = CLOSED;
     private volatile Optional<Connection> connection = Optional.empty();
     private volatile long usedNanos = System.nanoTime();
 
@@ -127,8 +140,10 @@ final class Connections {
           failedNanos.isPresent() && System.nanoTime() - failedNanos.get() < PAUSE_NANOS;
       if (connection.isEmpty() && !paused && !closed) {
         try {
-          connection = Optional.of(new Connection(connect(address), given));
+          lookup = lookup.or(() -> Optional.of(new NameLookup(HostPort.parse(address))));
+          connection = Optional.of(new Connection(connect(lookup.orElseThrow()), given));
         } catch (IllegalArgumentException e) {
+          failure = String.valueOf(e.getMessage());
           return Optional.empty();
         }
       }
@@ -141,18 +156,23 @@ final class Connections {
           return;
         }
         given = given.longer();
+        failure = FailureStatus.STILL_CONNECTING;
         connection = Optional.empty();
       }
       hopeless.shutdownNow();
     }
 
-    void drop(Connection failed) {
+    void drop(Connection failed, Status status) {
       synchronized (this) {
         if (connection.isEmpty() || connection.get() != failed) {
           return;
         }
         given = patience;
         failedNanos = Optional.of(System.nanoTime());
+        failure =
+            lookup.orElseThrow().isUnresolved()
+                ? "the host name does not resolve"
+                : FailureStatus.connectFailure(status);
         connection = Optional.empty();
       }
       failed.shutdown();

@@ -1,8 +1,11 @@
 package io.flotilla.base.rpc;
 
+import com.google.common.base.Throwables;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.net.SocketException;
+import java.util.Locale;
 
 /**
  * Failures as gRPC statuses, and back.
@@ -13,6 +16,8 @@ import io.grpc.Status;
  * proves nothing, unless the question never reached a connection. Stateless, any thread.
  */
 final class FailureStatus {
+  static final String STILL_CONNECTING = "still connecting";
+
   private static final Metadata.Key<String> CODE =
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -35,15 +40,21 @@ final class FailureStatus {
     return trailers;
   }
 
-  /**
-   * What a failed call proves.
-   *
-   * @param sent whether the call was ever given to a connection
-   */
-  static RpcFailure failure(Status status, Metadata trailers, boolean sent) {
-    if (!sent) {
-      return new RpcFailure(Code.UNSENT, "the node cannot be reached");
+  /** Why a connection could not be made, in the operating system's words if there are any. */
+  static String connectFailure(Status status) {
+    Throwable cause = status.getCause();
+    if (cause == null || !(Throwables.getRootCause(cause) instanceof SocketException refused)) {
+      return "the other side closed the connection or does not speak plaintext gRPC";
     }
+    // Netty puts the system call before the reason, and the address after it.
+    return String.valueOf(refused.getMessage())
+        .replaceFirst("^.*failed[^:]*: ", "")
+        .replaceFirst(": .*", "")
+        .toLowerCase(Locale.ROOT);
+  }
+
+  /** What the failure of a call proves that was given to a connection. */
+  static RpcFailure failure(Status status, Metadata trailers) {
     String signed = trailers.get(CODE);
     if (signed != null) {
       for (Code code : Code.values()) {
@@ -61,7 +72,8 @@ final class FailureStatus {
       // Unsigned, this one is only ever said by a gRPC server that did not find the method.
       case UNIMPLEMENTED ->
           new RpcFailure(Code.UNIMPLEMENTED, "the node does not know this kind of call");
-      case DEADLINE_EXCEEDED -> new RpcFailure(Code.NO_ANSWER, "the node did not answer in time");
+      case DEADLINE_EXCEEDED ->
+          new RpcFailure(Code.NO_ANSWER, "deadline exceeded before the node answered");
       default -> new RpcFailure(Code.NO_ANSWER, "the connection broke before there was an answer");
     };
   }

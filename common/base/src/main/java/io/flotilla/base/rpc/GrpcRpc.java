@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * The asking side of {@link Rpc} over gRPC: one connection an address, shared by all its calls.
  *
  * <p>Any thread; callbacks run on gRPC's network threads, or on the caller's when a question is
- * refused before it is sent. Nothing is retried, here or in the library. Bounds: {@link RpcLimits}.
+ * refused before it is sent. Nothing is sent twice, here or in the library. Bounds: {@link
+ * RpcLimits}.
  */
 public final class GrpcRpc implements Rpc, AutoCloseable {
   private final RpcLimits limits;
@@ -43,7 +44,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   public void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     if (timeoutNanos <= 0) {
-      reply.fail(new RpcFailure(Code.UNSENT, "no time left to ask"));
+      reply.fail(new RpcFailure(Code.UNSENT, "deadline exceeded"));
       return;
     }
     if (request.size() > limits.messageBytesMax()) {
@@ -68,6 +69,33 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     call.request(2);
     call.sendMessage(request);
     call.halfClose();
+  }
+
+  @Override
+  public void askWhenConnected(
+      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+    long startNanos = System.nanoTime();
+    ask(
+        address,
+        method,
+        request,
+        timeoutNanos,
+        new RpcReply() {
+          @Override
+          public void answer(ByteString response) {
+            reply.answer(response);
+          }
+
+          @Override
+          public void fail(RpcFailure failure) {
+            long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+            if (leftNanos > 0 && failure.equals(stillConnecting(address))) {
+              askWhenConnected(address, method, request, leftNanos, reply);
+            } else {
+              reply.fail(failure);
+            }
+          }
+        });
   }
 
   @Override
@@ -97,19 +125,32 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
 
   private RpcFailure failure(
       String address, Connection connection, Status status, Metadata trailers, SentMark mark) {
-    // A caller whose own time was up says nothing of the connection, which others wait for too.
-    if (!mark.isSent() && status.getCode() == Status.Code.UNAVAILABLE) {
-      connections.failed(address, connection);
+    if (mark.isSent()) {
+      return FailureStatus.failure(status, trailers);
     }
-    return FailureStatus.failure(status, trailers, mark.isSent());
+    if (status.getCode() == Status.Code.CANCELLED
+        || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      // Only this call has stopped waiting. Others may still get the connection.
+      return stillConnecting(address);
+    }
+    connections.failed(address, connection, status);
+    return notConnected(address);
   }
 
   private String tooLong(ByteString message) {
     return message.size() + " bytes, at most " + limits.messageBytesMax() + " are sent";
   }
 
-  private static RpcFailure notConnected(String address) {
-    return new RpcFailure(Code.UNSENT, "no connection to " + address);
+  private RpcFailure notConnected(String address) {
+    return unsent(address, connections.failureOf(address));
+  }
+
+  private static RpcFailure stillConnecting(String address) {
+    return unsent(address, FailureStatus.STILL_CONNECTING);
+  }
+
+  private static RpcFailure unsent(String address, String reason) {
+    return new RpcFailure(Code.UNSENT, "no connection to " + address + " (" + reason + ")");
   }
 
   /** Waits for what a question brings. Network thread, one call at a time. */

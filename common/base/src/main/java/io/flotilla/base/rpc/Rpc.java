@@ -14,6 +14,15 @@ public interface Rpc {
   /** Sends {@code request}; {@code reply} is called exactly once. Any thread. */
   void ask(String address, String method, ByteString request, long timeoutNanos, RpcReply reply);
 
+  /**
+   * Like {@link #ask}, for a caller that has no other node to try: it waits for a connection that
+   * is being made until its timeout. {@code ask} may fail as unsent sooner.
+   */
+  default void askWhenConnected(
+      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+    ask(address, method, request, timeoutNanos, reply);
+  }
+
   /** Opens a stream of frames; it lives until either side closes it or the link breaks. */
   RpcStream open(String address, String method, RpcStream.Listener listener);
 }

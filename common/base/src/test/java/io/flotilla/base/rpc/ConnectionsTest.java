@@ -1,6 +1,7 @@
 package io.flotilla.base.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure.Code;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
@@ -78,6 +80,47 @@ final class ConnectionsTest {
       assertThat(ask()).isEqualTo(Code.UNSENT.name());
     }
     second.get().close();
+  }
+
+  @Test
+  void aCallerWithoutAnotherNodeWaitsForTheConnection() throws Exception {
+    CompletableFuture<String> outcome = askWhenConnected("127.0.0.1:" + slow.getLocalPort());
+    for (int waited = 0; waited < 3; waited++) {
+      assertThat(ask()).isEqualTo(Code.UNSENT.name());
+    }
+    assertThat(outcome).isNotDone();
+    try (Socket first = slow.accept();
+        Socket server = new Socket(InetAddress.getLoopbackAddress(), port())) {
+      carry(first, server);
+      carry(server, first);
+      assertThat(outcome.get()).isEqualTo("answer");
+    }
+  }
+
+  @Test
+  void aRefusedConnectionIsNamedWithItsAddress() throws Exception {
+    String address = "127.0.0.1:" + slow.getLocalPort();
+    slow.close();
+    assertThat(askWhenConnected(address).get())
+        .isEqualTo("no connection to " + address + " (connection refused)");
+    assertThat(askWhenConnected("http://" + address).get()).contains("leave out 'http://'");
+  }
+
+  @Test
+  void anIpv6AddressIsReached() throws Exception {
+    assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1"))).isNotNull();
+    try (GrpcServerHost ipv6 = new GrpcServerHost("[::1]", 0, RpcLimits.DEFAULT)) {
+      ipv6.bind(METHOD, (call, reply) -> reply.answer(call.request()));
+      ipv6.open();
+      assertThat(askWhenConnected(ipv6.address()).get()).isEqualTo("answer");
+    }
+  }
+
+  private CompletableFuture<String> askWhenConnected(String address) {
+    TextReply reply = new TextReply();
+    rpc.askWhenConnected(
+        address, METHOD, ByteString.copyFromUtf8("answer"), TimeUnit.MINUTES.toNanos(1), reply);
+    return reply.text;
   }
 
   private static GrpcRpc rpc(int waits) {

@@ -136,7 +136,7 @@ final class GrpcRpcTest extends RpcContract {
         CompletableFuture<RpcFailure> hasty = new CompletableFuture<>();
         world.rpc.ask(address, METHOD, ByteString.EMPTY, 20_000_000, new Failing(hasty));
         assertThat(hasty.get(20, TimeUnit.SECONDS).code()).isEqualTo(Code.UNSENT);
-        assertThat(hasty.get().message()).isEqualTo("the node cannot be reached");
+        assertThat(hasty.get().message()).contains(address, "still connecting");
       }
       assertThat(patient.join()).isEqualTo(Code.UNSENT.name());
     }

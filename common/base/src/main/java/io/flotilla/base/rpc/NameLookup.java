@@ -1,0 +1,117 @@
+package io.flotilla.base.rpc;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.StatusOr;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * Resolves one address for all channels that are made to it, by the JDK's resolver. Any thread.
+ *
+ * <p>gRPC's own resolver reads the address as a URI, which rules out names with an underscore. It
+ * also adds a second cache, and logs a stack trace for every failure.
+ */
+final class NameLookup extends NameResolver.Factory {
+  static final String TARGET = "flotilla:///node";
+
+  private final HostPort address;
+  private final AtomicBoolean isUnresolved = new AtomicBoolean();
+
+  NameLookup(HostPort address) {
+    this.address = address;
+  }
+
+  /** Whether the last lookup failed. */
+  boolean isUnresolved() {
+    return isUnresolved.get();
+  }
+
+  @Override
+  public String getDefaultScheme() {
+    return "flotilla";
+  }
+
+  @Override
+  public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+    return new Resolver(args);
+  }
+
+  /** Blocks. Empty if the name does not resolve. */
+  private List<EquivalentAddressGroup> lookUp() {
+    try {
+      SocketAddress relayed =
+          Detour.CONFIGURED.proxyFor(
+              InetSocketAddress.createUnresolved(address.host(), address.port()));
+      if (relayed != null) {
+        return List.of(new EquivalentAddressGroup(relayed));
+      }
+      InetAddress[] found = InetAddress.getAllByName(address.host());
+      isUnresolved.set(false);
+      return Stream.of(found)
+          .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, address.port())))
+          .toList();
+    } catch (IOException unknown) {
+      if (!isUnresolved.getAndSet(true)) {
+        System.getLogger(NameLookup.class.getName())
+            .log(System.Logger.Level.WARNING, "the host name of " + address + " does not resolve");
+      }
+      return List.of();
+    }
+  }
+
+  /** Of one channel, and owned by that channel's synchronization context. */
+  private final class Resolver extends NameResolver {
+    private final Args args;
+    private Optional<Listener2> listener = Optional.empty();
+    private boolean isResolving;
+
+    Resolver(Args args) {
+      this.args = args;
+    }
+
+    @Override
+    public String getServiceAuthority() {
+      return address.toString();
+    }
+
+    @Override
+    public void start(Listener2 given) {
+      listener = Optional.of(given);
+      refresh();
+    }
+
+    @Override
+    public void refresh() {
+      if (!isResolving && listener.isPresent()) {
+        isResolving = true;
+        Objects.requireNonNull(args.getOffloadExecutor()).execute(this::resolve);
+      }
+    }
+
+    @Override
+    public void shutdown() {
+      listener = Optional.empty();
+    }
+
+    /** An empty list fails waiting calls as an error would, but gRPC does not log it. */
+    private void resolve() {
+      ResolutionResult result =
+          ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(lookUp())).build();
+      args.getSynchronizationContext()
+          .execute(
+              () -> {
+                isResolving = false;
+                listener.ifPresent(channel -> channel.onResult2(result));
+              });
+    }
+  }
+}
