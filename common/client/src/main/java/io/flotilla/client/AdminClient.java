@@ -236,7 +236,7 @@ public final class AdminClient {
     private final Answer<T> parser;
     private final boolean isQuestion;
     private final long deadline;
-    private final CompletableFuture<T> future = new CompletableFuture<>();
+    private final CompletableFuture<T> future = seams.loop().newFuture();
 
     /** Why the last node that said anything could not serve; what nobody said tells nothing. */
     private RpcFailure refusal =

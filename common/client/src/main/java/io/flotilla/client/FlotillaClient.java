@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.NetworkLoop;
 import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.runtime.WatchedLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
@@ -27,8 +28,9 @@ import java.util.function.Supplier;
  *
  * <p>Thread-safe; any number of calls in flight, bounded by {@link ClientConfig#maxPending} and by
  * 256 MiB of keys and values; a call beyond the bound fails with BUSY before it returns. Futures
- * are completed on the client's own loop: continuations must not block. A call that has no answer
- * completes with a {@link FlotillaException} that says what may be concluded.
+ * are completed on the client's own loop: continuations must not block, and one that waits for
+ * another call gets an {@link IllegalStateException}. A call that has no answer completes with a
+ * {@link FlotillaException} that says what may be concluded.
  */
 public final class FlotillaClient implements AutoCloseable {
   private static final long PENDING_BYTES_MAX = 256L << 20;
@@ -88,12 +90,15 @@ public final class FlotillaClient implements AutoCloseable {
               Optional.ofNullable(onBroken.get()).ifPresent(Runnable::run);
             });
     GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop);
-    ClientSeams seams = new ClientSeams(loop, rpc, new SplittableRandom());
+    WatchedLoop watched =
+        new WatchedLoop(loop, config.deadline().toNanos(), FlotillaClient::blocked);
+    ClientSeams seams = new ClientSeams(watched, rpc, new SplittableRandom());
     FlotillaClient client =
         new FlotillaClient(
             seams,
             config,
             () -> {
+              watched.close();
               rpc.close();
               loop.close();
             });
@@ -195,7 +200,7 @@ public final class FlotillaClient implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> scan(ScanRequest request, Function<ScanRows, T> result) {
-    CompletableFuture<T> page = new CompletableFuture<>();
+    CompletableFuture<T> page = seams.loop().newFuture();
     try {
       Requests.checkScan(request);
       enter(0);
@@ -291,7 +296,7 @@ public final class FlotillaClient implements AutoCloseable {
       ByteString key,
       int valueBytes,
       Function<Outcome, T> result) {
-    CompletableFuture<T> future = new CompletableFuture<>();
+    CompletableFuture<T> future = seams.loop().newFuture();
     try {
       Operation.Builder operation = request.get();
       int bytes = key.size() + valueBytes;
@@ -315,6 +320,12 @@ public final class FlotillaClient implements AutoCloseable {
       throw new FlotillaException(
           FlotillaException.Code.BUSY, "too many calls, or too large ones, are pending");
     }
+  }
+
+  private static FlotillaException blocked() {
+    return new FlotillaException(
+        FlotillaException.Code.UNKNOWN_OUTCOME,
+        "a continuation blocks the client's thread; the call may still take effect");
   }
 
   /** A broken invariant of the client's own: pending calls fail, the message says why. */

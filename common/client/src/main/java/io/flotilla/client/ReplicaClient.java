@@ -166,7 +166,7 @@ public final class ReplicaClient {
   }
 
   private <T> CompletableFuture<T> begin(Consumer<CompletableFuture<T>> questions) {
-    CompletableFuture<T> whole = new CompletableFuture<>();
+    CompletableFuture<T> whole = seams.loop().newFuture();
     inbox.add(new Task(whole, () -> questions.accept(whole)));
     return whole;
   }

@@ -43,7 +43,7 @@ final class Verification {
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
 
   private final ReplicaClient.Progress progress;
-  private final CompletableFuture<List<ReplicaDigest>> future = new CompletableFuture<>();
+  private final CompletableFuture<List<ReplicaDigest>> future;
   private final TreeMap<Integer, ReplicaDigest> digests = new TreeMap<>();
   private long run;
   private long lastIndex;
@@ -54,6 +54,7 @@ final class Verification {
   Verification(
       ClientSeams seams, LeaderCalls leaders, GroupMembers group, ReplicaClient.Progress progress) {
     this.seams = seams;
+    this.future = seams.loop().newFuture();
     this.leaders = leaders;
     this.group = group;
     group.nodes().forEach(node -> nodes.put(node.node(), node));

@@ -1,5 +1,7 @@
 package io.flotilla.base.runtime;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * One thread of execution that owns mutable state: every fact belongs to exactly one loop.
  *
@@ -22,4 +24,9 @@ public interface EventLoop {
 
   /** Whether the caller runs on this loop. */
   boolean inLoop();
+
+  /** A future for this loop to complete. Waiting for it on this loop throws. Any thread. */
+  default <T> CompletableFuture<T> newFuture() {
+    return new LoopFuture<>(this);
+  }
 }
