@@ -31,6 +31,7 @@ import io.flotilla.v1.TransferLeaderResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -239,8 +240,7 @@ public final class AdminClient {
     private final CompletableFuture<T> future = seams.loop().newFuture();
 
     /** Why the last node that said anything could not serve; what nobody said tells nothing. */
-    private RpcFailure refusal =
-        new RpcFailure(RpcFailure.Code.UNAVAILABLE, "no node answered within the deadline");
+    private Optional<RpcFailure> refusal = Optional.empty();
 
     private int failures;
     private boolean isAsking;
@@ -276,11 +276,14 @@ public final class AdminClient {
       if (future.isDone()) {
         pending.remove(this);
       } else if (remaining <= 0) {
-        boolean isBusy = refusal.code() == RpcFailure.Code.BUSY;
-        fail(isBusy ? Code.BUSY : Code.UNAVAILABLE, refusal.message());
+        boolean isBusy = refusal.isPresent() && refusal.get().code() == RpcFailure.Code.BUSY;
+        fail(
+            isBusy ? Code.BUSY : Code.UNAVAILABLE,
+            refusal.map(RpcFailure::message).orElse("deadline exceeded: " + endpoints.cause()));
       } else {
         isAsking = true;
-        long patience = isQuestion ? Math.min(remaining, QUESTION_NANOS) : remaining;
+        long patience =
+            isQuestion ? Math.min(remaining, endpoints.timeoutNanos(QUESTION_NANOS)) : remaining;
         seams.rpc().ask(endpoints.current(), method, request, patience, this);
       }
     }
@@ -303,6 +306,7 @@ public final class AdminClient {
     private void answered(ByteString response) {
       try {
         T answer = parser.parse(response);
+        endpoints.answered();
         pending.remove(this);
         future.complete(answer);
       } catch (InvalidProtocolBufferException malformed) {
@@ -312,6 +316,9 @@ public final class AdminClient {
 
     private void failed(RpcFailure failure) {
       isAsking = false;
+      if (failure.code() == RpcFailure.Code.UNSENT || failure.code() == RpcFailure.Code.NO_ANSWER) {
+        endpoints.failed(failure);
+      }
       switch (failure.code()) {
         case INVALID_ARGUMENT -> fail(Code.INVALID_ARGUMENT, failure.message());
         case NO_ANSWER, UNKNOWN_OUTCOME -> {
@@ -324,7 +331,7 @@ public final class AdminClient {
           }
         }
         case BUSY, UNAVAILABLE -> {
-          refusal = failure;
+          refusal = Optional.of(failure);
           retry();
         }
         default -> retry();

@@ -36,6 +36,11 @@ final class Attempt extends DueHeap.Entry {
     this.lane = stream.lane(route.gid(), call);
   }
 
+  /** Whether it goes to its node by way of another. */
+  boolean isForwarded() {
+    return !stream.address.equals(route.node().client());
+  }
+
   boolean isQueued() {
     return state == State.QUEUED;
   }
@@ -67,6 +72,7 @@ final class Attempt extends DueHeap.Entry {
         call.request
             .setCall(id)
             .setGroup(route.gid())
+            .setForwardTo(isForwarded() ? route.node().node() : 0)
             .setEpoch(route.epoch())
             .setShard(call.shard())
             .setShardCount(call.shardCount())

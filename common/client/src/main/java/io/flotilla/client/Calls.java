@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.ShardRouter.Route;
@@ -39,13 +40,18 @@ final class Calls {
   private boolean isSweeping;
   private boolean isClosed;
 
-  Calls(ClientSeams seams, ShardRouter router, Sessions sessions, MapWatch watch) {
+  Calls(
+      ClientSeams seams,
+      ShardRouter router,
+      Sessions sessions,
+      MapWatch watch,
+      List<String> endpoints) {
     this.loop = seams.loop();
     this.router = router;
     this.sessions = sessions;
     this.watch = watch;
     this.backoff = new Backoff(seams.random());
-    this.streams = new NodeStreams(seams, new StreamEvents());
+    this.streams = new NodeStreams(seams, endpoints, new StreamEvents());
     sessions.onOpened(this::resume);
   }
 
@@ -282,8 +288,25 @@ final class Calls {
     call.completion.failed(failure);
   }
 
-  private static FlotillaException timedOut(PendingCall call) {
-    return call.given("its time was over");
+  private FlotillaException timedOut(PendingCall call) {
+    return call.given("deadline exceeded", causeOfTimeout(call));
+  }
+
+  private String causeOfTimeout(PendingCall call) {
+    if (router.map().isEmpty()) {
+      return watch.cause();
+    }
+    call.place(router.map().get().shardCount());
+    Optional<GroupMembers> group = router.members(router.ownerOf(call.shard()));
+    if (group.isEmpty()) {
+      return "no group serves shard " + call.shard();
+    }
+    if (call.isMutation && call.name().isEmpty()) {
+      return sessions.cause();
+    }
+    return "no answer from a leader of group "
+        + group.get().gid()
+        + streams.failuresOf(group.get());
   }
 
   private void sweepLater() {
@@ -336,6 +359,9 @@ final class Calls {
   }
 
   private void retryElsewhere(Attempt attempt) {
+    if (attempt.isForwarded()) {
+      streams.notForwarded(attempt.stream);
+    }
     router.unreachable(attempt.route.gid(), attempt.route.node().node());
     retry(attempt.call, attempt.call.attempts() == 1);
   }

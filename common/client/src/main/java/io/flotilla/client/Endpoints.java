@@ -1,10 +1,12 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
@@ -13,9 +15,13 @@ import java.util.random.RandomGenerator;
  * map names. Owned by the loop.
  */
 final class Endpoints {
+  private static final int TIMEOUT_FACTOR_MAX = 4;
+
   private final List<String> configured;
   private List<String> all;
   private int current;
+  private int timeoutFactor = 1;
+  private Optional<RpcFailure> failure = Optional.empty();
 
   /** Begins anywhere: else every client of a cluster would ask the node that is named first. */
   Endpoints(List<String> configured, RandomGenerator random) {
@@ -37,6 +43,36 @@ final class Endpoints {
     current = Math.floorMod(current + 1, all.size());
   }
 
+  /** Notes why a request failed. */
+  void failed(RpcFailure reason) {
+    if (reason.code() == RpcFailure.Code.NO_ANSWER) {
+      timeoutFactor = Math.min(TIMEOUT_FACTOR_MAX, timeoutFactor + 1);
+    }
+    // A node's own refusal explains more than the silence of another.
+    if (isRefusal(reason) || failure.filter(Endpoints::isRefusal).isEmpty()) {
+      failure = Optional.of(reason);
+    }
+  }
+
+  /** Notes that a request was answered. */
+  void answered() {
+    timeoutFactor = 1;
+    failure = Optional.empty();
+  }
+
+  /** Grows while requests time out: a starved client may never finish one in the usual time. */
+  long timeoutNanos(long usualNanos) {
+    return timeoutFactor * usualNanos;
+  }
+
+  /** Why there is no answer yet, for people. */
+  String cause() {
+    return failure
+        .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)
+        .map(RpcFailure::message)
+        .orElse("no answer from " + String.join(", ", configured));
+  }
+
   /** Learns the nodes of a map; the current one stays current. */
   void learn(ShardMap map) {
     String kept = current();
@@ -51,5 +87,9 @@ final class Endpoints {
     merged.addAll(known);
     all = merged;
     current = Math.max(0, merged.indexOf(kept));
+  }
+
+  private static boolean isRefusal(RpcFailure reason) {
+    return reason.isDefinite() && reason.code() != RpcFailure.Code.UNSENT;
   }
 }

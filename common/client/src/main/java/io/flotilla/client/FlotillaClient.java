@@ -58,7 +58,7 @@ public final class FlotillaClient implements AutoCloseable {
     this.router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
     this.sessions = new Sessions(seams, new Endpoints(config.endpoints(), seams.random()));
-    this.calls = new Calls(seams, router, sessions, watch);
+    this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
     this.admin =
         new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
     this.replicas = new ReplicaClient(seams, deadlineNanos);

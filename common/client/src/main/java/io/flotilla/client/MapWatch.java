@@ -84,6 +84,11 @@ public final class MapWatch {
     }
   }
 
+  /** Why there is no map yet, for people. */
+  String cause() {
+    return endpoints.cause();
+  }
+
   private void queried(Optional<ByteString> answer) {
     seams.loop().schedule(PAUSE_NANOS, () -> isQuerying = false);
     answer.ifPresentOrElse(this::take, endpoints::next);
@@ -97,11 +102,11 @@ public final class MapWatch {
       ask(WATCH, after(newest.get().version()), POLL_NANOS, this::polled);
     } else if (failures == 0 || isBound) {
       ByteString latest = QueryRequest.newBuilder().setVersion(-1).build().toByteString();
-      ask(QUERY, latest, QUERY_NANOS, this::polled);
+      ask(QUERY, latest, endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     } else {
       // Only the controller's leader knows the latest map. If there is none, any map will do:
       // data is served all the same, and whoever serves it corrects what is old.
-      ask(WATCH, after(0), QUERY_NANOS, this::polled);
+      ask(WATCH, after(0), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     }
   }
 
@@ -178,12 +183,24 @@ public final class MapWatch {
             new RpcReply() {
               @Override
               public void answer(ByteString response) {
-                seams.loop().execute(() -> then.accept(Optional.of(response)));
+                seams
+                    .loop()
+                    .execute(
+                        () -> {
+                          endpoints.answered();
+                          then.accept(Optional.of(response));
+                        });
               }
 
               @Override
               public void fail(RpcFailure failure) {
-                seams.loop().execute(() -> then.accept(Optional.empty()));
+                seams
+                    .loop()
+                    .execute(
+                        () -> {
+                          endpoints.failed(failure);
+                          then.accept(Optional.empty());
+                        });
               }
             });
   }

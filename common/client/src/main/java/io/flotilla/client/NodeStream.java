@@ -35,7 +35,10 @@ final class NodeStream {
     void onOver(List<Attempt> unanswered, List<Attempt> unsent);
   }
 
+  final String address;
+
   private final EventLoop loop;
+  private final Reachability reachability;
   private final Listener listener;
   private final RpcStream stream;
   private final ArrayDeque<Attempt> queue = new ArrayDeque<>();
@@ -52,7 +55,10 @@ final class NodeStream {
   private boolean isAlarmSet;
   private boolean isOver;
 
-  NodeStream(String address, Rpc rpc, EventLoop loop, Listener listener) {
+  NodeStream(
+      String address, Rpc rpc, EventLoop loop, Reachability reachability, Listener listener) {
+    this.address = address;
+    this.reachability = reachability;
     this.loop = loop;
     this.listener = listener;
     this.heardNanos = loop.nanoTime();
@@ -72,12 +78,12 @@ final class NodeStream {
 
               @Override
               public void onReady() {
-                loop.execute(NodeStream.this::flush);
+                loop.execute(NodeStream.this::ready);
               }
 
               @Override
               public void onClosed(RpcFailure reason) {
-                loop.execute(() -> over(reason.code() != RpcFailure.Code.UNSENT));
+                loop.execute(() -> closed(reason));
               }
             });
   }
@@ -135,6 +141,20 @@ final class NodeStream {
   void close() {
     isOver = true;
     stream.close();
+  }
+
+  private void ready() {
+    reachability.connected(address);
+    flush();
+  }
+
+  /** A node ends a stream as UNAVAILABLE only instead of accepting it. */
+  private void closed(RpcFailure reason) {
+    boolean isUnsent = reason.code() == RpcFailure.Code.UNSENT;
+    if (isUnsent) {
+      reachability.failed(address, reason.message(), loop.nanoTime());
+    }
+    over(!isUnsent && reason.code() != RpcFailure.Code.UNAVAILABLE);
   }
 
   /** What the present turn still adds leaves with the rest. */

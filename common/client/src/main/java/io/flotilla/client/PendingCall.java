@@ -175,18 +175,23 @@ final class PendingCall extends DueHeap.Entry {
    * @param why what put an end to it
    */
   FlotillaException given(String why) {
+    return given(why, "");
+  }
+
+  /** The same, with the {@code cause} that kept it from being served; empty if unknown. */
+  FlotillaException given(String why, String cause) {
     if (mayHaveHappened()) {
       return new FlotillaException(
           Code.UNKNOWN_OUTCOME, why + " before there was an answer; it may have taken effect");
     }
-    return new FlotillaException(lastRefusal, why + "; nothing was changed" + reason());
+    return new FlotillaException(lastRefusal, why + "; nothing was changed" + reason(cause));
   }
 
-  private String reason() {
+  private String reason(String cause) {
     return switch (lastRefusal) {
       case BUSY -> ": a bound of the cluster or the session is reached";
       case SESSION_EXPIRED -> ": the session has expired";
-      default -> attempts == 0 ? ": no node to send it to was found" : "";
+      default -> cause.isEmpty() ? "" : ": " + cause;
     };
   }
 

@@ -196,9 +196,12 @@ final class Scan {
   private void later(Runnable step) {
     long left = request.deadlineNanos() - client.seams().loop().nanoTime();
     if (left <= 0) {
+      String cause =
+          client.router().map().isEmpty()
+              ? client.watch().cause()
+              : "no group serves shard " + missing.first();
       fail(
-          new FlotillaException(
-              FlotillaException.Code.UNAVAILABLE, "not all shards were reached in time"));
+          new FlotillaException(FlotillaException.Code.UNAVAILABLE, "deadline exceeded: " + cause));
     } else {
       long pause = Math.min(left, backoff.nanosAfter(retries++));
       client.seams().loop().schedule(pause, () -> unlessOver(step));

@@ -105,6 +105,11 @@ final class Sessions {
     life++;
   }
 
+  /** Why there is no session yet, for people. */
+  String cause() {
+    return "no session could be opened: " + endpoints.cause();
+  }
+
   private void open() {
     if (isOpening || isClosed) {
       return;
@@ -118,7 +123,7 @@ final class Sessions {
             endpoints.current(),
             OPEN,
             OpenSessionRequest.getDefaultInstance().toByteString(),
-            OPEN_NANOS,
+            endpoints.timeoutNanos(OPEN_NANOS),
             new RpcReply() {
               @Override
               public void answer(ByteString response) {
@@ -127,7 +132,13 @@ final class Sessions {
 
               @Override
               public void fail(RpcFailure failure) {
-                seams.loop().execute(Sessions.this::notOpened);
+                seams
+                    .loop()
+                    .execute(
+                        () -> {
+                          endpoints.failed(failure);
+                          notOpened();
+                        });
               }
             });
   }
@@ -142,6 +153,7 @@ final class Sessions {
       }
       isOpening = false;
       failures = 0;
+      endpoints.answered();
       long now = seams.loop().nanoTime();
       sessions.removeIf(old -> old.needsRenewal(now));
       sessions.add(new Session(session.getSession(), asked + span / 2, asked + span / 4 * 3));

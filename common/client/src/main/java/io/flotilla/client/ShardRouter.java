@@ -138,7 +138,8 @@ final class ShardRouter {
     return ownerOf(shard) != refusedBy;
   }
 
-  private Optional<GroupMembers> members(int gid) {
+  /** The members of {@code gid} in the map. */
+  Optional<GroupMembers> members(int gid) {
     return map.map(known -> known.groups().get(gid));
   }
 

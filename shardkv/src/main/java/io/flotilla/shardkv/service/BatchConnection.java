@@ -33,7 +33,7 @@ final class BatchConnection implements RpcStream.Listener {
 
   private final RpcStream stream;
   private final EventLoop loop;
-  private final Operations operations;
+  private final Forwarding forwarding;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
 
   /** Scans under way, by call number. Of several with one number, the last can be cancelled. */
@@ -47,10 +47,10 @@ final class BatchConnection implements RpcStream.Listener {
   private boolean isFlushQueued;
   private boolean isClosed;
 
-  BatchConnection(RpcStream stream, EventLoop loop, Operations operations) {
+  BatchConnection(RpcStream stream, EventLoop loop, Forwarding forwarding) {
     this.stream = stream;
     this.loop = loop;
-    this.operations = operations;
+    this.forwarding = forwarding;
   }
 
   @Override
@@ -114,7 +114,7 @@ final class BatchConnection implements RpcStream.Listener {
       }
       unanswered++;
       long deadline = Intake.deadline(now, operation.getRemainingNanos());
-      operations.execute(operation, deadline, caller(operation));
+      forwarding.execute(operation, deadline, caller(operation));
     }
   }
 

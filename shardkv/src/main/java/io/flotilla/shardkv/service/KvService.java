@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 public final class KvService {
   private static final String SERVICE = "flotilla.v1.Kv/";
-  private static final String EXECUTE = "flotilla.internal.v1.Kv/Execute";
+  static final String EXECUTE = "flotilla.internal.v1.Kv/Execute";
 
   private final EventLoop loop;
   private final Rpc rpc;
@@ -47,7 +47,8 @@ public final class KvService {
 
   /** Binds every method of the service but the opening of sessions. */
   public void bind(RpcServer server) {
-    server.bindStream(SERVICE + "Batch", stream -> new BatchConnection(stream, loop, operations));
+    Forwarding forwarding = new Forwarding(loop, rpc, operations);
+    server.bindStream(SERVICE + "Batch", stream -> new BatchConnection(stream, loop, forwarding));
     bindUnary(server, "Get", Operation.RequestCase.GET);
     bindUnary(server, "Put", Operation.RequestCase.PUT);
     bindUnary(server, "Append", Operation.RequestCase.APPEND);

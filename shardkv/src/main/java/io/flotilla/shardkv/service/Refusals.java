@@ -42,7 +42,11 @@ final class Refusals {
   }
 
   static Outcome unknown() {
-    return of(Refusal.Code.UNKNOWN, "proposed, but leadership was lost before it was applied");
+    return unknown("proposed, but leadership was lost before it was applied");
+  }
+
+  static Outcome unknown(String message) {
+    return of(Refusal.Code.UNKNOWN, message);
   }
 
   static Outcome refused(KvResult.Reason reason) {

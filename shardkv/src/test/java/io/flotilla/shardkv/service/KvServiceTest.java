@@ -28,6 +28,7 @@ import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionRequest;
+import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
@@ -185,6 +186,30 @@ class KvServiceTest {
     ask("Get", GetRequest.newBuilder().setKey(bytes("key")).build());
 
     assertThat(answers).hasSize(1);
+  }
+
+  @Test
+  void aForwardedWriteIsRefusedOnlyIfItCannotHaveBeenExecuted() {
+    elsewhere(11, Optional.empty());
+    elsewhere(12, Optional.of(Refusals.notLeader(11)));
+    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
+    groups.put(2, new GroupMembers(2, 1, List.of(member(11), member(12), member(13))));
+    operations.mapChanged(new ShardMap(2, List.of(new ShardEntry(2, 2, 2)), groups));
+    for (int target = 11; target <= 14; target++) {
+      send(
+          operation()
+              .setGroup(2)
+              .setForwardTo(target)
+              .setPut(PutRequest.newBuilder().setKey(bytes("key"))));
+      simulation.runFor(2 * SECOND);
+    }
+    assertThat(outcomes)
+        .extracting(each -> each.getRefusal().getCode())
+        .containsExactly(
+            Refusal.Code.UNKNOWN,
+            Refusal.Code.NOT_LEADER,
+            Refusal.Code.UNAVAILABLE,
+            Refusal.Code.NOT_LEADER);
   }
 
   private static NodeAddress member(int id) {

@@ -1,0 +1,131 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Passes operations of a batch on to the node that they name, for clients that cannot connect to
+ * it. An operation travels one hop, at most once, and keeps its id. Owned by the loop.
+ */
+final class Forwarding {
+  /** For each node. The connection to it carries 1,024 calls, also those of moves. */
+  private static final int RUNNING_MAX = 128;
+
+  private static final int WAITING_MAX = 16_384;
+  private static final long REQUEST_BYTES_MAX = 64L << 20;
+
+  private final EventLoop loop;
+  private final Rpc rpc;
+  private final Operations operations;
+  private final TreeMap<Integer, Turns> turns = new TreeMap<>();
+  private long requestBytes;
+
+  Forwarding(EventLoop loop, Rpc rpc, Operations operations) {
+    this.loop = loop;
+    this.rpc = rpc;
+    this.operations = operations;
+  }
+
+  /** Executes an operation here, or at the node that it names. */
+  void execute(Operation request, long deadlineNanos, Caller caller) {
+    if (request.getForwardTo() == 0 || namesLeaderHere(request)) {
+      operations.execute(request, deadlineNanos, caller);
+      return;
+    }
+    PendingOperation operation = new PendingOperation(request, deadlineNanos, caller);
+    target(request)
+        .ifPresentOrElse(
+            node -> enqueue(operation, node), () -> operation.complete(Refusals.notLeader(0)));
+  }
+
+  private boolean namesLeaderHere(Operation request) {
+    return operations
+        .group(request.getGroup())
+        .filter(
+            group -> group.isLedHere() && group.raft().status().leader() == request.getForwardTo())
+        .isPresent();
+  }
+
+  private Optional<NodeAddress> target(Operation request) {
+    return operations.map().map(map -> map.groups().get(request.getGroup())).stream()
+        .flatMap(group -> group.nodes().stream())
+        .filter(node -> node.node() == request.getForwardTo())
+        // A node that has lost its disk is listed twice, with its present address last.
+        .reduce((earlier, later) -> later);
+  }
+
+  private void enqueue(PendingOperation operation, NodeAddress node) {
+    requestBytes += operation.sizeBytes();
+    Turns queue =
+        turns.computeIfAbsent(node.node(), id -> new Turns(loop, RUNNING_MAX, WAITING_MAX));
+    if (requestBytes > REQUEST_BYTES_MAX
+        || !queue.add(over -> new Hop(operation, over).send(node))) {
+      complete(operation, Refusals.busy());
+    }
+  }
+
+  private void complete(PendingOperation operation, Outcome outcome) {
+    requestBytes -= operation.sizeBytes();
+    operation.complete(outcome);
+  }
+
+  private final class Hop implements RpcReply {
+    private final PendingOperation operation;
+    private final Runnable over;
+
+    Hop(PendingOperation operation, Runnable over) {
+      this.operation = operation;
+      this.over = over;
+    }
+
+    void send(NodeAddress node) {
+      long now = loop.nanoTime();
+      if (operation.isOver(now)) {
+        end(Refusals.outOfTime());
+      } else {
+        rpc.ask(
+            node.client(),
+            KvService.EXECUTE,
+            operation.request().toByteString(),
+            operation.deadlineNanos() - now,
+            this);
+      }
+    }
+
+    @Override
+    public void answer(ByteString response) {
+      try {
+        end(Outcome.parseFrom(response));
+      } catch (InvalidProtocolBufferException malformed) {
+        end(Refusals.unknown("the answer is malformed"));
+      }
+    }
+
+    @Override
+    public void fail(RpcFailure failure) {
+      // A write without an answer may have been executed, so it must not look refused.
+      boolean hadNoEffect = failure.isDefinite() || Intake.isRead(operation.request());
+      end(
+          hadNoEffect
+              ? Refusals.unavailable(failure.message())
+              : Refusals.unknown(failure.message()));
+    }
+
+    private void end(Outcome outcome) {
+      loop.execute(
+          () -> {
+            complete(operation, outcome);
+            over.run();
+          });
+    }
+  }
+}
