@@ -43,7 +43,8 @@ final class ConfigCheck {
         listen,
         new Advertised(
             advertised(Keys.ADVERTISE_CLIENT, listen.client()),
-            advertised(Keys.ADVERTISE_PEER, listen.peer())),
+            advertised(Keys.ADVERTISE_PEER, listen.peer()),
+            adminHosts()),
         controllers(node, roles),
         new RaftSettings(settings).config(),
         settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT));
@@ -163,6 +164,18 @@ final class ConfigCheck {
               + " can be reached from outside without TLS; write 'insecure: true' if that is"
               + " wanted");
     }
+  }
+
+  private List<String> adminHosts() throws ConfigException {
+    List<String> hosts = settings.list(Keys.ADVERTISE_ADMIN_HOSTS);
+    for (String host : hosts) {
+      if (!host.matches("[\\w.-]+")) {
+        throw settings
+            .need(Keys.ADVERTISE_ADMIN_HOSTS)
+            .wrong("'%s' is not a host name; leave out scheme, port and wildcards", host);
+      }
+    }
+    return hosts;
   }
 
   private String advertised(Keys key, HostPort listen) throws ConfigException {

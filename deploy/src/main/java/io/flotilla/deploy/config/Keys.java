@@ -17,6 +17,7 @@ enum Keys {
   LISTEN_ADMIN("listen.admin", Kind.TEXT),
   ADVERTISE_CLIENT("advertise.client", Kind.TEXT),
   ADVERTISE_PEER("advertise.peer", Kind.TEXT),
+  ADVERTISE_ADMIN_HOSTS("advertise.admin-hosts", Kind.LIST),
   CONTROLLERS("controllers", Kind.LIST),
   HEARTBEAT("raft.heartbeat", Kind.DURATION),
   ELECTION("raft.election", Kind.RANGE),

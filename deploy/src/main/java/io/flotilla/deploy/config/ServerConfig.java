@@ -5,6 +5,7 @@ import io.flotilla.raft.RaftConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Everything a server is told; made by {@link ConfigReader}, which checks it.
@@ -40,8 +41,8 @@ public record ServerConfig(
   /** The three ports of a node. */
   public record Listen(HostPort client, HostPort peer, HostPort admin) {}
 
-  /** The two addresses others use. */
-  public record Advertised(String client, String peer) {}
+  /** The two addresses others use, and more host names under which the admin port is opened. */
+  public record Advertised(String client, String peer, List<String> adminHosts) {}
 
   /** Whether it holds the controller. */
   public boolean isController() {
@@ -51,6 +52,14 @@ public record ServerConfig(
   /** Whether groups of shards may have replicas here. */
   public boolean holdsData() {
     return roles.contains(Role.DATA);
+  }
+
+  /** The hosts, some with a port, that this configuration says are this node. */
+  public List<String> adminHosts() {
+    return Stream.concat(
+            Stream.of(listen.admin().host(), advertised.client(), advertised.peer()),
+            advertised.adminHosts().stream())
+        .toList();
   }
 
   /** Client addresses of the controllers. */

@@ -27,6 +27,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private static final String HTML = "text/html; charset=utf-8";
   private static final String JSON = "application/json";
   private static final String PLAIN = "text/plain; charset=utf-8";
+  private static final List<String> METHODS = List.of("GET", "HEAD");
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
   private static final int NOT_ALLOWED = 405;
@@ -75,8 +76,9 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     Optional<Question> question = Question.at(path);
     if (file.isEmpty() && question.isEmpty()) {
       respond(exchange, NOT_FOUND, PLAIN, text("not found\n"));
-    } else if (!exchange.getRequestMethod().equals("GET")) {
-      respond(exchange, NOT_ALLOWED, PLAIN, text("only GET\n"));
+    } else if (!METHODS.contains(exchange.getRequestMethod())) {
+      exchange.getResponseHeaders().set("Allow", String.join(", ", METHODS));
+      respond(exchange, NOT_ALLOWED, PLAIN, text("only GET and HEAD\n"));
     } else if (file.isPresent()) {
       respond(exchange, OK, file.get().type(), file.get().read());
     } else {
@@ -134,12 +136,8 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private static void respond(HttpExchange exchange, int status, String type, byte[] body)
       throws IOException {
-    try (exchange) {
-      exchange.getResponseHeaders().set("Content-Type", type);
-      exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
-      exchange.sendResponseHeaders(status, body.length);
-      exchange.getResponseBody().write(body);
-    }
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+    exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
+    Responses.send(exchange, status, type, body);
   }
 }

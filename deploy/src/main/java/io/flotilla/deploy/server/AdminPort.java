@@ -4,11 +4,13 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.page.ClusterPage;
+import io.flotilla.deploy.page.HostCheck;
+import io.flotilla.deploy.page.Responses;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -44,10 +46,15 @@ final class AdminPort implements AutoCloseable {
    *
    * @param health what is wrong with the process or the node, asked anew each time
    * @param endpoint the client port that the page asks about the cluster
+   * @param hosts names of this node, for {@link HostCheck}
    * @throws IOException with one line for the operator
    */
   static AdminPort open(
-      HostPort address, PrometheusRegistry registry, Health health, String endpoint)
+      HostPort address,
+      PrometheusRegistry registry,
+      Health health,
+      String endpoint,
+      List<String> hosts)
       throws IOException {
     // The JDK's server reads these once, when its first is made; by itself it waits for ever.
     System.setProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX);
@@ -64,7 +71,8 @@ final class AdminPort implements AutoCloseable {
     server.createContext("/livez", exchange -> answer(exchange, "/livez", health.alive()));
     server.createContext("/readyz", exchange -> answer(exchange, "/readyz", health.ready()));
     ClusterPage page = new ClusterPage(endpoint, threads);
-    server.createContext("/", page);
+    // Probes and Prometheus may come by any name.
+    server.createContext("/", page).getFilters().add(new HostCheck(hosts));
     server.start();
     return new AdminPort(server, threads, page);
   }
@@ -80,18 +88,9 @@ final class AdminPort implements AutoCloseable {
       throws IOException {
     String found = problem.get();
     if (!exchange.getRequestURI().getPath().equals(path)) {
-      respond(exchange, NOT_FOUND, "not found\n");
+      Responses.line(exchange, NOT_FOUND, "not found");
     } else {
-      respond(exchange, found.isEmpty() ? OK : NOT_NOW, found.isEmpty() ? "ok\n" : found + "\n");
-    }
-  }
-
-  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
-    byte[] body = text.getBytes(StandardCharsets.UTF_8);
-    try (exchange) {
-      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-      exchange.sendResponseHeaders(status, body.length);
-      exchange.getResponseBody().write(body);
+      Responses.line(exchange, found.isEmpty() ? OK : NOT_NOW, found.isEmpty() ? "ok" : found);
     }
   }
 

@@ -162,7 +162,8 @@ public final class ServerNode implements AutoCloseable {
             config.listen().admin(),
             registry,
             new AdminPort.Health(() -> defect, this::unreadiness),
-            config.advertised().client()));
+            config.advertised().client(),
+            config.adminHosts()));
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),
