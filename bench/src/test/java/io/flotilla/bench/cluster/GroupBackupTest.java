@@ -1,6 +1,7 @@
 package io.flotilla.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
@@ -58,6 +59,17 @@ final class GroupBackupTest {
       later.forEach(this::await);
       assertThat(await(client.replicas().closeBackup(backup))).isTrue();
     }
+  }
+
+  @Test
+  void aLeaderThatCannotWriteItsCheckpointSaysWhy() {
+    cluster.beBorn();
+    FlotillaClient client = cluster.client("client", Duration.ofSeconds(2));
+    GroupMembers group = await(client.admin().query(-1)).groups().get(GROUP.gid());
+    await(cluster.operator().put(FIRST, number(1)));
+    cluster.nodes().forEach(node -> node.process().disk().capacity(node.process().disk().used()));
+    assertThatThrownBy(() -> await(client.replicas().openBackup(group)))
+        .hasMessageMatching(".*node \\d: no checkpoint could be written: .*(space|full).*");
   }
 
   private TreeMap<ByteString, ByteString> read(FlotillaClient client, GroupBackup backup) {

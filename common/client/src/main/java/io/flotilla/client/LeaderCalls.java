@@ -1,7 +1,9 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,7 @@ final class LeaderCalls {
     new Question<>(whole, group, method, request, reader, then).ask();
   }
 
-  private final class Question<T> {
+  private final class Question<T> implements GroupCalls.Reader<T> {
     private final CompletableFuture<?> whole;
     private final GroupMembers group;
     private final String method;
@@ -47,6 +49,10 @@ final class LeaderCalls {
     private final GroupCalls.Reader<T> reader;
     private final Consumer<T> then;
     private final long endNanos = seams.loop().nanoTime() + patienceNanos;
+
+    /** Of the present round through the members, as the end of a message. */
+    private final StringBuilder causes = new StringBuilder();
+
     private int failures;
 
     Question(
@@ -65,7 +71,18 @@ final class LeaderCalls {
     }
 
     void ask() {
-      calls.ask(group, method, request, reader, this::heard);
+      causes.setLength(0);
+      calls.ask(group, method, request, this, this::heard);
+    }
+
+    @Override
+    public GroupCalls.Heard<T> read(ByteString answer) throws InvalidProtocolBufferException {
+      return reader.read(answer);
+    }
+
+    @Override
+    public void failed(int node, RpcFailure failure) {
+      causes.append("; node ").append(node).append(": ").append(failure.message());
     }
 
     private void heard(Optional<T> answer) {
@@ -78,7 +95,7 @@ final class LeaderCalls {
         whole.completeExceptionally(
             new FlotillaException(
                 FlotillaException.Code.UNAVAILABLE,
-                "no leader of group " + group.gid() + " answers"));
+                "no leader of group " + group.gid() + " answers" + causes));
       } else {
         seams.loop().schedule(backoff.nanosAfter(failures++), this::ask);
       }

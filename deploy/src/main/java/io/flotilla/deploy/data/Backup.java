@@ -10,6 +10,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
 import io.flotilla.deploy.shell.Await;
+import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.view.MapJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class Backup {
   private final Watcher watcher;
   private final Checksums checksums = new Checksums();
   private final List<Taken> taken = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
   private int files;
 
   /** Hears how far it is. */
@@ -66,12 +68,18 @@ final class Backup {
     return taken.stream().mapToLong(Taken::rows).sum();
   }
 
+  /** Why groups gave nothing in the last round. */
+  List<String> failures() {
+    return List.copyOf(failures);
+  }
+
   private int shards() {
     return taken.stream().mapToInt(one -> one.shards().size()).sum();
   }
 
   /** Takes what is there of {@code missing}, and says which of them it was. */
   Set<Integer> round(ShardMap map, Set<Integer> missing) throws IOException {
+    failures.clear();
     TreeSet<Integer> found = new TreeSet<>();
     for (GroupMembers group : map.groups().values()) {
       boolean isOwner = missing.stream().anyMatch(shard -> map.shard(shard).owner() == group.gid());
@@ -82,6 +90,7 @@ final class Backup {
           found.addAll(take(group, Await.end(client.replicas().openBackup(group)), wanted));
         } catch (FlotillaException lost) {
           // The group, or the node that kept it, is gone: another round sees who is there.
+          failures.add(CommandFailure.reasonOf(lost));
         }
       }
     }

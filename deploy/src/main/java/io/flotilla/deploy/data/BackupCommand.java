@@ -56,8 +56,9 @@ public final class BackupCommand extends ClientCommand {
       if (missing.removeAll(backup.round(map, missing))) {
         gainedNanos = System.nanoTime();
       } else if (System.nanoTime() - gainedNanos > timeout().toNanos()) {
-        throw CommandFailure.of(
-            Exit.UNAVAILABLE, "nobody serves shards %s; there is no backup", missing);
+        String cause =
+            backup.failures().stream().findFirst().orElse("no group serves shards " + missing);
+        throw CommandFailure.of(Exit.UNAVAILABLE, "%s; there is no backup", cause);
       } else {
         pause();
       }

@@ -159,7 +159,13 @@ public final class BackupService {
                 then.accept(pinned);
               } else {
                 pinned.close();
-                String why = "no checkpoint could be written; see the log";
+                String why =
+                    "no checkpoint could be written"
+                        + group
+                            .machine()
+                            .checkpointFailure()
+                            .map(failure -> ": " + failure.getMessage())
+                            .orElse("");
                 fail(reply, RpcFailure.Code.UNAVAILABLE, why);
               }
             });

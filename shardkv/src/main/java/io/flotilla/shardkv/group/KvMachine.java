@@ -46,6 +46,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private ShardStates states;
   private GroupRules rules;
   private LogPosition applied = LogPosition.ZERO;
+  private Optional<DiskException> checkpointFailure = Optional.empty();
   private boolean isWhole;
   private boolean isClosed;
 
@@ -147,7 +148,27 @@ public final class KvMachine implements StateMachine<KvResult> {
       return;
     }
     Check.that(header.position().equals(applied), "checkpoint beside what is applied");
-    store.checkpoint(header, CheckpointMeta.encode(states, rows.chain().value()), done);
+    store.checkpoint(
+        header,
+        CheckpointMeta.encode(states, rows.chain().value()),
+        new CheckpointDone() {
+          @Override
+          public void durable() {
+            checkpointFailure = Optional.empty();
+            done.durable();
+          }
+
+          @Override
+          public void failed(DiskException failure) {
+            checkpointFailure = Optional.of(failure);
+            done.failed(failure);
+          }
+        });
+  }
+
+  /** Why the last checkpoint could not be written; empty if it was. */
+  public Optional<DiskException> checkpointFailure() {
+    return checkpointFailure;
   }
 
   @Override

@@ -34,6 +34,9 @@ public final class GroupCalls {
   public interface Reader<T> {
     /** What {@code answer} means. */
     Heard<T> read(ByteString answer) throws InvalidProtocolBufferException;
+
+    /** Hears why member {@code node} gave no answer. */
+    default void failed(int node, RpcFailure failure) {}
   }
 
   /**
@@ -109,7 +112,11 @@ public final class GroupCalls {
 
     @Override
     public void fail(RpcFailure failure) {
-      loop.execute(this::next);
+      loop.execute(
+          () -> {
+            reader.failed(asked, failure);
+            next();
+          });
     }
 
     private void answered(ByteString bytes) {
