@@ -204,6 +204,8 @@ final class CheckpointDirectory {
     if (disk.exists(file)) {
       try (DiskFile open = disk.open(file)) {
         open.truncate(0);
+      } catch (DiskException.Full full) {
+        // A copy-on-write file system may lack the space to cut a file and still delete it.
       }
       disk.delete(file);
     }
@@ -219,7 +221,7 @@ final class CheckpointDirectory {
         throw new StoreDamage(manifestPath, "holds " + file.size() + " bytes");
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      file.read(0, bytes);
+      BadSectors.read(manifestPath, file, 0, bytes);
       ByteString whole = ByteString.copyFrom(bytes.flip());
       int version = ManifestCodec.versionOf(whole).orElse(ManifestCodec.VERSION);
       if (version != ManifestCodec.VERSION) {

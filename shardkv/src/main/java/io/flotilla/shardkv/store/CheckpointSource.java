@@ -4,29 +4,28 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /** A checkpoint as one run of bytes: its manifest, then each table and its values file. */
 final class CheckpointSource implements SnapshotSource {
   private final SnapshotHeader header;
-  private final List<ByteBuffer> parts = new ArrayList<>();
+  private final ByteString manifest;
+  private final List<TableFile> tables;
+  private final Consumer<StoreDamage> onDamage;
   private final long length;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
   private final Runnable unpin;
 
-  /** {@code unpin} is run once, by whoever closes this. */
-  CheckpointSource(Checkpoint checkpoint, Runnable unpin) {
+  /** {@code onDamage} is called by the reading thread; {@code unpin} runs once, at the close. */
+  CheckpointSource(Checkpoint checkpoint, Consumer<StoreDamage> onDamage, Runnable unpin) {
     this.header = checkpoint.manifest().header();
     this.unpin = unpin;
-    parts.add(ManifestCodec.encode(checkpoint.manifest()).asReadOnlyByteBuffer());
-    for (TableFile table : checkpoint.tables()) {
-      parts.add(table.table());
-      parts.add(table.values());
-    }
-    this.length = parts.stream().mapToLong(ByteBuffer::capacity).sum();
+    this.onDamage = onDamage;
+    this.manifest = ManifestCodec.encode(checkpoint.manifest());
+    this.tables = checkpoint.tables();
+    this.length = manifest.size() + tables.stream().mapToLong(table -> table.entry().bytes()).sum();
   }
 
   @Override
@@ -41,17 +40,20 @@ final class CheckpointSource implements SnapshotSource {
 
   @Override
   public ByteString read(long offset, int maxBytes) throws DiskException {
-    long start = offset;
-    for (ByteBuffer part : parts) {
-      if (start < part.capacity()) {
-        int bytes = (int) Math.min(maxBytes, part.capacity() - start);
+    if (offset < manifest.size()) {
+      return manifest.substring((int) offset, (int) Math.min(manifest.size(), offset + maxBytes));
+    }
+    long start = offset - manifest.size();
+    for (TableFile table : tables) {
+      if (start < table.entry().bytes()) {
         try {
-          return ByteString.copyFrom(part.slice((int) start, bytes));
-        } catch (InternalError e) {
-          throw new DiskException.Broken("a mapped checkpoint can't be read", e);
+          return table.copy(start, maxBytes);
+        } catch (StoreDamage damage) {
+          onDamage.accept(damage);
+          throw new DiskException.Broken(damage.file() + " is damaged", damage);
         }
       }
-      start -= part.capacity();
+      start -= table.entry().bytes();
     }
     return ByteString.EMPTY;
   }

@@ -240,7 +240,9 @@ final class FiledRows {
     Checkpoint pinned = newest;
     seams.fileLoop().execute(() -> directory.retain(pinned));
     return new CheckpointSource(
-        pinned, () -> seams.fileLoop().execute(() -> directory.release(pinned)));
+        pinned,
+        damage -> seams.loop().execute(() -> damaged(damage)),
+        () -> seams.fileLoop().execute(() -> directory.release(pinned)));
   }
 
   PinnedRows pin() {

@@ -85,7 +85,7 @@ final class Scrubber {
       try {
         isOver = readPiece();
       } catch (DiskException failure) {
-        // Whether it is lost or only cannot be read now shows when somebody needs it.
+        // The file could not be opened, perhaps for lack of descriptors. That is no damage.
         seams.meter().count("flotilla_store_scrub_failures_total", 1);
       } catch (StoreDamage damage) {
         directory.release(checkpoint);
@@ -107,7 +107,7 @@ final class Scrubber {
       long left = (isTable ? entry.tableBytes() : entry.bytes()) - position;
       ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
       try (DiskFile file = seams.disk().open(name)) {
-        file.read(isTable ? position : position - entry.tableBytes(), piece);
+        BadSectors.read(name, file, isTable ? position : position - entry.tableBytes(), piece);
       }
       piece.flip();
       position += piece.remaining();

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.base.runtime.MappedReads;
 import io.flotilla.shardkv.store.StoredRow.FiledValue;
 import io.flotilla.shardkv.store.TableRecord.LargeValue;
 import java.io.IOException;
@@ -77,8 +78,9 @@ final class TableFile {
             () ->
                 SortedTableMap.open(
                     new BufferVolume(table), BytesSerializer.BYTES, BytesSerializer.BYTES));
-    if (map.sizeLong() != entry.keys()) {
-      throw new StoreDamage(tablePath, "knows " + map.sizeLong() + " keys, not " + entry.keys());
+    long keys = guarded(() -> tablePath, map::sizeLong);
+    if (keys != entry.keys()) {
+      throw new StoreDamage(tablePath, "knows " + keys + " keys, not " + entry.keys());
     }
     return new TableFile(directory, entry, table, values, map, filter(tablePath, table, entry));
   }
@@ -86,8 +88,8 @@ final class TableFile {
   private static KeyFilter filter(String path, ByteBuffer table, TableEntry entry)
       throws StoreDamage {
     byte[] bytes = new byte[entry.filterBytes()];
+    guarded(() -> path, () -> table.get(table.capacity() - bytes.length, bytes));
     try {
-      table.get(table.capacity() - bytes.length, bytes);
       return KeyFilter.decode(bytes);
     } catch (IOException | RuntimeException e) {
       throw new StoreDamage(path, "unreadable filter", e);
@@ -102,14 +104,13 @@ final class TableFile {
     return firstKey;
   }
 
-  /** The file's own bytes. */
-  ByteBuffer table() {
-    return table;
-  }
-
-  /** The bytes of its values file. */
-  ByteBuffer values() {
-    return values;
+  /** Bytes of the table followed by its values file, from {@code offset} on; of one file only. */
+  ByteString copy(long offset, int maxBytes) throws StoreDamage {
+    boolean isTable = offset < table.capacity();
+    ByteBuffer file = isTable ? table : values;
+    int start = (int) (isTable ? offset : offset - table.capacity());
+    ByteBuffer piece = file.slice(start, Math.min(maxBytes, file.capacity() - start));
+    return guarded(isTable ? this::tablePath : this::valuesPath, () -> ByteString.copyFrom(piece));
   }
 
   /** Whether it may know a key of this {@link KeyFilter#fingerprint}, from memory alone. */
@@ -153,13 +154,17 @@ final class TableFile {
   /** Reads a large value. */
   ByteString fetch(LargeValue large) throws StoreDamage {
     byte[] value = new byte[large.length()];
-    guarded(() -> values.get((int) large.offset(), value));
+    guarded(this::valuesPath, () -> values.get((int) large.offset(), value));
     CRC32C crc = new CRC32C();
     crc.update(value, 0, value.length);
     if ((int) crc.getValue() != large.crc()) {
-      throw new StoreDamage(directory + "/" + entry.valuesName(), "checksum of a value");
+      throw new StoreDamage(valuesPath(), "checksum of a value");
     }
     return UnsafeByteOperations.unsafeWrap(value);
+  }
+
+  private String valuesPath() {
+    return directory + "/" + entry.valuesName();
   }
 
   private String tablePath() {
@@ -176,7 +181,7 @@ final class TableFile {
    */
   private static <T> T guarded(Supplier<String> path, Supplier<T> read) throws StoreDamage {
     try {
-      return read.get();
+      return MappedReads.call(read);
     } catch (Exception | AssertionError | InternalError e) {
       throw new StoreDamage(path.get(), "unreadable", e);
     }

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.MappedReads;
 import io.flotilla.shardkv.store.TableRecord.LargeValue;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -71,7 +72,9 @@ final class TableWriter implements AutoCloseable {
     volume.trailer(filterBytes);
     SortedTableMap<byte[], byte[]> map;
     try {
-      map = sink.create();
+      map = MappedReads.call(sink::create);
+    } catch (InternalError e) {
+      throw new DiskException.Broken("cannot read back " + TableEntry.tableName(number), e);
     } catch (UncheckedIOException e) {
       throw unwrapped(e);
     }

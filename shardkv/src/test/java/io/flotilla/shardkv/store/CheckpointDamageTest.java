@@ -11,6 +11,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -58,6 +59,25 @@ final class CheckpointDamageTest {
         .isInstanceOf(StoreDamage.class)
         .hasMessageContaining("unreadable");
     life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
+  }
+
+  @Test
+  void aReadThatKeepsFailingIsDamageForTheScrubberAndInTheManifest() throws Exception {
+    new ScriptedLife(world).run();
+    List<StoreDamage> reported = new ArrayList<>();
+    ScriptedLife.open(world, ScriptedLife.PATH).onDamage(reported::add);
+    world.disk().fail(IoKind.READ, 1);
+    world.settle();
+    assertThat(reported).isEmpty();
+
+    world.simulation.faults(
+        new FaultPlan(FaultPlan.NONE.net(), new FaultPlan.Io(1, 0, 0, 0, 0, 0), 2_000, 0));
+    world.settle();
+
+    assertThat(reported).singleElement().asString().contains("unreadable");
+    assertThatThrownBy(() -> ScriptedLife.open(world, ScriptedLife.PATH))
+        .isInstanceOf(StoreDamage.class)
+        .hasMessageContaining("MANIFEST");
   }
 
   @Test
@@ -149,8 +169,11 @@ final class CheckpointDamageTest {
     SplittableRandom random = new SplittableRandom(2);
     int damaged = 0;
     for (int i = 0; i < ROTS; i++) {
-      ByteBuffer table = flipped(file.table(), random);
-      ByteBuffer values = flipped(file.values(), random);
+      ByteBuffer table = flipped(file.copy(0, Integer.MAX_VALUE).asReadOnlyByteBuffer(), random);
+      ByteBuffer values =
+          flipped(
+              file.copy(file.entry().tableBytes(), Integer.MAX_VALUE).asReadOnlyByteBuffer(),
+              random);
       try {
         TableFile rotten =
             new TableFile(

@@ -1,0 +1,24 @@
+package io.flotilla.shardkv.store;
+
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskFile;
+import java.nio.ByteBuffer;
+
+/** Tells a bad sector from a passing failure by reading twice. On the file loop. */
+final class BadSectors {
+  private BadSectors() {}
+
+  /** Fills all of {@code target} from {@code position} of the file at {@code path}. */
+  static void read(String path, DiskFile file, long position, ByteBuffer target)
+      throws StoreDamage {
+    try {
+      file.read(position, target.clear());
+    } catch (DiskException first) {
+      try {
+        file.read(position, target.clear());
+      } catch (DiskException second) {
+        throw new StoreDamage(path, "unreadable", second);
+      }
+    }
+  }
+}
