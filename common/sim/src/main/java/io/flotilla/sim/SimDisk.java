@@ -26,6 +26,7 @@ public final class SimDisk implements Disk {
   private final Map<String, Life> locks = new TreeMap<>();
   private long capacity = 1L << 40;
   private long used;
+  private boolean isCopyOnWrite;
 
   SimDisk(Simulation simulation, SimNode node) {
     this.simulation = simulation;
@@ -41,6 +42,9 @@ public final class SimDisk implements Disk {
     String name = plain(path);
     calls.begin(IoKind.NAME, name.hashCode(), 0);
     requireNew(name);
+    if (writableBytes(0) == 0) {
+      throw full("create " + name);
+    }
     SimInode inode = new SimInode(false);
     names.add(name, inode);
     return new SimFile(this, node.life(), inode, name);
@@ -169,6 +173,14 @@ public final class SimDisk implements Disk {
     capacity = bytes;
   }
 
+  /**
+   * Makes it a copy-on-write file system: a write needs free space also where it overwrites, and so
+   * does a new file. The replaced pages are free again after the write.
+   */
+  public void copyOnWrite() {
+    isCopyOnWrite = true;
+  }
+
   /** Bytes in use, in whole pages. */
   public long used() {
     return used;
@@ -265,6 +277,18 @@ public final class SimDisk implements Disk {
 
   DiskException.Broken broken(String message) {
     return new DiskException.Broken(node.name() + ": " + message);
+  }
+
+  DiskException.Full full(String what) {
+    return new DiskException.Full(node.name() + ": no space to " + what);
+  }
+
+  /** How many bytes of one write at {@code position} find new pages, if they need any. */
+  long writableBytes(long position) {
+    long freePages = (capacity - used) / SimInode.PAGE;
+    return isCopyOnWrite
+        ? Math.max(0, freePages * SimInode.PAGE - position % SimInode.PAGE)
+        : Long.MAX_VALUE;
   }
 
   /** Claims or returns space for a file that changes its length; false if there is not enough. */

@@ -53,8 +53,16 @@ final class SimFile implements DiskFile {
       writePrefix(position, source);
       throw disk.calls().injected(IoKind.WRITE);
     }
+    long writable = disk.writableBytes(position);
+    if (writable < bytes) {
+      long stored = Math.min(writable, inode.size() - position);
+      if (stored > 0) {
+        inode.write(position, source.slice(source.position(), (int) stored));
+      }
+      throw disk.full("write " + name);
+    }
     if (!disk.resize(inode, Math.max(inode.size(), position + bytes))) {
-      throw disk.broken("no space to write " + name);
+      throw disk.full("write " + name);
     }
     inode.write(position, source);
   }

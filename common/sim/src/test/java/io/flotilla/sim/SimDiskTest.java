@@ -212,7 +212,7 @@ final class SimDiskTest {
     assertThatThrownBy(() -> node.disk().create("g").preallocate(60_000))
         .isInstanceOf(DiskException.Full.class);
     assertThatThrownBy(() -> node.disk().open("g").write(60_000, filled(1, 1)))
-        .isInstanceOf(DiskException.Broken.class);
+        .isInstanceOf(DiskException.Full.class);
     node.disk().link("f", "h");
     node.disk().delete("f");
     assertThat(node.disk().used()).isEqualTo(53_248);

@@ -56,6 +56,7 @@ public final class Node {
   private Optional<RaftHost> host = Optional.empty();
   private Optional<Introductions> introductions = Optional.empty();
   private final DirectoryWatch watch;
+  private final Ballast ballast;
   private boolean isStopped;
 
   public Node(Seams seams, NodeConfig config, List<NodeRole> roles, NodeListener listener) {
@@ -63,6 +64,7 @@ public final class Node {
     this.config = config;
     this.roles = List.copyOf(roles);
     this.listener = listener;
+    this.ballast = new Ballast(seams.disk(), config.wal());
     this.watch = new DirectoryWatch(seams, LOCK, this::latch);
   }
 
@@ -132,7 +134,9 @@ public final class Node {
         fail(past.refusal().get());
         return;
       }
-      long number = new BootFile(seams.disk()).next(config.raft().promiseNanos(), past.lastStart());
+      BootFile boots = new BootFile(seams.disk());
+      long number =
+          ballast.makeRoomFor(() -> boots.next(config.raft().promiseNanos(), past.lastStart()));
       seams.loop().execute(() -> directoryOpen(taken, identity, number, past));
     } catch (DiskException failure) {
       fail(reasonOf(failure));
@@ -209,18 +213,17 @@ public final class Node {
         .execute(
             () -> {
               try {
-                WalRecovery.Result log =
-                    Wal.open(
-                        homeOf(identity),
-                        config.wal(),
-                        seams.logLoop(),
-                        seams.meter(),
-                        new LogEars());
+                WalRecovery.Result log = ballast.makeRoomFor(() -> openLog(identity));
+                ballast.refill();
                 seams.loop().execute(() -> recovered(identity, log));
               } catch (DiskException | WalDamage failure) {
                 fail(reasonOf(failure));
               }
             });
+  }
+
+  private WalRecovery.Result openLog(Identity identity) throws DiskException, WalDamage {
+    return Wal.open(homeOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEars());
   }
 
   private WalHome homeOf(Identity identity) {

@@ -66,7 +66,6 @@ final class Healing {
         tail.makeRoom(batch.length());
       }
       tail.write(batch, index);
-      batch.clear();
     }
   }
 

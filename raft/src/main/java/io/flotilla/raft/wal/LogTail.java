@@ -1,8 +1,8 @@
 package io.flotilla.raft.wal;
 
 import io.flotilla.base.runtime.DiskException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +18,10 @@ final class LogTail {
   private final long store;
   private final SegmentFiles files;
   private final Deque<Segment> segments;
+
+  /** Closed segments whose files are not released yet. */
+  private final Deque<Long> unneeded = new ArrayDeque<>();
+
   private Optional<Segment> unborn = Optional.empty();
   private long lastBatch;
   private long carriedThrough;
@@ -25,6 +29,17 @@ final class LogTail {
 
   /** Segments below this one may go: a durable batch says that nobody needs them. */
   private long firstKept;
+
+  /**
+   * Disk calls that are already counted as made. A copy-on-write file system can refuse them within
+   * claimed space; nothing else is written before they have been repeated.
+   */
+  private final Deque<Step> unfinished = new ArrayDeque<>();
+
+  /** A call that can be repeated after it met a full disk. */
+  private interface Step {
+    void run() throws DiskException;
+  }
 
   /**
    * Where a recovered log goes on: everything up to {@code lastBatch} is durable.
@@ -75,8 +90,8 @@ final class LogTail {
   }
 
   /**
-   * Claims space for a batch, and behind it what {@link #hasReserve} promises; a full disk changes
-   * nothing and may be asked again.
+   * Claims space for a batch, and behind it what {@link #hasReserve} promises; after a full disk it
+   * may be asked again, after {@link #finish}.
    */
   void makeRoom(int batchLength) throws DiskException {
     int length = batchLength + config.carryBytes();
@@ -91,7 +106,10 @@ final class LogTail {
     return isClaimed(length + EMPTY_BYTES);
   }
 
-  /** Writes a batch into the room made for it and syncs it. */
+  /**
+   * Writes a batch into the room made for it, syncs it and clears it. After a full disk it is
+   * durable once {@link #finish} succeeds.
+   */
   void write(Batch batch, LogIndex index) throws DiskException {
     batch.enter(index, current());
     claims = claims.with(batch.records(), batch.highestTerm());
@@ -99,8 +117,34 @@ final class LogTail {
     carriedThrough = claims.syncedThrough();
     int length = batch.length();
     int zeros = current().restOfPage(length);
-    current().write(batch.seal(lastBatch, place(current()), zeros), length);
-    sync(current());
+    ByteBuffer sealed = batch.seal(lastBatch, place(current()), zeros);
+    batch.clear();
+    unfinished.add(() -> current().write(sealed.duplicate(), length));
+    unfinished.add(() -> sync(current()));
+    finish();
+  }
+
+  /** Whether a full disk has interrupted a write. */
+  boolean isStalled() {
+    return !unfinished.isEmpty();
+  }
+
+  /** Completes what a full disk has interrupted. */
+  void finish() throws DiskException {
+    try {
+      while (isStalled()) {
+        unfinished.element().run();
+        unfinished.remove();
+      }
+    } catch (DiskException.Full full) {
+      files.giveBackBelow(Long.MAX_VALUE);
+      throw full;
+    }
+  }
+
+  /** Whether the disk has too little free space for the log to grow. */
+  boolean isShortOfSpace() throws DiskException {
+    return files.isFreeSpaceBelow(config.spareBytes() + config.aheadBytes());
   }
 
   /** Says, durably, that all that was written is durable. */
@@ -137,7 +181,10 @@ final class LogTail {
 
   /** Something is not needed any more though nothing was written that says so. */
   void unpinned() {
-    claims = claims.synced(claims.syncedThrough(), firstPinned());
+    // The sync of a stalled batch must find the claims that the batch was sealed with.
+    if (!isStalled()) {
+      claims = claims.synced(claims.syncedThrough(), firstPinned());
+    }
   }
 
   /** Lets go of the segments that hold nothing of any group, once that is written down. */
@@ -145,7 +192,6 @@ final class LogTail {
     if (firstKept < claims.firstSegment() && isClaimed(EMPTY_BYTES)) {
       confirm();
     }
-    List<Long> unneeded = new ArrayList<>();
     while (oldest().id() < firstKept) {
       Segment segment = segments.removeFirst();
       segment.close();
@@ -170,14 +216,18 @@ final class LogTail {
     Segment full = current();
     full.claim(full.position() + EMPTY_BYTES, EMPTY_BYTES, Integer.MAX_VALUE);
     claims = claims.endingWith(next.id());
-    next.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 2, place(next)));
-    next.sync();
-    files.bear(next);
-    unborn = Optional.empty();
-    full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));
-    segments.addLast(next);
-    lastBatch += 2;
-    sync(full);
+    unfinished.add(() -> next.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 2, place(next))));
+    unfinished.add(next::sync);
+    unfinished.add(() -> files.bear(next));
+    unfinished.add(
+        () -> {
+          full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));
+          unborn = Optional.empty();
+          segments.addLast(next);
+          lastBatch += 2;
+          sync(full);
+        });
+    finish();
   }
 
   private boolean isClaimed(int length) {
@@ -189,9 +239,9 @@ final class LogTail {
   }
 
   private void writeEmpty() throws DiskException {
+    current().write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(current())));
     lastBatch++;
     carriedThrough = claims.syncedThrough();
-    current().write(BatchHeader.empty(EMPTY_BYTES, lastBatch, place(current())));
   }
 
   private BatchHeader.Place place(Segment segment) {

@@ -75,7 +75,8 @@ final class SegmentFiles {
     if (old.isEmpty()) {
       return new Segment(id, disk.create(path(UNBORN)));
     }
-    disk.rename(old.remove(), path(UNBORN));
+    disk.rename(old.element(), path(UNBORN));
+    old.remove();
     return new Segment(id, disk.open(path(UNBORN)));
   }
 
@@ -98,28 +99,38 @@ final class SegmentFiles {
 
   /**
    * Takes segments nobody needs out of the log; a few of their files stay to be written again, for
-   * as long as the disk has {@code spare} bytes besides.
+   * as long as the disk has {@code spare} bytes besides. After a full disk, {@code segments} holds
+   * those that remain.
    */
-  void release(List<Long> segments, long spare) throws DiskException {
-    for (long id : segments) {
-      if (old.size() < OLD_MAX) {
-        disk.rename(path(id), path(id) + OLD);
-        old.add(path(id) + OLD);
+  void release(Deque<Long> segments, long spare) throws DiskException {
+    List<String> kept = new ArrayList<>();
+    while (!segments.isEmpty()) {
+      String path = path(segments.element());
+      if (old.size() + kept.size() < OLD_MAX && !isFreeSpaceBelow(spare)) {
+        disk.rename(path, path + OLD);
+        kept.add(path + OLD);
       } else {
-        disk.delete(path(id));
+        disk.delete(path);
       }
+      segments.remove();
     }
     // Before one is written again: else it could come back under its name with a later segment.
     disk.dirSync(directory);
+    old.addAll(kept);
     giveBackBelow(spare);
   }
 
-  private void giveBackBelow(long spare) throws DiskException {
+  boolean isFreeSpaceBelow(long bytes) throws DiskException {
+    return disk.freeSpace() < bytes;
+  }
+
+  /** Deletes the files that are kept for reuse if the disk has less than {@code spare} bytes. */
+  void giveBackBelow(long spare) throws DiskException {
     if (!old.isEmpty() && disk.freeSpace() < spare) {
-      for (String path : old) {
-        disk.delete(path);
+      while (!old.isEmpty()) {
+        disk.delete(old.element());
+        old.remove();
       }
-      old.clear();
     }
   }
 

@@ -54,6 +54,10 @@ public final class Wal {
   private boolean isIdleAwaited;
   private boolean isFull;
   private boolean latched;
+
+  /** Whether the disk has been short of space ever since the log was opened. */
+  private boolean isShortSinceOpen;
+
   private volatile long durableBatch;
 
   /** Whom entries are read for. */
@@ -101,6 +105,7 @@ public final class Wal {
     EntryReader reader = new EntryReader();
     WalRecovery.Found found = new WalRecovery(home, config).recover(reader);
     Wal wal = new Wal(config, logLoop, meter, listener, found, reader);
+    wal.isShortSinceOpen = found.tail().isShortOfSpace();
     return new WalRecovery.Result(wal, found.groups(), found.torn(), found.damage());
   }
 
@@ -199,15 +204,18 @@ public final class Wal {
       return;
     }
     try {
+      tail.finish();
       if (batch.isEmpty()) {
+        appendsDurable();
         fill();
       }
+      if (!batch.isEmpty() || isFull) {
+        makeRoom();
+      }
       if (!batch.isEmpty()) {
-        tail.makeRoom(batch.length());
         write();
       }
-      durableBatch = tail.claims().syncedThrough();
-      appends.acknowledge();
+      appendsDurable();
       serveReads();
       if (!appends.isEmpty()) {
         queueFlush();
@@ -221,6 +229,32 @@ public final class Wal {
     }
   }
 
+  /** Everything that was staged is durable. */
+  private void appendsDurable() {
+    durableBatch = tail.claims().syncedThrough();
+    appends.acknowledge();
+  }
+
+  /**
+   * After a start on a full disk, groups must elect leaders before they serve reads. So batches may
+   * take half of the log's reserve. The disk counts as full meanwhile, which keeps proposals out.
+   */
+  private void makeRoom() throws DiskException {
+    try {
+      tail.makeRoom(batch.length());
+    } catch (DiskException.Full full) {
+      boolean fits = tail.hasReserve(batch.length() + config.carryBytes() / 2);
+      if (isShortSinceOpen && fits && !batch.isEmpty() && !tail.isStalled()) {
+        write();
+      }
+      if (batch.isEmpty() && !tail.isStalled()) {
+        appendsDurable();
+        serveReads();
+      }
+      throw full;
+    }
+  }
+
   private void fill() throws DiskException {
     cleaner.addTo(batch, tail, index);
     int carried = batch.isEmpty() ? 0 : batch.length();
@@ -230,7 +264,11 @@ public final class Wal {
 
   private void waitForSpace() {
     try {
-      relief.bring(appends.records(), tail, index);
+      if (!tail.isStalled()) {
+        relief.bring(appends.records(), tail, index);
+      }
+    } catch (DiskException.Full full) {
+      // The next flush tries again.
     } catch (DiskException broken) {
       latch(broken);
       return;
@@ -252,7 +290,6 @@ public final class Wal {
     int length = batch.length();
     long begin = logLoop.nanoTime();
     tail.write(batch, index);
-    batch.clear();
     meter.count("flotilla_wal_batches_total", 1);
     meter.count("flotilla_wal_bytes_total", length);
     meter.observe("flotilla_wal_sync_seconds", (logLoop.nanoTime() - begin) / 1e9);
@@ -260,15 +297,20 @@ public final class Wal {
 
   /** What need not hold up an answer: space for later, old segments. */
   private void settle() {
-    if (latched) {
+    if (latched || tail.isStalled()) {
       return;
     }
     try {
+      isShortSinceOpen = isShortSinceOpen && tail.isShortOfSpace();
       tail.claimAhead();
       tail.deleteUnneeded();
       awaitIdle();
       full(false);
       meter.gauge("flotilla_wal_segments", tail.segmentCount());
+    } catch (DiskException.Full full) {
+      if (!flushQueued) {
+        waitForSpace();
+      }
     } catch (DiskException broken) {
       latch(broken);
     }
@@ -297,6 +339,8 @@ public final class Wal {
     }
     try {
       tail.writeIdle();
+    } catch (DiskException.Full full) {
+      // The next batch says the same.
     } catch (DiskException broken) {
       latch(broken);
     }
@@ -304,7 +348,11 @@ public final class Wal {
 
   /** Reads wait for the appends before them: what they ask for may be on its way to the disk. */
   private void serveReads() {
-    while (!latched && appends.isEmpty() && batch.isEmpty() && !reads.isEmpty()) {
+    while (!latched
+        && appends.isEmpty()
+        && batch.isEmpty()
+        && !tail.isStalled()
+        && !reads.isEmpty()) {
       Iterator<Runnable> waiting = reads.values().iterator();
       Runnable next = waiting.next();
       waiting.remove();

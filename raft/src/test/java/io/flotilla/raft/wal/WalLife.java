@@ -23,6 +23,10 @@ final class WalLife {
   private static final int COLD = 2;
 
   final WalStore store;
+
+  /** Whether marks of checkpoints are drawn. */
+  boolean compacts = true;
+
   private final SplittableRandom random;
   private final List<List<RecoveredGroup>> states = new ArrayList<>();
   private final long[] incarnations = new long[HOT];
@@ -171,7 +175,7 @@ final class WalLife {
     if (choice < 5) {
       return new WalRecord.Reset(id, new LogPosition(term, last + random.nextInt(20)));
     }
-    if (choice < 20 && last > compacted) {
+    if (compacts && choice < 20 && last > compacted) {
       Entry upTo = group.entries().get(random.nextInt(group.entries().size()));
       return new WalRecord.Compacted(id, upTo.position());
     }

@@ -3,6 +3,7 @@ package io.flotilla.raft.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.sim.FaultPlan;
+import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.SimMeter;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,45 @@ class WalLifeTest {
       life.checkReads();
     }
     assertThat(life.store.segments()).hasSizeLessThan(12);
+  }
+
+  /** Space comes and goes between any two tasks, so every kind of write meets a full disk. */
+  @Test
+  void aLifeGoesOnThroughAFullCopyOnWriteDisk() {
+    int stalls = 0;
+    for (int seed = 1; seed <= 30; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      WalLife life = new WalLife(seed);
+      SimDisk disk = life.store.disk();
+      disk.copyOnWrite();
+      life.store.open();
+      life.writeColdGroups();
+      int[] percentFull = {0};
+      life.store.sim.afterEveryEvent(
+          () ->
+              disk.capacity(
+                  random.nextInt(100) < percentFull[0]
+                      ? disk.used() + random.nextInt(10_000)
+                      : 1 << 30));
+      for (int round = 0; round < 6; round++) {
+        percentFull[0] = 60;
+        life.live(60);
+        assertThat(life.isAllAcknowledged()).as("seed %d", seed).isTrue();
+        life.checkReads();
+        percentFull[0] = 100;
+        // Marks overtake waiting appends on a full disk; the model knows only prefixes.
+        life.compacts = false;
+        life.live(5);
+        life.compacts = true;
+        stalls += life.isAllAcknowledged() ? 0 : 1;
+        life.store.node.crash(random.nextBoolean());
+        percentFull[0] = 0;
+        disk.capacity(1 << 30);
+        life.reopen();
+      }
+      assertThat(life.store.broken).isEmpty();
+    }
+    assertThat(stalls).isPositive();
   }
 
   /** Old and new damage, starts that are cut short, and segments that come and go between them. */

@@ -9,6 +9,7 @@ import io.flotilla.client.ShardMaps;
 import io.flotilla.raft.GroupId;
 import io.flotilla.v1.GroupMessage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -45,9 +46,20 @@ final class GroupFile {
   void write(GroupMembers group) throws DiskException {
     String directory = directory(new GroupId(group.gid(), group.incarnation()));
     disk.createDirectories(directory);
-    new SealedFile(disk, directory, NAME).write(ShardMaps.encode(group).toByteArray());
+    SealedFile file = new SealedFile(disk, directory, NAME);
+    byte[] members = ShardMaps.encode(group).toByteArray();
+    if (holds(file, members)) {
+      // No write, so that the group opens on a full disk. The name may not be durable yet.
+      disk.dirSync(directory);
+    } else {
+      file.write(members);
+    }
     disk.dirSync(GROUPS);
     disk.dirSync("");
+  }
+
+  private static boolean holds(SealedFile file, byte[] members) throws DiskException {
+    return file.read().filter(found -> Arrays.equals(found, members)).isPresent();
   }
 
   /**

@@ -63,13 +63,14 @@ final class ChannelFile implements DiskFile {
 
   @Override
   public void write(long position, ByteBuffer source) throws DiskException {
+    int bytes = source.remaining();
     try {
       long next = position;
       while (source.hasRemaining()) {
         next += channel.write(source, next);
       }
     } catch (IOException | IllegalArgumentException e) {
-      throw FileDisk.broken("write", path, e);
+      throw disk.fullOrBroken("write", path, bytes, e);
     }
   }
 
@@ -95,7 +96,7 @@ final class ChannelFile implements DiskFile {
     try {
       channel.truncate(length);
     } catch (IOException | IllegalArgumentException e) {
-      throw FileDisk.broken("truncate", path, e);
+      throw disk.fullOrBroken("truncate", path, 0, e);
     }
   }
 

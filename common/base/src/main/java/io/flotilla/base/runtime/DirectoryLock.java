@@ -52,17 +52,26 @@ final class DirectoryLock implements Disk.Lock {
       FileLock lock = channel.tryLock();
       if (lock == null) {
         String holder = Files.readString(path).strip();
-        throw new DiskException.Broken(path + " is locked by process " + holder);
+        throw new DiskException.Broken(
+            path + " is locked by " + (holder.isEmpty() ? "another process" : "process " + holder));
       }
-      channel.truncate(0);
-      String self = ProcessHandle.current().pid() + "\n";
-      channel.write(ByteBuffer.wrap(self.getBytes(StandardCharsets.US_ASCII)));
+      writeProcessId(channel);
       taken = true;
       return new DirectoryLock(path, channel);
     } finally {
       if (!taken) {
         channel.close();
       }
+    }
+  }
+
+  private static void writeProcessId(FileChannel channel) {
+    try {
+      channel.truncate(0);
+      String self = ProcessHandle.current().pid() + "\n";
+      channel.write(ByteBuffer.wrap(self.getBytes(StandardCharsets.US_ASCII)));
+    } catch (IOException full) {
+      // The id only improves a message. The lock holds without it.
     }
   }
 

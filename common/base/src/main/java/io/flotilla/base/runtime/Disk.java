@@ -10,8 +10,8 @@ import java.util.List;
  * and belongs on a disk loop. Nothing is durable before the matching sync: file contents by {@link
  * DiskFile#datasync}, names (create, link, rename, delete) by {@link #dirSync} of the directory
  * that holds them. A power loss keeps any subset of what was not synced. Failures are {@link
- * DiskException}: {@code Full} comes only from {@link DiskFile#preallocate}, everything else that
- * fails is {@code Broken}.
+ * DiskException}: {@code Full} comes from a call that needs space, never from a sync; everything
+ * else that fails is {@code Broken}.
  */
 public interface Disk {
   /** Creates an empty file for reading and writing; fails if the name exists. */

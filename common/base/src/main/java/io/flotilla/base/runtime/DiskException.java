@@ -14,7 +14,10 @@ public abstract sealed class DiskException extends IOException {
     super(message);
   }
 
-  /** No space could be claimed. Nothing was written; the caller may go on once space returns. */
+  /**
+   * There is no space. A write may have stored a prefix of its bytes. Earlier writes are unharmed,
+   * and the call can be repeated once space returns.
+   */
   public static final class Full extends DiskException {
     private static final long serialVersionUID = 1;
 

@@ -10,10 +10,13 @@ public interface DiskFile extends AutoCloseable {
   /** Current length, preallocated bytes included. */
   long size() throws DiskException;
 
-  /** Claims space up to {@code length} (zero-filled); the only call that may answer Full. */
+  /** Claims space up to {@code length} (zero-filled). */
   void preallocate(long length) throws DiskException;
 
-  /** Writes all remaining bytes of {@code source} at {@code position}. */
+  /**
+   * Writes all remaining bytes of {@code source} at {@code position}. May answer Full also within
+   * claimed space: a copy-on-write file system needs new blocks for every write.
+   */
   void write(long position, ByteBuffer source) throws DiskException;
 
   /** Fills {@code target} from {@code position}; returns the bytes read, less only at the end. */
@@ -25,7 +28,10 @@ public interface DiskFile extends AutoCloseable {
   /** Makes contents and length durable. */
   void datasync() throws DiskException;
 
-  /** A read-only view of a file that is never written again; stays valid after close and delete. */
+  /**
+   * A read-only view of a file that is never written again; stays valid after close and delete.
+   * Read it inside {@link MappedReads#call}.
+   */
   ByteBuffer map() throws DiskException;
 
   @Override

@@ -3,7 +3,7 @@ package io.flotilla.base.runtime;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A {@link Disk} that is a directory of the machine's file system.
@@ -20,13 +21,15 @@ import java.util.List;
  * <p>Stateless but for the root; any thread may call it, and every call may block.
  */
 public final class FileDisk implements Disk {
+  /** File systems refuse writes while they still report a little free space. */
+  private static final long NEARLY_FULL_BYTES = 4 << 20;
+
   private final Path root;
-  private final FileStore store;
   private final long reserveBytes;
 
-  private FileDisk(Path root, FileStore store, long reserveBytes) {
+  private FileDisk(Path root, long reserveBytes) {
     this.root = root;
-    this.store = store;
+
     this.reserveBytes = reserveBytes;
   }
 
@@ -42,17 +45,33 @@ public final class FileDisk implements Disk {
   public static FileDisk open(Path root, long reserveBytes) throws DiskException {
     try {
       if (!Files.isDirectory(root)) {
-        Files.createDirectories(root);
+        createDurably(root.toAbsolutePath());
       }
       Path real = root.toRealPath();
       if (!Files.isWritable(real)) {
         throw new DiskException.Broken(real + " is not writable");
       }
-      return new FileDisk(real, Files.getFileStore(real), reserveBytes);
+      return new FileDisk(real, reserveBytes);
     } catch (DiskException e) {
       throw e;
     } catch (IOException e) {
       throw new DiskException.Broken("cannot use directory " + root + ": " + reason(e), e);
+    }
+  }
+
+  /** A power loss could otherwise drop the new directory with everything that was synced in it. */
+  private static void createDurably(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDurably(parent);
+      Files.createDirectories(directory);
+      sync(parent);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 
@@ -128,24 +147,16 @@ public final class FileDisk implements Disk {
   @Override
   public void dirSync(String directory) throws DiskException {
     Path path = resolve(directory);
-    perform(
-        "sync directory",
-        directory,
-        () -> {
-          try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-          }
-          return path;
-        });
+    try {
+      sync(path);
+    } catch (IOException e) {
+      throw broken("sync directory", directory, e);
+    }
   }
 
   @Override
   public long freeSpace() throws DiskException {
-    try {
-      return Math.max(0, store.getUsableSpace() - reserveBytes);
-    } catch (IOException e) {
-      throw broken("ask for the free space of", root.toString(), e);
-    }
+    return Math.max(0, usableBytes() - reserveBytes);
   }
 
   @Override
@@ -155,6 +166,33 @@ public final class FileDisk implements Disk {
 
   static DiskException.Broken broken(String what, String path, Exception cause) {
     return new DiskException.Broken("cannot " + what + " " + path + ": " + reason(cause), cause);
+  }
+
+  /**
+   * Java reports no error number, only the system's words in the system's language. So a failure
+   * also counts as Full if the volume lacks room for the {@code bytes} of the call. A wrong Full is
+   * safe: the call is repeated, and only a sync promises anything.
+   */
+  DiskException fullOrBroken(String what, String path, long bytes, Exception cause) {
+    // Subclasses name other causes: a missing file, a closed channel, denied access.
+    boolean isUnnamed =
+        cause.getClass() == IOException.class || cause.getClass() == FileSystemException.class;
+    String words = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+    boolean saysFull =
+        words.endsWith("no space left on device") || words.endsWith("quota exceeded");
+    if (isUnnamed && (saysFull || usableBytes() < bytes + NEARLY_FULL_BYTES)) {
+      return new DiskException.Full("no space to " + what + " " + path + ": " + cause.getMessage());
+    }
+    return broken(what, path, cause);
+  }
+
+  /**
+   * Not by {@link Files#getFileStore}, which needs the table of mounts and fails in a chroot. A
+   * file system that reports no size at all is full when it refuses a write.
+   */
+  private long usableBytes() {
+    long usable = root.toFile().getUsableSpace();
+    return usable == 0 && root.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : usable;
   }
 
   /** What the system said; its exceptions about a file often carry nothing but the name. */
@@ -171,7 +209,7 @@ public final class FileDisk implements Disk {
       FileChannel channel = FileChannel.open(name, options.toArray(new OpenOption[0]));
       return new ChannelFile(this, path, channel);
     } catch (IOException e) {
-      throw broken(what, path, e);
+      throw fullOrBroken(what, path, 0, e);
     }
   }
 
@@ -188,11 +226,11 @@ public final class FileDisk implements Disk {
     return root.resolve(path);
   }
 
-  private static void perform(String what, String path, Step step) throws DiskException {
+  private void perform(String what, String path, Step step) throws DiskException {
     try {
       step.run();
     } catch (IOException e) {
-      throw broken(what, path, e);
+      throw fullOrBroken(what, path, 0, e);
     }
   }
 

@@ -43,6 +43,33 @@ final class ChannelFileTest {
     }
   }
 
+  @Test
+  void aWriteWithoutSpaceOrQuotaIsFullAndAnyOtherFailureIsBroken() throws Exception {
+    assertThatThrownBy(() -> writeTooMuch("No space left on device"))
+        .isInstanceOf(DiskException.Full.class);
+    assertThatThrownBy(() -> writeTooMuch("Disk quota exceeded"))
+        .isInstanceOf(DiskException.Full.class);
+    assertThatThrownBy(() -> writeTooMuch("Input/output error"))
+        .isInstanceOf(DiskException.Broken.class);
+  }
+
+  @Test
+  void inAnotherLanguageTheFreeSpaceDecides() throws Exception {
+    FileDisk disk = FileDisk.open(directory.resolve("new/parents/too"));
+    IOException failure = new IOException("Kein Platz mehr");
+
+    assertThat(disk.fullOrBroken("write", "file", 2 * disk.freeSpace(), failure))
+        .isInstanceOf(DiskException.Full.class);
+    assertThat(disk.fullOrBroken("write", "file", 1, failure))
+        .isInstanceOf(DiskException.Broken.class);
+  }
+
+  private void writeTooMuch(String words) throws IOException {
+    try (ChannelFile file = new ChannelFile(FileDisk.open(directory), "file", open(words))) {
+      file.write(0, ByteBuffer.allocate(2 * ROOM));
+    }
+  }
+
   private NarrowChannel open(String words) throws IOException {
     return new NarrowChannel(
         FileChannel.open(
