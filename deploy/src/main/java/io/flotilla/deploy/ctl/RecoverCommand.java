@@ -1,8 +1,10 @@
 package io.flotilla.deploy.ctl;
 
+import io.flotilla.base.rpc.GrpcRpc;
+import io.flotilla.base.rpc.NetworkLoop;
+import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.NodeAddress;
-import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReplicaState;
 import io.flotilla.deploy.data.Salvage;
@@ -11,16 +13,18 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.shardkv.recovery.Prospect;
+import io.flotilla.shardkv.recovery.Recovery;
+import io.flotilla.shardkv.recovery.RecoveryException;
+import io.flotilla.shardkv.recovery.RecoveryListener;
+import io.flotilla.shardkv.recovery.RecoveryOrder;
+import io.flotilla.shardkv.recovery.RecoverySeams;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,28 +36,34 @@ import picocli.CommandLine.Option;
             + " would be lost or could split if it went on without the others; exit code 1 if one"
             + " has no majority. Changes nothing unless told --force.")
 final class RecoverCommand extends ListingCommand {
-  private static final long PAUSE_MILLIS = 100;
+  private static final String ALL = "all";
+
+  /** A recovery may stall for so many times {@code --timeout}: two minutes by default. */
+  private static final int PATIENCE_TIMEOUTS = 12;
 
   @Option(
       names = "--force",
-      paramLabel = "GID",
+      split = ",",
+      paramLabel = "GID|all",
       description =
-          "Give this group up for good: save what the most advanced replica that can be reached"
-              + " has, let other groups own the shards, and put the records back. Only if the"
-              + " missing nodes will never return; replicas on them are removed if they do.")
-  private Optional<Integer> force = Optional.empty();
+          "Give up these groups, or all without a majority, for good: save what their"
+              + " surviving replicas hold, and move their shards to groups that serve. Only if the"
+              + " missing nodes are off and will stay off. The same command resumes after a stop.")
+  private List<String> force = new ArrayList<>();
 
   @Option(
       names = "--save",
       paramLabel = "DIR",
-      description = "Where --force saves the records first; must be empty or absent, and is kept.")
+      description =
+          "Where --force saves the records first. Must be empty, absent, or the"
+              + " directory of the recovery to resume; is kept.")
   private Optional<Path> save = Optional.empty();
 
   @Option(
       names = "--nothing-left",
       description =
-          "With --force and without --save: although no replica can be reached. The records of the"
-              + " group are lost, and its shards begin anew, empty.")
+          "With --force: also give up groups of which no replica can be reached. Their"
+              + " records are lost, and their shards start empty.")
   private boolean nothingLeft;
 
   RecoverCommand(Shell shell) {
@@ -62,22 +72,72 @@ final class RecoverCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    ShardMap map = await(client.admin().query(-1));
-    Map<Integer, List<ReplicaState>> byNode = ask(client, map);
-    if (force.isPresent()) {
-      GroupMembers group = map.groups().get(force.get());
-      if (group == null) {
-        throw CommandFailure.usage("there is no group %d", force.get());
-      }
-      Prospect prospect = new Prospect(group, byNode);
-      if (nothingLeft) {
-        return giveUp(client, group, prospect);
-      }
-      if (save.isEmpty()) {
-        throw CommandFailure.usage("--force needs --save DIR: the records are saved there first");
-      }
-      return recover(client, map, group, prospect);
+    RecoveryOrder order = order(client);
+    Thread command = Thread.currentThread();
+    try (NetworkLoop loop =
+            new NetworkLoop("flotilla-recovery", failure -> abort(command, failure));
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop)) {
+      RecoverySeams seams =
+          new RecoverySeams(
+              client,
+              new ClientSeams(loop, rpc, new SplittableRandom()),
+              call -> Await.end(call.handle((result, failure) -> true)));
+      Recovery recovery = new Recovery(seams, new Output());
+      return force.isEmpty() ? list(recovery.prospects()) : finish(order, recovery.run(order));
+    } catch (RecoveryException failure) {
+      throw CommandFailure.of(exitOf(failure.kind()), "%s", CommandFailure.reasonOf(failure));
     }
+  }
+
+  /** A loop that has died completes no call, and the command would wait for ever. */
+  private void abort(Thread command, Throwable failure) {
+    shell().say("flotilla: %s", failure);
+    command.interrupt();
+  }
+
+  private RecoveryOrder order(FlotillaClient client) {
+    List<Integer> gids =
+        force.equals(List.of(ALL)) ? List.of() : force.stream().map(RecoverCommand::gid).toList();
+    if (!force.isEmpty() && save.isEmpty() && !nothingLeft) {
+      throw CommandFailure.usage("--force needs --save DIR: the records are saved there first");
+    }
+    return new RecoveryOrder(
+        gids,
+        save.map(directory -> new Salvage(client, directory, shell())),
+        nothingLeft,
+        PATIENCE_TIMEOUTS * timeout().toNanos());
+  }
+
+  private static int gid(String text) {
+    try {
+      return Integer.parseInt(text.strip());
+    } catch (NumberFormatException malformed) {
+      throw CommandFailure.usage(
+          "--force takes group ids, or all alone; '%s' is no group id", text);
+    }
+  }
+
+  private int finish(RecoveryOrder order, List<Integer> stillLost) {
+    if (stillLost.isEmpty()) {
+      return Exit.DONE;
+    }
+    shell()
+        .say(
+            "groups %s still have no majority; --force all with a new directory recovers them",
+            stillLost);
+    return order.gids().isEmpty() ? Exit.NO : Exit.DONE;
+  }
+
+  private static int exitOf(RecoveryException.Kind kind) {
+    return switch (kind) {
+      case BAD_ORDER -> Exit.USAGE;
+      case REFUSED -> Exit.NO;
+      case UNAVAILABLE -> Exit.UNAVAILABLE;
+      case UNFINISHED -> Exit.UNKNOWN;
+    };
+  }
+
+  private int list(List<Prospect> prospects) throws IOException {
     Table table =
         new Table(
             "group",
@@ -90,8 +150,8 @@ final class RecoverCommand extends ListingCommand {
             "applied",
             "prospect");
     boolean isSound = true;
-    for (GroupMembers group : map.groups().values()) {
-      Prospect prospect = new Prospect(group, byNode);
+    for (Prospect prospect : prospects) {
+      GroupMembers group = prospect.group();
       isSound &= prospect.hasMajority();
       String text = prospect.text();
       for (int node : group.nodeIds()) {
@@ -113,85 +173,15 @@ final class RecoverCommand extends ListingCommand {
     return isSound ? Exit.DONE : Exit.NO;
   }
 
-  /** Without this a group of which nothing is left would keep its shards for ever. */
-  private int giveUp(FlotillaClient client, GroupMembers group, Prospect prospect) {
-    if (prospect.best().isPresent()) {
-      throw CommandFailure.of(
-          Exit.NO,
-          "group %d: node %d has a replica: use --save DIR; nothing was changed",
-          group.gid(),
-          prospect.best().get());
+  private final class Output implements RecoveryListener {
+    @Override
+    public void say(String line) {
+      shell().say("%s", line);
     }
-    abandon(client, group.gid(), "no replica was left");
-    return Exit.DONE;
-  }
 
-  private void abandon(FlotillaClient client, int gid, String reason) {
-    long version = await(client.admin().abandon(gid, reason)).getVersion();
-    shell().out().printf(Locale.ROOT, "group %d is given up, map version %d%n", gid, version);
-  }
-
-  private int recover(FlotillaClient client, ShardMap map, GroupMembers group, Prospect prospect)
-      throws IOException {
-    int gid = group.gid();
-    if (prospect.hasMajority() || prospect.best().isEmpty()) {
-      throw CommandFailure.of(Exit.NO, "group %d: %s; nothing was changed", gid, prospect.text());
+    @Override
+    public void givenUp(int gid, long mapVersion) {
+      shell().out().println("group " + gid + " is given up, map version " + mapVersion);
     }
-    int best = prospect.best().get();
-    NodeAddress survivor =
-        group.nodes().stream().filter(node -> node.node() == best).findFirst().orElseThrow();
-    Path directory = save.orElseThrow();
-    Salvage salvage = new Salvage(client, directory, shell());
-    String cluster = await(client.admin().status()).getCluster();
-    Set<Integer> shards = salvage.save(cluster, map, group, survivor);
-    abandon(client, gid, "no majority; its records were saved from node " + best);
-    if (map.groups().size() == 1) {
-      shell()
-          .out()
-          .printf(
-              Locale.ROOT,
-              "no group is left: make one with ctl join, then ctl restore %s%n",
-              directory);
-      return Exit.DONE;
-    }
-    awaitOwners(client, shards);
-    salvage.putBack();
-    return Exit.DONE;
-  }
-
-  private void awaitOwners(FlotillaClient client, Set<Integer> shards) {
-    ShardMap map = await(client.admin().query(-1));
-    while (!shards.stream().allMatch(isOwned(map))) {
-      pause();
-      map = await(client.admin().query(-1));
-    }
-  }
-
-  private static Predicate<Integer> isOwned(ShardMap map) {
-    return shard -> map.shard(shard).owner() != 0;
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(PAUSE_MILLIS);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw CommandFailure.of(
-          Exit.UNKNOWN, "interrupted; restore the saved directory with ctl restore --force");
-    }
-  }
-
-  /** All nodes at once: those that are gone take their time to be silent. */
-  private static Map<Integer, List<ReplicaState>> ask(FlotillaClient client, ShardMap map) {
-    TreeMap<Integer, CompletableFuture<List<ReplicaState>>> asked = new TreeMap<>();
-    for (GroupMembers group : map.groups().values()) {
-      for (NodeAddress node : group.nodes()) {
-        asked.computeIfAbsent(node.node(), id -> client.replicas().replicas(node));
-      }
-    }
-    TreeMap<Integer, List<ReplicaState>> answered = new TreeMap<>();
-    asked.forEach(
-        (node, answer) -> answered.put(node, Await.end(answer.exceptionally(silent -> List.of()))));
-    return answered;
   }
 }

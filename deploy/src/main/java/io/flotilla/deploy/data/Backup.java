@@ -85,7 +85,8 @@ final class Backup {
       boolean isOwner = missing.stream().anyMatch(shard -> map.shard(shard).owner() == group.gid());
       if (isOwner) {
         TreeSet<Integer> wanted = new TreeSet<>(missing);
-        wanted.removeAll(found);
+        // A group that returns during its recovery still holds shards that it no longer owns.
+        wanted.removeIf(shard -> map.shard(shard).owner() != group.gid());
         try {
           found.addAll(take(group, Await.end(client.replicas().openBackup(group)), wanted));
         } catch (FlotillaException lost) {
@@ -137,32 +138,43 @@ final class Backup {
   }
 
   /** Takes all of {@code wanted} that the group serves; or, if it fails, nothing. */
-  Set<Integer> take(GroupMembers group, GroupBackup source, Set<Integer> wanted)
+  private Set<Integer> take(GroupMembers group, GroupBackup source, Set<Integer> wanted)
       throws IOException {
     wanted.retainAll(source.rows().keySet());
-    Part part = new Part();
+    Part part = begin();
     try {
       for (int shard : wanted) {
         read(source, shard, part);
         part.shards++;
       }
-      part.end();
     } catch (FlotillaException lost) {
       part.delete();
       throw lost;
     } finally {
       Await.end(client.replicas().closeBackup(source).exceptionally(gone -> false));
     }
+    add(part, group.gid(), source.term(), source.index(), wanted);
+    return wanted;
+  }
+
+  /** Begins the files of one group. */
+  Part begin() {
+    return new Part();
+  }
+
+  /** Ends the files of one group, and makes them a part of the backup. */
+  void add(Part part, int gid, long term, long index, Collection<Integer> shards)
+      throws IOException {
+    part.end();
     taken.add(
         new Taken(
-            group.gid(),
-            source.term(),
-            source.index(),
-            List.copyOf(wanted),
+            gid,
+            term,
+            index,
+            List.copyOf(shards),
             part.rows,
             List.copyOf(part.checksums.keySet())));
     part.checksums.forEach(checksums::add);
-    return wanted;
   }
 
   private void read(GroupBackup source, int shard, Part part) throws IOException {
@@ -177,12 +189,11 @@ final class Backup {
         next = client.replicas().page(source, shard, last);
       }
       part.write(page.rows());
-      watcher.at(rows() + part.rows, shards() + part.shards);
     }
   }
 
   /** The files with what comes of one group. */
-  private final class Part {
+  final class Part {
     private final TreeMap<String, byte[]> checksums = new TreeMap<>();
     private Optional<BackupFile> open = Optional.empty();
     private String name = "";
@@ -198,6 +209,7 @@ final class Backup {
         open.get().write(row.key(), row.value());
       }
       rows += page.size();
+      watcher.at(rows() + rows, shards() + shards);
       if (open.get().bytes() >= FILE_BYTES) {
         end();
       }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** Brings the records of a backup that was checked back into a cluster. One thread. */
 final class Restore {
@@ -17,21 +16,11 @@ final class Restore {
   private final Path directory;
   private final Shell shell;
 
-  private Restore(Importer.Write write, Path directory, Shell shell) {
-    this.write = write;
+  /** The records of the backup replace those in the cluster. */
+  Restore(FlotillaClient client, Path directory, Shell shell) {
+    this.write = client::put;
     this.directory = directory;
     this.shell = shell;
-  }
-
-  /** What the backup holds wins over what is there. */
-  static Restore replacing(FlotillaClient client, Path directory, Shell shell) {
-    return new Restore(client::put, directory, shell);
-  }
-
-  /** What is there stays: it was written later. */
-  static Restore adding(FlotillaClient client, Path directory, Shell shell) {
-    return new Restore(
-        (key, value) -> client.compareAndSet(key, Optional.empty(), value), directory, shell);
   }
 
   void run(Checksums checksums) throws IOException {

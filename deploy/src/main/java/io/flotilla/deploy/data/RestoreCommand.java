@@ -50,7 +50,7 @@ public final class RestoreCommand extends ClientCommand {
       requireEmpty(client);
     }
     check(checksums);
-    Restore.replacing(client, directory, shell()).run(checksums);
+    new Restore(client, directory, shell()).run(checksums);
     return Exit.DONE;
   }
 

@@ -1,64 +1,118 @@
 package io.flotilla.deploy.data;
 
-import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.BackupPage;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.GroupBackup;
-import io.flotilla.deploy.shell.Await;
+import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.internal.v1.LostGroup;
+import io.flotilla.internal.v1.MovedRow;
+import io.flotilla.internal.v1.RecoveryPlan;
+import io.flotilla.internal.v1.SavedShard;
+import io.flotilla.shardkv.recovery.Archive;
+import io.flotilla.shardkv.recovery.SaveDirectory;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
-/**
- * What one replica still has of a group that is lost, by way of a directory that is a backup of it.
- * One thread.
- */
-public final class Salvage {
+/** The directory of {@code ctl recover --save}. It is also a backup of the saved shards. */
+public final class Salvage implements SaveDirectory {
   private final FlotillaClient client;
   private final Path directory;
   private final Shell shell;
 
-  /** Makes {@code directory}, which must be empty or absent. */
-  public Salvage(FlotillaClient client, Path directory, Shell shell) throws IOException {
-    BackupCommand.prepare(directory);
+  public Salvage(FlotillaClient client, Path directory, Shell shell) {
     this.client = client;
     this.directory = directory;
     this.shell = shell;
   }
 
-  /** Saves the shards that {@code map} gives to the group; which of them the survivor has whole. */
-  public Set<Integer> save(String cluster, ShardMap map, GroupMembers group, NodeAddress from)
-      throws IOException {
-    TreeSet<Integer> lost = new TreeSet<>();
-    TreeSet<Integer> elsewhere = new TreeSet<>();
-    for (int shard = 0; shard < map.shardCount(); shard++) {
-      int owner = map.shard(shard).owner();
-      if (owner != 0) {
-        (owner == group.gid() ? lost : elsewhere).add(shard);
-      }
-    }
-    int owned = Math.max(1, lost.size());
-    Progress progress = new Progress(shell, "records");
-    Backup backup =
-        new Backup(client, directory, (rows, shards) -> progress.at(rows, (double) shards / owned));
-    GroupBackup source = Await.end(client.replicas().salvage(group, from));
-    Set<Integer> saved = backup.take(group, source, new TreeSet<>(lost));
-    lost.removeAll(saved);
-    elsewhere.addAll(lost);
-    backup.seal(cluster, map, elsewhere);
-    progress.end("saved", backup.rows());
-    if (!lost.isEmpty()) {
-      shell.say("node %d does not have shards %s, which begin anew: empty", from.node(), lost);
-    }
-    return saved;
+  @Override
+  public String name() {
+    return directory.toString();
   }
 
-  /** Puts back what was saved, except where somebody has written since. */
-  public void putBack() throws IOException {
-    Restore.adding(client, directory, shell).run(Checksums.read(directory));
+  @Override
+  public boolean exists() {
+    return Files.exists(directory);
+  }
+
+  @Override
+  public Disk open() {
+    if (exists() && !Files.isDirectory(directory)) {
+      throw CommandFailure.usage("%s: is no directory", directory);
+    }
+    try {
+      return FileDisk.open(directory);
+    } catch (DiskException refused) {
+      throw CommandFailure.usage("%s", CommandFailure.reasonOf(refused));
+    }
+  }
+
+  @Override
+  public void export(Archive archive, RecoveryPlan plan, ShardMap map) throws IOException {
+    if (Files.exists(directory.resolve(Checksums.NAME))) {
+      return;
+    }
+    try (DirectoryStream<Path> unfinished =
+        Files.newDirectoryStream(directory, "records-*.jsonl")) {
+      for (Path file : unfinished) {
+        Files.delete(file);
+      }
+    }
+    Progress progress = new Progress(shell, "records");
+    double all = Math.max(1, plan.getShardsCount());
+    Backup backup =
+        new Backup(client, directory, (rows, shards) -> progress.at(rows, shards / all));
+    for (LostGroup group : plan.getGroupsList()) {
+      Backup.Part part = backup.begin();
+      List<Integer> shards = new ArrayList<>();
+      for (SavedShard shard : plan.getShardsList()) {
+        if (shard.getGid() != 0 && map.shard(shard.getShard()).owner() == group.getGid()) {
+          export(archive, shard, part);
+          shards.add(shard.getShard());
+        }
+      }
+      backup.add(part, group.getGid(), group.getTerm(), group.getIndex(), shards);
+    }
+    backup.seal(plan.getCluster(), map, without(plan, map));
+    progress.end("saved", backup.rows());
+  }
+
+  private static void export(Archive archive, SavedShard shard, Backup.Part part)
+      throws IOException {
+    long offset = shard.getStart();
+    while (offset < shard.getEnd()) {
+      Archive.Page page = archive.read(offset);
+      part.write(
+          page.rows().stream()
+              .filter(row -> row.getKind() == MovedRow.Kind.DATA)
+              .map(row -> new BackupPage.Row(row.getKey(), row.getValue()))
+              .toList());
+      offset = page.next();
+    }
+  }
+
+  /** The shards of the cluster that are not in the directory, or not completely. */
+  private static Set<Integer> without(RecoveryPlan plan, ShardMap map) {
+    TreeSet<Integer> shards = new TreeSet<>();
+    IntStream.range(0, map.shardCount())
+        .filter(shard -> map.shard(shard).owner() != 0)
+        .forEach(shards::add);
+    plan.getShardsList().stream()
+        .filter(SavedShard::getComplete)
+        .map(SavedShard::getShard)
+        .forEach(shards::remove);
+    return shards;
   }
 }

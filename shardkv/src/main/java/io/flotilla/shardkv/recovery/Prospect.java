@@ -1,8 +1,9 @@
-package io.flotilla.deploy.ctl;
+package io.flotilla.shardkv.recovery;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ReplicaState;
+import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * What can be expected of one group when only some of its replicas are reachable. Who votes is what
  * the most advanced log says: the map also names replicas that are still being filled. Pure.
  */
-final class Prospect {
+public final class Prospect {
   private static final Comparator<ReplicaState> ADVANCED =
       Comparator.comparingLong(ReplicaState::lastTerm).thenComparingLong(ReplicaState::lastIndex);
 
@@ -39,12 +40,29 @@ final class Prospect {
     }
   }
 
+  /** The group as the map has it. */
+  public GroupMembers group() {
+    return group;
+  }
+
+  int gid() {
+    return group.gid();
+  }
+
+  /** The end of the most advanced log that was reached. */
+  LogPosition last() {
+    return reachable.isEmpty()
+        ? LogPosition.ZERO
+        : new LogPosition(newest().lastTerm(), newest().lastIndex());
+  }
+
   /** Its replica on a node, if that was reached. */
-  Optional<ReplicaState> on(int node) {
+  public Optional<ReplicaState> on(int node) {
     return Optional.ofNullable(reachable.get(node));
   }
 
-  boolean hasMajority() {
+  /** Whether the reachable replicas can commit. */
+  public boolean hasMajority() {
     return isQuorum(this::isReachable);
   }
 
@@ -56,7 +74,7 @@ final class Prospect {
   }
 
   /** One line for people. */
-  String text() {
+  public String text() {
     if (reachable.isEmpty()) {
       return "no replica can be reached: start nodes "
           + group.nodeIds()

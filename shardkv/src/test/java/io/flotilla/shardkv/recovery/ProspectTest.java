@@ -1,4 +1,4 @@
-package io.flotilla.deploy.ctl;
+package io.flotilla.shardkv.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,218 @@
+package io.flotilla.shardkv.recovery;
+
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.AdminClient;
+import io.flotilla.internal.v1.LostGroup;
+import io.flotilla.internal.v1.RecoveryPlan;
+import io.flotilla.internal.v1.SavedShard;
+import io.flotilla.shardkv.recovery.RecoveryException.Kind;
+import io.flotilla.v1.NodeStatus;
+import io.flotilla.v1.NodesResponse;
+import io.flotilla.v1.StatusResponse;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * One run of the recovery of groups that have lost their majority: check, save, move.
+ *
+ * <p>The cluster is not changed before the archive is durable. A shard is not served before all of
+ * it has arrived, so saved rows never replace what a client wrote. A lost group stays in the map,
+ * and its replicas on their disks, until its last shard is served elsewhere.
+ *
+ * <p>One thread, which waits through {@link RecoverySeams#waiter} only.
+ */
+public final class Recovery {
+  private final RecoverySeams seams;
+  private final RecoveryListener listener;
+  private final RecoveryCalls calls;
+  private final ShardMap map;
+  private final NodesResponse nodes;
+  private final Census census;
+
+  /** Asks the controller and all nodes for their state. Changes nothing. */
+  public Recovery(RecoverySeams seams, RecoveryListener listener) {
+    this.seams = seams;
+    this.listener = listener;
+    this.calls = new RecoveryCalls(seams);
+    this.map = calls.controller(admin -> admin.query(-1));
+    this.nodes = calls.controller(AdminClient::nodes);
+    this.census = new Census(calls, nodes);
+    census.take();
+  }
+
+  /** The state of every group, by gid. */
+  public List<Prospect> prospects() {
+    return census.prospects(map);
+  }
+
+  /** Gives up lost groups, or resumes that. Returns the gids that still have no majority. */
+  public List<Integer> run(RecoveryOrder order) throws IOException {
+    Optional<SaveDirectory> directory = order.directory();
+    Optional<RecoveryPlan> earlier =
+        directory.isPresent() ? Archive.planIn(directory.get()) : Optional.empty();
+    StatusResponse status = calls.controller(AdminClient::status);
+    awaitLivingNodes(watch(order, Kind.UNAVAILABLE));
+    if (earlier.isPresent()) {
+      Preconditions.requireSame(order, earlier.get(), status.getCluster(), map);
+      return resume(order, directory.orElseThrow(), earlier.get());
+    }
+    List<Integer> chosen = Preconditions.choose(order, prospects());
+    if (chosen.isEmpty()) {
+      listener.say("every group has a majority; nothing to recover");
+      return List.of();
+    }
+    if (status.getFeatureLevel() == 0) { // A leader of release 0.1.0 names no level.
+      throw Preconditions.outdated(status.getControllerLeader());
+    }
+    Preconditions.requireNoSharedMove(
+        chosen, lost(map), calls.controller(admin -> admin.moves(false)));
+    RecoveryPlan empty = emptyPlan(status.getCluster(), chosen);
+    if (directory.isEmpty()) {
+      return move(order, empty, Optional.empty());
+    }
+    try (Archive archive = Archive.open(directory.get())) {
+      RecoveryPlan plan = save(order, chosen, empty.toBuilder(), archive);
+      archive.seal(plan);
+      directory.get().export(archive, plan, map);
+      return move(order, plan, Optional.of(archive));
+    }
+  }
+
+  private List<Integer> resume(RecoveryOrder order, SaveDirectory directory, RecoveryPlan plan)
+      throws IOException {
+    try (Archive archive = Archive.open(directory)) {
+      listener.say("resuming with the records saved in " + directory.name());
+      directory.export(archive, plan, map);
+      return move(order, plan, Optional.of(archive));
+    }
+  }
+
+  /** A node that answers the controller is slow or hidden from this machine, not lost. */
+  private void awaitLivingNodes(StallWatch watch) {
+    for (NodeStatus status : nodes.getNodesList()) {
+      int node = status.getNode().getNode();
+      while (status.getReachable()
+          && !census.isReachable(node)
+          && !Collections.disjoint(status.getGroupsList(), lost(map))) {
+        watch.stalled(
+            "node "
+                + node
+                + " answers the controller, but not this command at "
+                + status.getNode().getClient());
+        calls.pause(RecoveryCalls.RETRY_NANOS);
+        census.take();
+      }
+    }
+  }
+
+  /** The plan for groups of which no replica is left. */
+  private RecoveryPlan emptyPlan(String cluster, List<Integer> chosen) {
+    RecoveryPlan.Builder plan =
+        RecoveryPlan.newBuilder().setCluster(cluster).setId(seams.network().random().nextLong());
+    for (int gid : chosen) {
+      plan.addGroups(
+          LostGroup.newBuilder()
+              .setGid(gid)
+              .setIncarnation(Objects.requireNonNull(map.groups().get(gid)).incarnation()));
+    }
+    for (int shard = 0; shard < map.shardCount(); shard++) {
+      if (chosen.contains(map.shard(shard).owner())) {
+        plan.addShards(SavedShard.newBuilder().setShard(shard));
+      }
+    }
+    return plan.build();
+  }
+
+  /** Fills {@code archive} and {@code plan} with what the surviving replicas hold. */
+  private RecoveryPlan save(
+      RecoveryOrder order, List<Integer> chosen, RecoveryPlan.Builder plan, Archive archive)
+      throws IOException {
+    archive.begin();
+    Saver saver =
+        new Saver(
+            calls,
+            watch(order, Kind.UNAVAILABLE),
+            archive,
+            shard -> chosen.contains(map.shard(shard).owner()));
+    for (Prospect lost : census.lost(map)) {
+      if (lost.best().isPresent()) {
+        listener.say("reading group " + lost.gid() + " from node " + lost.best().get());
+        LostGroup read = saver.read(lost.group(), census.address(lost.best().get()));
+        if (chosen.contains(lost.gid())) {
+          plan.setGroups(chosen.indexOf(lost.gid()), read);
+        }
+      }
+    }
+    Preconditions.requireNoSharedCopy(chosen, lost(map), saver.best().values(), map);
+    for (int i = 0; i < plan.getShardsCount(); i++) {
+      SavedShard none = plan.getShards(i);
+      plan.setShards(i, saver.best().getOrDefault(none.getShard(), none));
+    }
+    return plan.build();
+  }
+
+  private List<Integer> move(RecoveryOrder order, RecoveryPlan plan, Optional<Archive> archive)
+      throws IOException {
+    warn(
+        plan,
+        "no surviving replica holds these shards, so they start empty",
+        shard -> shard.getGid() == 0);
+    warn(
+        plan,
+        "the surviving replicas hold only a part of these shards",
+        shard -> shard.getGid() != 0 && !shard.getComplete());
+    long records =
+        plan.getShardsList().stream().mapToLong(shard -> shard.getCounts().getRows()).sum();
+    listener.say(
+        "moving "
+            + plan.getShardsCount()
+            + " shards with "
+            + records
+            + " records to groups that serve");
+    ShardMap after =
+        new Evacuator(calls, census, watch(order, Kind.UNFINISHED), plan, archive, map).run();
+    for (GroupMembers group : after.groups().values()) {
+      if (!map.groups().containsKey(group.gid())) {
+        listener.say("group " + group.gid() + " is new, on nodes " + group.nodeIds());
+      }
+    }
+    plan.getGroupsList().forEach(group -> listener.givenUp(group.getGid(), after.version()));
+    List<Integer> silent =
+        census.prospects(after).stream()
+            .filter(Prospect::hasMajority)
+            .flatMap(each -> each.group().nodeIds().stream())
+            .filter(node -> !census.isReachable(node))
+            .distinct()
+            .sorted()
+            .toList();
+    if (!silent.isEmpty()) {
+      listener.say(
+          "groups that serve still have replicas on nodes "
+              + silent
+              + "; replace them with flotilla ctl drain NODE");
+    }
+    return lost(after);
+  }
+
+  private void warn(RecoveryPlan plan, String what, Predicate<SavedShard> test) {
+    List<Integer> shards =
+        plan.getShardsList().stream().filter(test).map(SavedShard::getShard).toList();
+    if (!shards.isEmpty()) {
+      listener.say(what + ": " + shards);
+    }
+  }
+
+  private List<Integer> lost(ShardMap in) {
+    return census.lost(in).stream().map(Prospect::gid).toList();
+  }
+
+  private StallWatch watch(RecoveryOrder order, Kind failure) {
+    return new StallWatch(
+        seams.network().loop()::nanoTime, listener, order.patienceNanos(), failure);
+  }
+}
