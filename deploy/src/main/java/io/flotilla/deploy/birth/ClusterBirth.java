@@ -11,11 +11,13 @@ import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.InitResponse;
 import io.flotilla.internal.v1.Voter;
+import io.flotilla.raft.host.ClusterName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,10 @@ public final class ClusterBirth {
   private static final String HELLO = "flotilla.internal.v1.Node/Hello";
   private static final String INIT = "flotilla.internal.v1.Node/Init";
   private static final int SUFFIX_BITS = 24;
+  private static final String DEFAULT_NAME = "flotilla";
+
+  /** With its suffix, the longest id that a node takes. */
+  private static final int NAME_CHARS_MAX = 112;
 
   private final Question question;
   private final RandomGenerator random;
@@ -44,7 +50,7 @@ public final class ClusterBirth {
   /**
    * What a cluster is born with.
    *
-   * @param name beginning of its id
+   * @param name beginning of its id; empty to take it from the configuration of the controllers
    * @param controllers client addresses by node id
    * @param shards number of shards, for ever
    * @param replicas default replicas of a group
@@ -73,6 +79,7 @@ public final class ClusterBirth {
     hellos.forEach((id, hello) -> voters.add(voter(plan, id, hello)));
     String digest = digest(voters, plan);
     String cluster = clusterId(plan, hellos, digest);
+    hellos.values().forEach(hello -> requireName(hello, cluster));
     InitRequest request =
         InitRequest.newBuilder()
             .setCluster(cluster)
@@ -147,7 +154,34 @@ public final class ClusterBirth {
       return found;
     }
     int suffix = random.nextInt(1 << SUFFIX_BITS);
-    return String.format(Locale.ROOT, "%s-%06x-%s", plan.name(), suffix, digest);
+    return String.format(Locale.ROOT, "%s-%06x-%s", nameOf(plan, hellos), suffix, digest);
+  }
+
+  private static String nameOf(Plan plan, SortedMap<Integer, HelloResponse> hellos) {
+    if (!plan.name().isEmpty()) {
+      return plan.name();
+    }
+    String name =
+        hellos.values().stream()
+            .map(HelloResponse::getClusterName)
+            .filter(each -> !each.isEmpty())
+            .findFirst()
+            .orElse(DEFAULT_NAME);
+    if (name.length() > NAME_CHARS_MAX) {
+      throw CommandFailure.usage(
+          "'cluster' has more than %d characters; nothing was changed", NAME_CHARS_MAX);
+    }
+    return name;
+  }
+
+  /** Checked for all nodes first: a node that refuses later would leave the cluster half made. */
+  private static void requireName(HelloResponse hello, String cluster) {
+    Optional<String> mismatch = ClusterName.mismatch(hello.getClusterName(), cluster);
+    if (hello.getCluster().isEmpty() && mismatch.isPresent()) {
+      throw CommandFailure.usage(
+          "node %d: %s by --name or by another node; nothing was changed",
+          hello.getNode(), mismatch.get());
+    }
   }
 
   private static void requireInit(int id, Answer<InitResponse> answer, String cluster) {

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -46,8 +47,13 @@ final class InitCommand extends FlotillaCommand {
       description = "Replicas of a group unless it names its own (default 3).")
   private int replicas = 3;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "Beginning of the cluster's id.")
-  private String name = "flotilla";
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description =
+          "Beginning of the cluster's id (default: 'cluster' in the configuration of the"
+              + " controllers, else flotilla).")
+  private Optional<String> name = Optional.empty();
 
   @Option(
       names = "--timeout",
@@ -69,12 +75,15 @@ final class InitCommand extends FlotillaCommand {
     if (replicas < 1) {
       throw CommandFailure.usage("--replicas must be at least 1, not %d", replicas);
     }
-    if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+    if (name.isPresent() && !name.get().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
       ClusterBirth birth = new ClusterBirth(rpc, new SecureRandom(), timeout.toNanos());
-      shell().out().println(birth.carryOut(new ClusterBirth.Plan(name, named(), shards, replicas)));
+      shell()
+          .out()
+          .println(
+              birth.carryOut(new ClusterBirth.Plan(name.orElse(""), named(), shards, replicas)));
     }
     return Exit.DONE;
   }

@@ -138,15 +138,16 @@ public final class ServerNode implements AutoCloseable {
             new PrometheusMeter(registry));
     NodeConfig told =
         new NodeConfig(
-            config.node(),
-            config.advertised().client(),
-            config.advertised().peer(),
-            config.zone(),
-            config.controllerAddresses(),
-            config.isController(),
-            config.holdsData(),
-            config.raft(),
-            WalConfig.DEFAULT);
+                config.node(),
+                config.advertised().client(),
+                config.advertised().peer(),
+                config.zone(),
+                config.controllerAddresses(),
+                config.isController(),
+                config.holdsData(),
+                config.raft(),
+                WalConfig.DEFAULT)
+            .withClusterName(config.cluster());
     Node node = new Node(seams, told, NodeAssembly.roles(config), new Ears());
     running = Optional.of(node);
     node.start();

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.InitResponse;
 import io.flotilla.internal.v1.RegisterRequest;
@@ -13,6 +14,8 @@ import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.internal.v1.Voter;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * How a node without a cluster gets one: a controller node is named by {@code init}, once; others
@@ -111,7 +114,9 @@ final class Birth {
     boolean isNamed =
         controllers.stream()
             .anyMatch(each -> each.getNode() == unborn.node() && each.getStore() == unborn.store());
-    return isNamed ? "" : "node " + unborn.node() + " is not among the controllers named";
+    return isNamed
+        ? ClusterName.mismatch(config.clusterName(), request.getCluster()).orElse("")
+        : "node " + unborn.node() + " is not among the controllers named";
   }
 
   /** Asks one configured controller after the other whether this node may join its cluster. */
@@ -120,6 +125,38 @@ final class Birth {
       return;
     }
     String address = config.controllers().get(asked++ % config.controllers().size());
+    if (config.clusterName().isEmpty()) {
+      register(address);
+    } else {
+      call(address, Introductions.HELLO, ByteString.EMPTY, hello -> compareName(address, hello));
+    }
+  }
+
+  /** Before it registers: the wrong cluster would replace its own node of this id. */
+  private void compareName(String address, ByteString hello) {
+    String cluster = clusterOf(hello);
+    if (isOver || cluster.isEmpty()) {
+      seams.loop().schedule(ASK_NANOS / 4, this::ask);
+      return;
+    }
+    Optional<String> mismatch = ClusterName.mismatch(config.clusterName(), cluster);
+    if (mismatch.isPresent()) {
+      listener.refused(mismatch.get() + "; correct 'cluster' or 'controllers'");
+      seams.loop().schedule(ASK_NANOS, this::ask);
+    } else {
+      register(address);
+    }
+  }
+
+  private static String clusterOf(ByteString hello) {
+    try {
+      return HelloResponse.parseFrom(hello).getCluster();
+    } catch (InvalidProtocolBufferException malformed) {
+      return "";
+    }
+  }
+
+  private void register(String address) {
     ByteString request =
         RegisterRequest.newBuilder()
             .setNode(
@@ -131,17 +168,21 @@ final class Birth {
             .setFeatureLevel(config.featureLevel())
             .build()
             .toByteString();
+    call(address, REGISTER, request, this::registered);
+  }
+
+  private void call(String address, String method, ByteString request, Consumer<ByteString> then) {
     seams
         .rpc()
         .ask(
             address,
-            REGISTER,
+            method,
             request,
             ASK_NANOS,
             new RpcReply() {
               @Override
               public void answer(ByteString response) {
-                seams.loop().execute(() -> registered(response));
+                seams.loop().execute(() -> then.accept(response));
               }
 
               @Override

@@ -208,6 +208,11 @@ public final class Node {
   private void recover(Identity identity) {
     bindHello(identity);
     Birth.refuse(seams, identity.cluster());
+    ClusterName.mismatch(config.clusterName(), identity.cluster())
+        .ifPresent(
+            line ->
+                listener.noticed(
+                    line + "; correct it: with an empty directory this node could not join again"));
     seams
         .logLoop()
         .execute(
@@ -327,6 +332,7 @@ public final class Node {
             .setPeer(config.peerAddress())
             .setController(config.isController())
             .setFeatureLevel(config.featureLevel())
+            .setClusterName(config.clusterName())
             .build();
     seams
         .server()

@@ -19,6 +19,7 @@ import java.util.List;
  * @param wal how its log is laid out
  * @param featureLevel the highest {@link FeatureLevel} it announces and understands; a simulated
  *     node of an older release has a lower one
+ * @param clusterName of the only cluster that it joins; empty if any will do
  */
 public record NodeConfig(
     int node,
@@ -30,7 +31,8 @@ public record NodeConfig(
     boolean holdsData,
     RaftConfig raft,
     WalConfig wal,
-    int featureLevel) {
+    int featureLevel,
+    String clusterName) {
   public NodeConfig {
     controllers = List.copyOf(controllers);
   }
@@ -56,7 +58,8 @@ public record NodeConfig(
         holdsData,
         raft,
         wal,
-        FeatureLevel.LATEST);
+        FeatureLevel.LATEST,
+        "");
   }
 
   /** A node with data, of which it does not matter where it stands. */
@@ -83,6 +86,23 @@ public record NodeConfig(
         holdsData,
         raft,
         wal,
-        level);
+        level,
+        clusterName);
+  }
+
+  /** The same node, configured for the cluster {@code name}. */
+  public NodeConfig withClusterName(String name) {
+    return new NodeConfig(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        name);
   }
 }
