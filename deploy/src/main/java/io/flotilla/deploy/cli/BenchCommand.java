@@ -15,6 +15,7 @@ import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -106,11 +107,11 @@ final class BenchCommand extends EndpointsCommand {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     List<LoadConfig> loads = loads();
     try (Crowd clients = new Crowd(connections, protocol(), config());
         Writer sink = sink()) {
-      List<LoadReport> reports = LoadRun.run(clients, loads, new Watcher());
+      List<LoadReport> reports = run(clients, loads);
       if (json) {
         reports.forEach(report -> shell().out().println(report.json()));
       } else {
@@ -118,10 +119,26 @@ final class BenchCommand extends EndpointsCommand {
       }
       LoadPage.write(loads, reports, sink);
       return Exit.DONE;
+    } catch (IOException refused) {
+      throw unwritable("--report", refused);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw CommandFailure.of(Exit.UNKNOWN, "the load was interrupted");
     }
+  }
+
+  private List<LoadReport> run(Crowd clients, List<LoadConfig> loads) throws InterruptedException {
+    try {
+      return LoadRun.run(clients, loads, new Watcher());
+    } catch (IOException refused) {
+      throw unwritable("--history", refused);
+    }
+  }
+
+  /** A file that cannot be opened is bad input; one that fails later is cut output. */
+  private static CommandFailure unwritable(String option, IOException refused) {
+    int exit = refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
+    return CommandFailure.of(exit, "cannot write %s: %s", option, CommandFailure.reasonOf(refused));
   }
 
   private Protocol protocol() {
@@ -140,8 +157,7 @@ final class BenchCommand extends EndpointsCommand {
     try {
       return Files.newBufferedWriter(page.get());
     } catch (IOException unusable) {
-      throw CommandFailure.usage(
-          "cannot write --report %s: %s", page.get(), CommandFailure.reasonOf(unusable));
+      throw unwritable("--report", unusable);
     }
   }
 

@@ -29,7 +29,9 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.AutoComplete;
@@ -91,15 +93,21 @@ public final class CommandTree {
     StringWriter help = new StringWriter();
     root.setOut(new PrintWriter(help));
     root.setParameterExceptionHandler((failure, unused) -> usage(failure, debug, arguments));
-    root.setExecutionExceptionHandler((failure, line, result) -> failed(failure, debug));
+    // A failure is reported after the last flush, which repeats a failure of the output.
+    AtomicReference<Exception> thrown = new AtomicReference<>();
+    root.setExecutionExceptionHandler(
+        (failure, line, result) -> {
+          thrown.set(failure);
+          return Exit.UNKNOWN;
+        });
     try {
       int exit = root.execute(arguments);
       shell.out().print(help);
       shell.out().flush();
-      return exit;
+      return Optional.ofNullable(thrown.get()).map(each -> failed(each, debug)).orElse(exit);
     } catch (RuntimeException | Error failure) {
       // Thrown on, it would end the process with 1, which means "the answer is no".
-      return failed(failure, debug);
+      return failed(Objects.requireNonNullElse(thrown.get(), failure), debug);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.deploy.server.Logs;
+import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
@@ -75,6 +76,9 @@ public final class PlaygroundCommand extends FlotillaCommand {
       throw CommandFailure.usage("--exit belongs to --demo");
     }
     Path named = dir.orElse(Path.of("")).toAbsolutePath().normalize();
+    if (dir.isPresent() && !ByteText.path(named.toString()).equals(named)) {
+      throw CommandFailure.usage("--dir must be a path in UTF-8: configuration files name it");
+    }
     Layout checked = new Layout(nodes, groups, replicas, shards, named, basePort);
     // Made only now: wrong usage must not leave directories behind.
     Path home =

@@ -2,12 +2,14 @@ package io.flotilla.deploy.shell;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -57,6 +59,21 @@ public final class ByteText {
    * such character; one made of a URI has the bytes that the URI names.
    */
   public static Path path(String text) {
+    Path path = exactPath(text);
+    boolean isCwdLost = System.getProperty("user.dir", "").contains("\ufffd");
+    return isCwdLost && !path.isAbsolute() ? workingDirectory().resolve(path) : path;
+  }
+
+  /** The JVM resolves relative paths against the decoded name, which is another directory. */
+  private static Path workingDirectory() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/cwd"));
+    } catch (IOException notKept) {
+      throw CommandFailure.usage("the working directory's name is not UTF-8; give absolute paths");
+    }
+  }
+
+  private static Path exactPath(String text) {
     if (File.separatorChar != '/' || isAscii(text)) {
       return Path.of(text);
     }

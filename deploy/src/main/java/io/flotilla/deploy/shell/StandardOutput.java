@@ -2,6 +2,7 @@ package io.flotilla.deploy.shell;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /**
  * Ends the command when its output cannot be written. A {@code PrintStream} keeps such a failure to
@@ -12,7 +13,7 @@ final class StandardOutput extends OutputStream {
   private static final String CLOSED = "Broken pipe";
 
   private final OutputStream out;
-  private boolean isCut;
+  private Optional<CommandFailure> failure = Optional.empty();
 
   StandardOutput(OutputStream out) {
     this.out = out;
@@ -25,19 +26,29 @@ final class StandardOutput extends OutputStream {
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    if (isCut) {
-      return; // It has been told, and buffers are flushed once more at the end.
-    }
+    flush();
     try {
       out.write(bytes, offset, length);
     } catch (IOException refused) {
-      isCut = true;
-      throw CLOSED.equals(refused.getMessage())
-          ? CommandFailure.silent(Exit.NO)
-          : CommandFailure.of(
-              Exit.NO,
-              "cannot write standard output, it is not complete: %s",
-              CommandFailure.reasonOf(refused));
+      failure = Optional.of(failureOf(refused));
+      throw failure.get();
     }
+  }
+
+  /** Repeats an earlier failure, which a simulation or a callback may have swallowed. */
+  @Override
+  public void flush() {
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
+  private static CommandFailure failureOf(IOException refused) {
+    return CLOSED.equals(refused.getMessage())
+        ? CommandFailure.silent(Exit.NO)
+        : CommandFailure.of(
+            Exit.NO,
+            "cannot write standard output, it is not complete: %s",
+            CommandFailure.reasonOf(refused));
   }
 }

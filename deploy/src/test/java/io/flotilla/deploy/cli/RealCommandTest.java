@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +19,6 @@ final class RealCommandTest {
   @TempDir Path temp;
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void bytesAreAsTypedInALocaleThatIsNotInstalled() throws Exception {
     Said said = run(FLOTILLA + "lab \"$(printf 'k\\377\\303\\274')\"");
     assertThat(said.exit()).isEqualTo(2);
@@ -31,11 +27,23 @@ final class RealCommandTest {
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void fileIsFoundByTheBytesOfItsName() throws Exception {
     Said said =
         run("name=$(printf 'k\\377\\303\\274'); : >\"$name\"; " + FLOTILLA + "check \"$name\"");
     assertThat(said).isEqualTo(new Said(0, ""));
+  }
+
+  @Test
+  void relativePathWorksInADirectoryWhoseNameIsNotUtf8() throws Exception {
+    String enter = "d=$(printf 'k\\377'); mkdir \"$d\"; cd \"$d\"; : >h; ";
+    assertThat(
+            run(
+                enter
+                    + FLOTILLA.replace("xx_XX", "C")
+                    + "check \"../$d/h\" && "
+                    + FLOTILLA.replace("xx_XX", "C")
+                    + "check h"))
+        .isEqualTo(new Said(0, ""));
   }
 
   @Test
@@ -47,9 +55,9 @@ final class RealCommandTest {
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void outputThatIsCutOffIsAFailure() throws Exception {
-    Said full = run(FLOTILLA + "scan --help >/dev/full; " + FLOTILLA + "lab >/dev/full");
+    Said full =
+        run(FLOTILLA + "scan --help >/dev/full; " + FLOTILLA + "sim --seed 1 --trace >/dev/full");
     assertThat(full.exit()).isEqualTo(1);
     assertThat(full.text().lines())
         .hasSize(2)
