@@ -1,9 +1,12 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** A real cluster of one node in this process. Its data is in {@code node1} of its directory. */
@@ -16,10 +19,26 @@ public final class SingleNode implements AutoCloseable {
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     try {
       playground.start(line -> {});
+      awaitAddress();
     } catch (IOException | RuntimeException failure) {
       playground.close();
       throw failure;
     }
+  }
+
+  /** A reopened node has new ports, and it serves clients before the map names them. */
+  private void awaitAddress() {
+    try (FlotillaClient client = FlotillaClient.connect(endpoint())) {
+      new StartWait(playground.servers(), List.of(1), line -> {})
+          .until(
+              "the map has the node's address", () -> hasAddress(client.admin().query(-1).join()));
+    }
+  }
+
+  private boolean hasAddress(ShardMap map) {
+    return map.groups().values().stream()
+        .flatMap(group -> group.nodes().stream())
+        .allMatch(node -> node.client().equals(endpoint()));
   }
 
   public String endpoint() {
