@@ -8,7 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.transport.Frame;
-import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.sim.Simulation;
 import java.util.Optional;
 
@@ -44,7 +44,7 @@ final class Ambush implements SimCluster.Tap, Judge {
     }
     GroupId group = item.group();
     Wait waiting = wait.get();
-    if (waiting.step().isOfController() != group.equals(ControllerRole.GROUP)) {
+    if (waiting.step().isOfController() != (group.gid() == Seats.GID)) {
       return;
     }
     for (Entry entry : append.entries()) {

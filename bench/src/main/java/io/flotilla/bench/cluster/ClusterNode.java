@@ -2,6 +2,7 @@ package io.flotilla.bench.cluster;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.judge.Home;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
@@ -90,6 +91,11 @@ final class ClusterNode {
   /** The controller's state as applied here, while it runs. */
   Optional<ControllerState> controllerState() {
     return isStarted() ? controller.flatMap(ControllerRole::state) : Optional.empty();
+  }
+
+  /** The newest incarnation of the controller that it knows. */
+  GroupId controllerGroup() {
+    return controller.orElseThrow().group();
   }
 
   /** Replaces the disk of the dead node by an empty one. */

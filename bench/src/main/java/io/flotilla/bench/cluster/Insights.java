@@ -6,7 +6,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.host.RaftHost;
-import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.OperationListener;
@@ -119,7 +118,7 @@ final class Insights {
 
     @Override
     public Optional<GroupProbe> probe() {
-      return host.probe(ControllerRole.GROUP);
+      return host.probe(node.controllerGroup());
     }
 
     @Override

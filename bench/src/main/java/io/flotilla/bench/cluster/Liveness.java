@@ -8,7 +8,6 @@ import io.flotilla.bench.judge.Sight;
 import io.flotilla.bench.judge.Truth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
-import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.group.Phase;
 import io.flotilla.shardkv.group.ShardState;
@@ -97,7 +96,8 @@ final class Liveness {
   private Optional<Problem> strangers(ControllerState state) {
     TreeMap<GroupId, List<Integer>> wanted = new TreeMap<>();
     wanted.put(
-        ControllerRole.GROUP, state.group(ControllerRole.GROUP.gid()).orElseThrow().replicas());
+        truth.controllerGroup(),
+        state.group(truth.controllerGroup().gid()).orElseThrow().replicas());
     state.map().groups().values().forEach(group -> wanted.put(idOf(group), group.replicas()));
     return wanted.entrySet().stream()
         .filter(each -> !hasJust(each.getValue(), watch.leader(each.getKey()).orElseThrow()))
@@ -130,8 +130,8 @@ final class Liveness {
    *     their nodes first have to hear of them, which may need another poll of the map
    */
   private Optional<Problem> withoutLeader(boolean livingOnly) {
-    if (truth.controller().isEmpty() || watch.leader(ControllerRole.GROUP).isEmpty()) {
-      return Problem.of("group without a leader", ControllerRole.GROUP);
+    if (truth.controller().isEmpty() || watch.leader(truth.controllerGroup()).isEmpty()) {
+      return Problem.of("group without a leader", truth.controllerGroup());
     }
     return truth.controller().get().map().groups().values().stream()
         .map(Liveness::idOf)

@@ -8,7 +8,6 @@ import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.transport.Frame;
-import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
@@ -106,13 +105,14 @@ final class Watch {
   private void look(Watched at, RaftHost host) {
     at.looks++;
     ClusterNode node = at.node;
-    Optional<GroupStatus> controller = host.status(ControllerRole.GROUP);
+    GroupId seat = node.controllerGroup();
+    Optional<GroupStatus> controller = host.status(seat);
     if (controller.isPresent()) {
-      Found one = at.found.get(ControllerRole.GROUP);
+      Found one = at.found.get(seat);
       if (one == null
           || one.sight.life != node.process().lives()
-          || one.sight.home.replica() != host.replica(ControllerRole.GROUP)) {
-        open(at, ControllerRole.GROUP, new Insights.OfController(node, host), controller.get());
+          || one.sight.home.replica() != host.replica(seat)) {
+        open(at, seat, new Insights.OfController(node, host), controller.get());
       } else {
         look(at, one, controller.get());
       }

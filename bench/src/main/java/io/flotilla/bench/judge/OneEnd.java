@@ -8,9 +8,15 @@ import java.util.TreeMap;
 /** I4: a move is committed or aborted, never both and never undone. */
 final class OneEnd implements Truth.Listener {
   private final TreeMap<Long, Move.Phase> ends = new TreeMap<>();
+  private long rebuilds;
 
   @Override
   public void decided(ControllerState controller) {
+    if (controller.rebuilds() > rebuilds) {
+      // A decision that reached no group is lost with its controller. Other judges see the groups.
+      rebuilds = controller.rebuilds();
+      ends.clear();
+    }
     controller.moves().forEach(this::check);
     controller.finished().forEach(this::check);
   }

@@ -2,7 +2,7 @@ package io.flotilla.bench.judge;
 
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
-import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardctrler.state.Seats;
 
 /** One replica as it was last seen, in one life of its node. Mutable, owned by who looks. */
 public final class Sight {
@@ -43,7 +43,7 @@ public final class Sight {
 
   /** Whether this is a replica of the controller, and not of a group of shards. */
   public boolean isController() {
-    return group.equals(ControllerRole.GROUP);
+    return group.gid() == Seats.GID;
   }
 
   /** Index of the last entry applied when it was last seen. */

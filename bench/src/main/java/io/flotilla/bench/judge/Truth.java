@@ -7,6 +7,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.shardkv.group.ShardState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,6 +80,7 @@ public final class Truth implements Judge {
   private final TreeSet<Ownership> decided = new TreeSet<>();
   private final List<Listener> listeners = new ArrayList<>();
   private Optional<ControllerState> controller = Optional.empty();
+  private GroupId controllerGroup = ControllerRole.GROUP;
   private long controllerApplied = -1;
   private long version;
 
@@ -97,6 +99,11 @@ public final class Truth implements Judge {
     return groups.computeIfAbsent(id, Group::new);
   }
 
+  /** The newest incarnation of the controller that has led. */
+  public GroupId controllerGroup() {
+    return controllerGroup;
+  }
+
   /** The furthest state of the controller. */
   public Optional<ControllerState> controller() {
     return controller;
@@ -106,7 +113,7 @@ public final class Truth implements Judge {
    * Whether {@code group} has left: the controller knows it no more, or only a later life of it.
    */
   public boolean isGone(GroupId group) {
-    if (controller.isEmpty() || group.equals(ControllerRole.GROUP)) {
+    if (controller.isEmpty() || group.gid() == Seats.GID) {
       return false;
     }
     GroupMembers known = controller.get().map().groups().get(group.gid());
@@ -130,7 +137,12 @@ public final class Truth implements Judge {
 
   private void advance(Sight replica) {
     if (replica.isController()) {
-      if (replica.applied() > controllerApplied) {
+      if (replica.group.compareTo(controllerGroup) > 0 && replica.status().isLeader()) {
+        controllerGroup = replica.group;
+        controllerApplied = -1;
+        version = Seats.firstNumber(controllerGroup.incarnation()) - 1;
+      }
+      if (replica.group.equals(controllerGroup) && replica.applied() > controllerApplied) {
         replica.insight.controller().ifPresent(state -> decide(replica, state));
       }
       return;

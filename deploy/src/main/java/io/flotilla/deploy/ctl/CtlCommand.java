@@ -38,7 +38,8 @@ public final class CtlCommand extends FlotillaCommand {
             new VerifyCommand(shell),
             new BackupCommand(shell),
             new RestoreCommand(shell),
-            new RecoverCommand(shell));
+            new RecoverCommand(shell),
+            new RecoverControllerCommand(shell));
     commands.forEach(line::addSubcommand);
     return line;
   }

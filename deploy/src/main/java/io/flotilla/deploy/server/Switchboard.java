@@ -18,6 +18,7 @@ import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
+import io.flotilla.internal.v1.RebuildOuterClass;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
 import java.util.List;
@@ -44,7 +45,8 @@ final class Switchboard implements RpcServer {
           Move.getDescriptor(),
           Ctrl.getDescriptor(),
           AuditOuterClass.getDescriptor(),
-          BackupOuterClass.getDescriptor());
+          BackupOuterClass.getDescriptor(),
+          RebuildOuterClass.getDescriptor());
 
   /** Plain calls that one node passes on to another, as the bytes they came in. */
   private static final String PASSED_ON = "flotilla.internal.v1.Kv/Execute";

@@ -2,9 +2,13 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
 
-/** The {@link FeatureLevel} that the cluster uses, as far as this node knows. Owned by the loop. */
+/**
+ * What the controller has told every node: the {@link FeatureLevel} that the cluster uses, and how
+ * often the controller was rebuilt. Owned by the loop.
+ */
 public final class ClusterLevel {
   private int value = FeatureLevel.FIRST;
+  private long controllerRebuilds;
 
   /** What may be proposed: every replica of every group understands it. */
   public int value() {
@@ -14,5 +18,15 @@ public final class ClusterLevel {
   /** The controller has said so. It may be heard out of order, and a level never falls. */
   public void learn(int level) {
     value = Math.max(value, level);
+  }
+
+  /** A controller that knows of fewer rebuilds was replaced, and its commands are refused. */
+  public long controllerRebuilds() {
+    return controllerRebuilds;
+  }
+
+  /** Learns a number of rebuilds that is on this node's disk. */
+  public void learnRebuilds(long rebuilds) {
+    controllerRebuilds = Math.max(controllerRebuilds, rebuilds);
   }
 }

@@ -39,10 +39,15 @@ final class BlobCheckpoints {
     this.directory = directory;
   }
 
-  /** Reads the durable checkpoint; empty if there is none, or none that is as it was written. */
-  Optional<Blob> read() throws DiskException {
+  /** Makes the directory exist, durably. */
+  void create() throws DiskException {
     disk.createDirectories(directory);
     syncNames();
+  }
+
+  /** Reads the durable checkpoint; empty if there is none, or none that is as it was written. */
+  Optional<Blob> read() throws DiskException {
+    create();
     if (!disk.exists(path(NAME))) {
       return Optional.empty();
     }

@@ -83,6 +83,14 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
         state, loops, files, found.get().header(), durable, mark, mark.read());
   }
 
+  /** Makes {@code state} the durable checkpoint of a machine that has none. Blocks. */
+  public static void seed(Disk disk, String directory, SnapshotHeader header, ByteString state)
+      throws DiskException {
+    BlobCheckpoints files = new BlobCheckpoints(disk, directory);
+    files.create();
+    files.write(BlobCheckpoints.encode(new BlobCheckpoints.Blob(header, state)));
+  }
+
   @Override
   public SnapshotHeader recovered() {
     return recovered;

@@ -17,6 +17,7 @@ import io.flotilla.internal.v1.GroupCommandResponse;
 import io.flotilla.internal.v1.MoveStamp;
 import io.flotilla.internal.v1.Release;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import java.util.List;
 import java.util.Optional;
@@ -61,10 +62,13 @@ public final class GroupCommands {
   /** Tells {@code group}; {@code then} hears on the loop what was applied, empty if nobody led. */
   static void tell(
       GroupCalls calls,
+      ControllerState sender,
       GroupMembers group,
       GroupCommandRequest command,
       Consumer<Optional<Applied>> then) {
-    calls.ask(group, METHOD, command.toByteString(), GroupCommands::read, then);
+    ByteString request =
+        command.toBuilder().setControllerRebuilds(sender.rebuilds()).build().toByteString();
+    calls.ask(group, METHOD, request, GroupCommands::read, then);
   }
 
   private static GroupCalls.Heard<Applied> read(ByteString bytes)

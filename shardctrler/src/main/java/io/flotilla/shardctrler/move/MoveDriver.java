@@ -199,7 +199,7 @@ public final class MoveDriver {
     if (members == null) {
       loop.execute(() -> then.accept(Optional.empty()));
     } else {
-      GroupCommands.tell(calls, members, GroupCommands.of(step, moves), then);
+      GroupCommands.tell(calls, state.get(), members, GroupCommands.of(step, moves), then);
     }
   }
 

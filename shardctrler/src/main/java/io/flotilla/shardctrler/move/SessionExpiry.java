@@ -121,6 +121,7 @@ public final class SessionExpiry {
         long toldIn = life;
         GroupCommands.tell(
             calls,
+            state.get(),
             group,
             GroupCommands.expireBefore(id, block),
             answer -> {

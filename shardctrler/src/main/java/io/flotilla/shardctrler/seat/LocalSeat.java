@@ -5,7 +5,6 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.NodeAddress;
@@ -23,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What this node knows of who holds the controller, and the replica it has by that.
@@ -34,11 +34,6 @@ import java.util.Optional;
  * without what it has promised itself. Owned by the loop.
  */
 public final class LocalSeat {
-  /** The controller's own group. */
-  public static final GroupId GROUP = new GroupId(Seats.GID, Seats.INCARNATION);
-
-  /** Where its replica keeps its checkpoints. */
-  public static final String DIRECTORY = "groups/" + GROUP;
 
   private static final String FILE = "seats";
   private static final long RETRY_NANOS = 1_000_000_000L;
@@ -85,6 +80,16 @@ public final class LocalSeat {
     new LoopServer(node.seams().loop(), node.seams().server())
         .bind(SeatMessages.METHOD, this::hear);
     node.seams().fileLoop().execute(this::recall);
+  }
+
+  /** The newest incarnation of the controller that this node knows. */
+  public GroupId group() {
+    return groupOf(told);
+  }
+
+  /** Whether a replica is being opened or deleted. */
+  public boolean isBusy() {
+    return isBusy;
   }
 
   /** Nothing begins any more. */
@@ -141,7 +146,7 @@ public final class LocalSeat {
       Identity born = node.identity();
       // SAFETY seats-count-from-birth: an earlier word would delete a replica that may have voted,
       // and a later one bring it back under the same number
-      told = SeatsRequest.newBuilder().setVersion(born.seats()).build();
+      believe(SeatsRequest.newBuilder().setVersion(born.seats()).build());
       open(specOf(ReplicaNumber.of(born.node(), born.admission())), born.shards());
     } else {
       isBusy = false;
@@ -167,6 +172,9 @@ public final class LocalSeat {
           new RpcFailure(
               RpcFailure.Code.INVALID_ARGUMENT,
               "this node belongs to cluster " + node.identity().cluster()));
+    } else if (!isNews && request.getRebuild() != 0 && request.getRebuild() != told.getRebuild()) {
+      // Two runs with one incarnation would give its replicas different first states.
+      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first"));
     } else if (!isNews) {
       reply.answer(SeatsResponse.getDefaultInstance().toByteString());
     } else if (isBusy || isStopped) {
@@ -174,7 +182,7 @@ public final class LocalSeat {
     } else {
       isBusy = true;
       // SAFETY seats-begin-empty: a replica of another number has promised nothing of what is here
-      boolean isStaying = held != 0 && held == numberIn(seats);
+      boolean isStaying = held != 0 && held == numberIn(seats) && group().equals(groupOf(request));
       node.seams().fileLoop().execute(() -> remember(request, isStaying, reply));
     }
   }
@@ -205,7 +213,7 @@ public final class LocalSeat {
 
   private void learn(SeatsRequest request) {
     try {
-      told = request;
+      believe(request);
       known = Optional.of(SeatMessages.decode(request));
       known.get().members().nodes().forEach(node::learn);
       node.level().learn(request.getFeatureLevel());
@@ -215,41 +223,46 @@ public final class LocalSeat {
     }
   }
 
+  private void believe(SeatsRequest request) {
+    told = request;
+    node.level().learnRebuilds(group().incarnation() - Seats.INCARNATION);
+  }
+
+  private static GroupId groupOf(SeatsRequest seats) {
+    return new GroupId(Seats.GID, Seats.incarnationOf(seats.getVersion()));
+  }
+
   /** Files go first, the log after them, as with every replica that goes. */
   private void leave() {
-    boolean hasLog = held != 0 || node.host().unopened().contains(GROUP);
+    List<GroupId> logs =
+        Stream.concat(node.host().groups().stream(), node.host().unopened().stream())
+            .filter(group -> group.gid() == Seats.GID)
+            .toList();
     if (held != 0) {
       held = 0;
       replica.close();
-      node.host().close(GROUP);
+      logs.forEach(node.host()::close);
     }
-    node.seams().fileLoop().execute(() -> deleteFiles(hasLog));
+    node.seams().fileLoop().execute(() -> deleteFiles(logs));
   }
 
-  private void deleteFiles(boolean hasLog) {
-    Disk disk = node.seams().disk();
+  private void deleteFiles(List<GroupId> logs) {
     try {
-      if (disk.exists(DIRECTORY)) {
-        for (String name : disk.list(DIRECTORY)) {
-          disk.delete(DIRECTORY + "/" + name);
-        }
-        disk.delete(DIRECTORY);
-        disk.dirSync("groups");
-      }
-      node.seams().loop().execute(() -> deleted(hasLog));
+      SeatFiles.deleteAll(node.seams().disk());
+      node.seams().loop().execute(() -> forget(logs));
     } catch (DiskException failure) {
-      again(() -> deleteFiles(hasLog));
+      again(() -> deleteFiles(logs));
     }
   }
 
-  private void deleted(boolean hasLog) {
+  private void forget(List<GroupId> logs) {
     if (isStopped || node.host().isLatched()) {
       return;
     }
-    if (hasLog) {
-      node.host().forget(GROUP, this::arrive);
-    } else {
+    if (logs.isEmpty()) {
       arrive();
+    } else {
+      node.host().forget(logs.get(0), () -> forget(logs.subList(1, logs.size())));
     }
   }
 
@@ -266,7 +279,10 @@ public final class LocalSeat {
 
   private void take(int number, SeatsRequest seats) {
     try {
-      write(seats, true);
+      if (!seats.getState().isEmpty()) {
+        SeatFiles.seed(node.seams().disk(), groupOf(seats), seats);
+      }
+      write(seats.toBuilder().clearState().build(), true);
       node.seams().loop().execute(() -> open(specOf(number), seats.getShards()));
     } catch (DiskException failure) {
       again(() -> take(number, seats));
@@ -291,7 +307,7 @@ public final class LocalSeat {
             .filter(other -> other != number)
             .toList();
     return new GroupSpec(
-        GROUP, admission, admission == 0 ? Membership.of(first) : Membership.NONE, 0, others);
+        group(), admission, admission == 0 ? Membership.of(first) : Membership.NONE, 0, others);
   }
 
   private int numberIn(Seats seats) {

@@ -7,12 +7,14 @@ import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 
 /** Who holds the controller, as it travels and stands in a file. Pure. */
-final class SeatMessages {
-  static final String METHOD = "flotilla.internal.v1.Node/Seats";
+public final class SeatMessages {
+  /** The call that tells a node the seats. */
+  public static final String METHOD = "flotilla.internal.v1.Node/Seats";
 
   private SeatMessages() {}
 
-  static SeatsRequest encode(String cluster, int shards, int featureLevel, Seats seats) {
+  /** The request of that call. */
+  public static SeatsRequest encode(String cluster, int shards, int featureLevel, Seats seats) {
     return SeatsRequest.newBuilder()
         .setCluster(cluster)
         .setVersion(seats.version())
@@ -30,7 +32,7 @@ final class SeatMessages {
     GroupMembers members =
         new GroupMembers(
             Seats.GID,
-            Seats.INCARNATION,
+            Seats.incarnationOf(message.getVersion()),
             message.getNodesList().stream().map(Messages::node).toList(),
             message.getReplicasList(),
             message.getReplicasList());

@@ -6,8 +6,11 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
+import io.flotilla.shardctrler.rebuild.SeatReportService;
 import io.flotilla.shardctrler.seat.LocalSeat;
+import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.Seats;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,8 +19,8 @@ import java.util.Optional;
  * for as long as it has a seat. Owned by the loop.
  */
 public final class ControllerRole implements NodeRole {
-  /** The controller's group has one life. */
-  public static final GroupId GROUP = LocalSeat.GROUP;
+  /** The controller's group as {@code init} creates it. */
+  public static final GroupId GROUP = new GroupId(Seats.GID, Seats.INCARNATION);
 
   private final ControllerConfig config;
   private Optional<HeldController> held = Optional.empty();
@@ -31,7 +34,7 @@ public final class ControllerRole implements NodeRole {
 
   @Override
   public List<GroupId> groupsOn(Disk disk) throws DiskException {
-    return disk.exists(LocalSeat.DIRECTORY) ? List.of(GROUP) : List.of();
+    return SeatFiles.groupsOn(disk);
   }
 
   @Override
@@ -49,6 +52,7 @@ public final class ControllerRole implements NodeRole {
     registration = Optional.of(registered);
     registered.start();
     place.start();
+    new SeatReportService(node, place).bind();
   }
 
   @Override
@@ -56,6 +60,11 @@ public final class ControllerRole implements NodeRole {
     registration.ifPresent(Registration::stop);
     seat.ifPresent(LocalSeat::stop);
     held.ifPresent(HeldController::stop);
+  }
+
+  /** The newest incarnation of the controller that this node knows. */
+  public GroupId group() {
+    return seat.map(LocalSeat::group).orElse(GROUP);
   }
 
   /** The state as applied on this node, while it has an open replica; for tools and invariants. */

@@ -11,6 +11,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.snapshot.BlobStateMachine;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.shardctrler.seat.LocalSeat;
+import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlResult;
@@ -88,7 +89,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
           BlobStateMachine.open(
               replicated,
               seams.disk(),
-              LocalSeat.DIRECTORY,
+              SeatFiles.directory(spec.id()),
               promised,
               new SnapshotLoops(seams.loop(), seams.fileLoop()));
       seams.loop().execute(() -> join(spec, machine, replicated, blobs, then));

@@ -91,6 +91,11 @@ public final class ControllerState {
     return seats;
   }
 
+  /** How often the controller was rebuilt. */
+  public long rebuilds() {
+    return seats.map(known -> known.members().incarnation() - Seats.INCARNATION).orElse(0L);
+  }
+
   /** The {@link FeatureLevel} that the cluster uses. */
   public int featureLevel() {
     return featureLevel;

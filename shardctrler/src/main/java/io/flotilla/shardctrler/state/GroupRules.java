@@ -26,6 +26,7 @@ final class GroupRules {
   static final int NODES_MAX = 1_024;
   static final int GROUPS_MAX = 4_096;
   static final int VOTERS_MAX = 15;
+  private static final long INCARNATIONS_PER_REBUILD = 1_000_000;
   private static final int ZONE_CHARS_MAX = 255;
   private static final int ADDRESS_CHARS_MAX = 261; // a DNS name of 255, a colon, a port
 
@@ -90,7 +91,13 @@ final class GroupRules {
       if (isMember(group)) {
         continue;
       }
-      long incarnation = state.incarnations.merge(group.gid(), 1L, Long::sum);
+      // A rebuilt controller does not know the groups that had left before.
+      long used =
+          Math.max(
+              state.incarnations.getOrDefault(group.gid(), 0L),
+              state.rebuilds() * INCARNATIONS_PER_REBUILD);
+      long incarnation = used + 1;
+      state.incarnations.put(group.gid(), incarnation);
       state.draft().put(new GroupMembers(group.gid(), incarnation, addresses(group)));
       if (group.nodes().size() % 2 == 0) {
         warnings.add(

@@ -8,7 +8,7 @@ import io.flotilla.raft.ReplicaNumber;
  *
  * @param id never used again, neither here nor for a move
  * @param gid which group
- * @param leaving number of the replica that goes
+ * @param leaving number of the replica that goes; 0 if the group grows
  * @param coming number of the replica that takes its place
  * @param isGivenUp whether the newcomer is to go again; over, whether it has
  * @param reason why it was given up; empty otherwise

@@ -119,6 +119,20 @@ final class ReplicaRules {
       }
     }
     tend();
+    state
+        .group(Seats.GID)
+        .filter(seats -> needsSeat(seats, node.node()))
+        .ifPresent(seats -> admit(seats, 0, node.node()));
+  }
+
+  /** A controller that was rebuilt on the last one or two nodes grows as nodes register. */
+  private boolean needsSeat(GroupMembers seats, int node) {
+    return state.rebuilds() > 0
+        && seats.replicas().size() < Seats.REBUILT_SIZE
+        && !isOn(seats, node)
+        && !state.replacements.live.containsKey(Seats.GID)
+        && !state.replacements.drained.contains(node)
+        && hasNumbersLeft(Seats.GID);
   }
 
   /** Begins what is due: lost disks are filled again, drained nodes emptied. */
@@ -157,8 +171,12 @@ final class ReplicaRules {
   }
 
   private void begin(GroupMembers group, int from, int to) {
+    admit(group, group.replicas().get(placeOf(group, from)), to);
+  }
+
+  private void admit(GroupMembers group, int leaving, int to) {
     int admission = state.replacements.admissions.merge(group.gid(), 1, Integer::sum);
-    int leaving = group.replicas().get(placeOf(group, from));
+
     int coming = ReplicaNumber.of(to, admission);
     List<NodeAddress> nodes = new ArrayList<>(group.nodes());
     List<Integer> replicas = new ArrayList<>(group.replicas());
@@ -174,8 +192,10 @@ final class ReplicaRules {
     int gone = group.replicas().indexOf(over.isGivenUp() ? over.coming() : over.leaving());
     List<NodeAddress> nodes = new ArrayList<>(group.nodes());
     List<Integer> replicas = new ArrayList<>(group.replicas());
-    nodes.remove(gone);
-    replicas.remove(gone);
+    if (gone >= 0) {
+      nodes.remove(gone);
+      replicas.remove(gone);
+    }
     state.put(group.with(nodes, replicas));
     state.replacements.end(over);
     tend();

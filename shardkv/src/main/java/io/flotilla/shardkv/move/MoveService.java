@@ -21,6 +21,7 @@ import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ProposeResult;
+import io.flotilla.raft.host.ClusterLevel;
 import io.flotilla.shardkv.group.KvCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.KvResult;
@@ -54,6 +55,7 @@ public final class MoveService {
   private final Exporter exporter;
   private final PauseClock pauses;
   private final List<String> controllers;
+  private final ClusterLevel level;
 
   /** What the controller is told next. */
   private MoveReport.Builder news = MoveReport.newBuilder();
@@ -71,7 +73,9 @@ public final class MoveService {
       Operations operations,
       Meter meter,
       List<String> controllers,
+      ClusterLevel level,
       Runnable onOldMap) {
+    this.level = level;
     this.loop = loop;
     this.rpc = rpc;
     this.operations = operations;
@@ -214,6 +218,11 @@ public final class MoveService {
 
   private void command(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     GroupCommandRequest request = GroupCommandRequest.parseFrom(call.request());
+    // SAFETY replaced-controllers-are-fenced: its successor may have decided a move the other way
+    if (request.getControllerRebuilds() < level.controllerRebuilds()) {
+      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "this controller was replaced"));
+      return;
+    }
     KvCommand command = MoveMessages.command(request).orElseThrow(MoveService::unreadable);
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     propose(

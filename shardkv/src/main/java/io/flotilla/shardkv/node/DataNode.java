@@ -9,7 +9,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.audit.DigestService;
@@ -47,7 +46,13 @@ public final class DataNode {
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(
-            seams.loop(), seams.rpc(), operations, seams.meter(), controllers, watch::refresh);
+            seams.loop(),
+            seams.rpc(),
+            operations,
+            seams.meter(),
+            controllers,
+            node.level(),
+            watch::refresh);
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
@@ -68,7 +73,7 @@ public final class DataNode {
   public static DataNode start(NodeAccess node, MoveSizes sizes, StoreSizes store) {
     DataNode started = new DataNode(node, sizes, store);
     started.watch.onMap(started::mapChanged);
-    started.memory.recall(map -> started.recalled(map, node.host()));
+    started.memory.recall(map -> started.recalled(map, node));
     started.sessions.start();
     started.chains.start();
     started.operations.traffic().start(node.seams().meter());
@@ -97,12 +102,13 @@ public final class DataNode {
   }
 
   /** Maps are followed only from here on: one that came earlier could be older than this. */
-  private void recalled(Optional<ShardMap> map, RaftHost host) {
+  private void recalled(Optional<ShardMap> map, NodeAccess node) {
     map.ifPresent(operations::mapChanged);
     map.ifPresent(groups::reconcile);
     groups.start();
     watch.start();
-    host.onMissing(this::calledFor);
+    node.host().onMissing(this::calledFor);
+    new GroupsReportService(node, operations).bind();
   }
 
   /**

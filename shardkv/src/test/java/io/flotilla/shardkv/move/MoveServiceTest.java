@@ -13,6 +13,7 @@ import io.flotilla.internal.v1.GroupCommandRequest;
 import io.flotilla.internal.v1.GroupCommandResponse;
 import io.flotilla.internal.v1.MoveReport;
 import io.flotilla.internal.v1.ShardStatus;
+import io.flotilla.raft.host.ClusterLevel;
 import io.flotilla.shardkv.group.Change;
 import io.flotilla.shardkv.group.KvCommand;
 import io.flotilla.shardkv.group.MoveMessages;
@@ -46,7 +47,14 @@ class MoveServiceTest {
   private final Operations operations = new Operations(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final MoveService moves =
-      new MoveService(loop, rpc, operations, Meter.NONE, List.of(DEAD, CONTROLLER), () -> {});
+      new MoveService(
+          loop,
+          rpc,
+          operations,
+          Meter.NONE,
+          List.of(DEAD, CONTROLLER),
+          new ClusterLevel(),
+          () -> {});
   private final List<GroupCommandResponse> answers = new ArrayList<>();
   private final List<RpcFailure> failures = new ArrayList<>();
   private final List<ShardStatus> reports = new ArrayList<>();
@@ -144,7 +152,8 @@ class MoveServiceTest {
     SoloGroup busy = new SoloGroup(2, loop, new MoveSizes(64, 64));
     Operations its = new Operations(loop);
     its.opened(busy.open());
-    new MoveService(loop, rpc, its, Meter.NONE, List.of(CONTROLLER, "away:1"), () -> {})
+    new MoveService(
+            loop, rpc, its, Meter.NONE, List.of(CONTROLLER, "away:1"), new ClusterLevel(), () -> {})
         .opened(busy.open());
     busy.apply(new KvCommand.BeginImport(List.of(busy.stamp(1, SHARD, 1)), 0));
     busy.apply(new KvCommand.Activate(List.of(busy.stamp(1, SHARD, 1))));

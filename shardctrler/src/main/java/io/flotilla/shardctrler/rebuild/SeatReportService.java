@@ -1,0 +1,51 @@
+package io.flotilla.shardctrler.rebuild;
+
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.internal.v1.SeatReport;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.ReplicaReports;
+import io.flotilla.shardctrler.seat.LocalSeat;
+import io.flotilla.shardctrler.state.Messages;
+
+/** Reports what this node knows and holds of the controller. Owned by the loop. */
+public final class SeatReportService {
+  static final String METHOD = "flotilla.internal.v1.Rebuild/Seat";
+
+  private final NodeAccess node;
+  private final LocalSeat seat;
+
+  public SeatReportService(NodeAccess node, LocalSeat seat) {
+    this.node = node;
+    this.seat = seat;
+  }
+
+  /** Answers from now on. */
+  public void bind() {
+    new LoopServer(node.seams().loop(), node.seams().server())
+        .bind(METHOD, (call, reply) -> serve(reply));
+  }
+
+  private void serve(RpcReply reply) {
+    if (seat.isBusy()) {
+      // A replica that is still being opened would count as lost.
+      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "its controller replica is changing"));
+      return;
+    }
+    SeatReport.Builder report =
+        SeatReport.newBuilder()
+            .setIncarnation(seat.group().incarnation())
+            .setFeatureLevel(node.level().value());
+    report
+        .getSelfBuilder()
+        .setNode(Messages.voter(node.self()))
+        .setCluster(node.identity().cluster())
+        .setZone(node.config().zone())
+        .setWithoutData(!node.config().holdsData())
+        .setFeatureLevel(node.config().featureLevel());
+    node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
+    ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
+    reply.answer(report.build().toByteString());
+  }
+}

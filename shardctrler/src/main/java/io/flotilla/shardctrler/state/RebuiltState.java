@@ -1,0 +1,69 @@
+package io.flotilla.shardctrler.state;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardMap;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The state that a rebuilt controller starts with. Immutable.
+ *
+ * @param cluster the cluster id, which stays
+ * @param seats the new controller's members
+ * @param map its first map
+ * @param moves the moves that the lost controller left unfinished
+ * @param admissions by gid, at least the highest admission that the group has used
+ * @param reached the registrations of the nodes that answered
+ * @param lost the other nodes
+ * @param expireBefore the highest session watermark of any group
+ * @param featureLevel the highest level that a node knew the cluster to use
+ */
+public record RebuiltState(
+    String cluster,
+    Seats seats,
+    ShardMap map,
+    List<Move> moves,
+    SortedMap<Integer, Integer> admissions,
+    List<CtrlCommand.Register> reached,
+    List<NodeAddress> lost,
+    long expireBefore,
+    int featureLevel) {
+  /** Older releases know only one incarnation of the controller. */
+  public static final int FEATURE_LEVEL = 2;
+
+  /**
+   * A controller issues at most {@link SessionBlocks#LIVE_MAX} blocks above its watermark. Ten
+   * times that covers groups that missed its latest watermarks.
+   */
+  private static final long BLOCK_GAP = 10L * SessionBlocks.LIVE_MAX;
+
+  /** The level that the cluster uses after the rebuild. */
+  public int newFeatureLevel() {
+    return Math.max(featureLevel, FEATURE_LEVEL);
+  }
+
+  /** The state as a checkpoint holds it. */
+  public ByteString encode() {
+    long incarnation = seats.members().incarnation();
+    long block = Math.max(expireBefore, SessionBlocks.firstOf(cluster));
+    // SAFETY rebuilt-sessions-are-new: a new client would get an old client's recorded answers
+    block += (incarnation - Seats.INCARNATION) * BLOCK_GAP;
+    ControllerState state =
+        new ControllerState(
+            new MapHistory(map), new SessionBlocks(block), Seats.firstNumber(incarnation) + 1);
+    state.blocks.restore(0, expireBefore, List.of());
+    state.restore(seats);
+    moves.forEach(state::restore);
+    map.groups().forEach((gid, group) -> state.incarnations.put(gid, group.incarnation()));
+    state.replacements.admissions.putAll(admissions);
+    lost.forEach(node -> state.nodes.put(node.node(), node));
+    // Only lost nodes are registered so far, and they have not announced a level that rises here.
+    state.restoreLevel(
+        newFeatureLevel(), featureLevel < FEATURE_LEVEL ? state.nodes.keySet() : List.of());
+    ShardRules shards = new ShardRules(state);
+    GroupRules groups = new GroupRules(state, shards, new ReplicaRules(state, shards));
+    reached.forEach(groups::register);
+    return StateCodec.encode(state);
+  }
+}
