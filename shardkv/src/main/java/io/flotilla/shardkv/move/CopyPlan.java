@@ -21,6 +21,9 @@ final class CopyPlan {
 
   private static final long BUDGET_NANOS = 50_000_000;
 
+  /** A pause of this many usual round trips is accepted: waiting would not shorten it. */
+  private static final int BUDGET_ROUND_TRIPS = 6;
+
   /** So many times too long, and twice as long is allowed. */
   private static final int PATIENCE = 8;
 
@@ -42,8 +45,8 @@ final class CopyPlan {
   /** So many times as long as that took, the next one waits. */
   private static final int RESTS = 12;
 
-  /** Shards leave a cluster that is always busy, too. */
-  private static final long REST_NANOS_MAX = 50_000_000;
+  /** The share of a copy under any load: one small piece in this time, round trip included. */
+  private static final long SHARE_NANOS = 20_000_000;
 
   /** Writes that fill more than this part of a piece meanwhile would outrun such a copy. */
   private static final int OUTRUN_PART = 16;
@@ -72,14 +75,20 @@ final class CopyPlan {
    * What to do with the piece that comes next.
    *
    * @param tripNanos how long the destination took for the last one
+   * @param usualNanos how long pieces from this node have taken lately
    * @param refusals how often the pause would have been too long
    */
   static Next next(
-      ShardState state, KvCommand.Piece piece, MoveSizes sizes, long tripNanos, int refusals) {
+      ShardState state,
+      KvCommand.Piece piece,
+      MoveSizes sizes,
+      long tripNanos,
+      long usualNanos,
+      int refusals) {
     boolean isMore = !piece.from().equals(piece.to());
     if (state.phase() == Phase.EXPORTING
         && isNearEnd(state, piece)
-        && pauseNanos(state, piece, sizes, tripNanos) <= budgetNanos(refusals)) {
+        && pauseNanos(state, piece, sizes, tripNanos) <= budgetNanos(usualNanos, refusals)) {
       return Next.FREEZE;
     }
     return isMore ? Next.SEND : Next.WAIT;
@@ -110,9 +119,9 @@ final class CopyPlan {
 
   /**
    * How to go on from {@code heard}, which the destination took {@code tripNanos} to come to. While
-   * clients ask, copies are made of small pieces with long rests, so that hardly any operation
-   * meets one. Not once the shard is frozen or all rows are over, nor when many of those that are
-   * have changed: writes must not outrun the copy.
+   * clients ask, copies are made of small pieces with rests, so that hardly any operation meets
+   * one. Not once the shard is frozen or all rows are over, nor when many of those that are have
+   * changed: writes must not outrun the copy.
    */
   static Stride stride(
       ShardState state, PieceCursor heard, MoveSizes sizes, long tripNanos, boolean isAsked) {
@@ -120,9 +129,17 @@ final class CopyPlan {
         state.phase() == Phase.EXPORTING
             && heard.stage() == PieceCursor.Stage.ROWS
             && changedBytes(state, heard) < sizes.pieceBytes() / OUTRUN_PART;
-    return isAsked && canWait
-        ? new Stride(sizes.pieceBytes() / GENTLE_PART, Math.min(RESTS * tripNanos, REST_NANOS_MAX))
-        : new Stride(sizes.pieceBytes(), 0);
+    return isAsked && canWait ? share(sizes, tripNanos) : new Stride(sizes.pieceBytes(), 0);
+  }
+
+  /**
+   * Load makes round trips longer. The copy keeps its rate: it rests less, then sends more at once.
+   */
+  private static Stride share(MoveSizes sizes, long tripNanos) {
+    int small = sizes.pieceBytes() / GENTLE_PART;
+    return tripNanos < SHARE_NANOS
+        ? new Stride(small, Math.min(RESTS * tripNanos, SHARE_NANOS - tripNanos))
+        : new Stride((int) Math.min(sizes.pieceBytes(), small * tripNanos / SHARE_NANOS), 0);
   }
 
   /** About how much has changed since {@code heard}, if all rows are of one size. */
@@ -142,8 +159,9 @@ final class CopyPlan {
     return isWorthIt ? OptionalLong.of(heard.counter()) : OptionalLong.empty();
   }
 
-  private static long budgetNanos(int refusals) {
-    return BUDGET_NANOS << Math.min(refusals / PATIENCE, DOUBLINGS_MAX);
+  private static long budgetNanos(long usualNanos, int refusals) {
+    return Math.max(BUDGET_NANOS, BUDGET_ROUND_TRIPS * usualNanos)
+        << Math.min(refusals / PATIENCE, DOUBLINGS_MAX);
   }
 
   private static PieceCursor at(ByteString cursor) {

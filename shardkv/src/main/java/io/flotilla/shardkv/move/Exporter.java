@@ -48,6 +48,8 @@ final class Exporter {
   /** Every question costs the destination an entry of its log: who waits asks less and less. */
   private static final int DOUBLINGS_MAX = 4;
 
+  private static final int TRIPS_AVERAGED = 8;
+
   private final EventLoop loop;
   private final Operations operations;
   private final GroupCalls calls;
@@ -56,6 +58,9 @@ final class Exporter {
   private final Consumer<ShardStatus> onStuck;
   private final Pace pace = new Pace(COPY_BYTES_PER_SECOND);
   private final TreeMap<Chain.Place, Chain> driven = new TreeMap<>();
+
+  /** A moving average over the answered pieces of all shards. */
+  private long usualTripNanos;
 
   /**
    * Where a destination wants to go on.
@@ -164,7 +169,12 @@ final class Exporter {
     }
     trim(chain, group, state, at);
     switch (CopyPlan.next(
-        state, piece.get(), group.machine().sizes(), chain.tripNanos, chain.refusals)) {
+        state,
+        piece.get(),
+        group.machine().sizes(),
+        chain.tripNanos,
+        usualTripNanos,
+        chain.refusals)) {
       case FREEZE -> freeze(chain, group, state, heard);
       case SEND -> sendPaced(chain, group, to, heard, piece.get());
       case WAIT -> {
@@ -271,6 +281,9 @@ final class Exporter {
         answer -> {
           chain.heardAtNanos = loop.nanoTime();
           chain.tripNanos = chain.heardAtNanos - sentNanos;
+          if (answer.isPresent()) {
+            usualTripNanos += (chain.tripNanos - usualTripNanos) / TRIPS_AVERAGED;
+          }
           answered(chain, move, piece, answer);
         });
   }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 
 /**
  * Moves as this node takes part in them: commands of the controller and pieces of other groups go
@@ -44,6 +45,11 @@ public final class MoveService {
   private static final String SERVICE = "flotilla.internal.v1.Group/";
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long REPORT_NANOS = 1_000_000_000L;
+
+  /**
+   * A full log is tried this often. Clients retry all the time and would take all room that frees.
+   */
+  private static final long ROOM_NANOS = 5_000_000;
 
   /** Shards in one report: so many take less than 100 KB. */
   private static final int REPORTED_MAX = 1_000;
@@ -218,17 +224,24 @@ public final class MoveService {
 
   private void command(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     GroupCommandRequest request = GroupCommandRequest.parseFrom(call.request());
+    KvCommand command = MoveMessages.command(request).orElseThrow(MoveService::unreadable);
+    command(request, command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
+  }
+
+  private void command(
+      GroupCommandRequest request, KvCommand command, long leftNanos, RpcReply reply) {
     // SAFETY replaced-controllers-are-fenced: its successor may have decided a move the other way
     if (request.getControllerRebuilds() < level.controllerRebuilds()) {
       reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "this controller was replaced"));
       return;
     }
-    KvCommand command = MoveMessages.command(request).orElseThrow(MoveService::unreadable);
+
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     propose(
         id,
         command,
         reply,
+        () -> whenRoom(leftNanos, reply, left -> command(request, command, left, reply)),
         result -> reply.answer(standing(result).toByteString()),
         leader ->
             GroupCommandResponse.newBuilder()
@@ -241,10 +254,15 @@ public final class MoveService {
     KvCommand.Piece piece =
         MoveMessages.piece(PieceRequest.parseFrom(call.request()))
             .orElseThrow(MoveService::unreadable);
+    piece(piece, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
+  }
+
+  private void piece(KvCommand.Piece piece, long leftNanos, RpcReply reply) {
     propose(
         piece.stamp().group(),
         piece,
         reply,
+        () -> whenRoom(leftNanos, reply, left -> piece(piece, left, reply)),
         result -> reply.answer(received(result).toByteString()),
         leader ->
             PieceResponse.newBuilder()
@@ -253,11 +271,21 @@ public final class MoveService {
                 .toByteString());
   }
 
+  /** Tries again soon, as long as time is left. */
+  private void whenRoom(long leftNanos, RpcReply reply, LongConsumer again) {
+    if (leftNanos < ROOM_NANOS) {
+      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the log is full; ask again"));
+    } else {
+      loop.schedule(ROOM_NANOS, () -> again.accept(leftNanos - ROOM_NANOS));
+    }
+  }
+
   /** Leads a command through the log of its group, if that life of it is led here. */
   private void propose(
       GroupId id,
       KvCommand command,
       RpcReply reply,
+      Runnable onBusy,
       Consumer<KvResult> onApplied,
       IntFunction<ByteString> notLeader) {
     Optional<OpenGroup> group = operations.group(id);
@@ -275,6 +303,8 @@ public final class MoveService {
                 onApplied.accept(applied.result());
               } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {
                 reply.answer(notLeader.apply(refused.leader()));
+              } else if (result instanceof ProposeResult.Busy<KvResult>) {
+                onBusy.run();
               } else {
                 reply.fail(
                     new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "not seen applied; ask again"));

@@ -89,7 +89,22 @@ class CopyPlanTest {
   @Test
   void whileClientsAskPiecesAreSmallAndFarApart() {
     assertThat(stride(ByteString.EMPTY, MILLI, true)).isEqualTo(new Stride(16, 12 * MILLI));
-    assertThat(stride(ByteString.EMPTY, 60_000 * MILLI, true).restNanos()).isEqualTo(50 * MILLI);
+  }
+
+  @Test
+  void aCopyKeepsItsRateAsLoadMakesRoundTripsLonger() {
+    assertThat(stride(ByteString.EMPTY, 15 * MILLI, true)).isEqualTo(new Stride(16, 5 * MILLI));
+    assertThat(stride(ByteString.EMPTY, 40 * MILLI, true)).isEqualTo(new Stride(32, 0));
+    assertThat(stride(ByteString.EMPTY, 60_000 * MILLI, true)).isEqualTo(WITHOUT_RESTS);
+  }
+
+  @Test
+  void aClusterThatIsAlwaysSlowFreezesWithoutWaiting() throws Exception {
+    KvCommand.Piece last = piece(ByteString.copyFrom(caughtUp()));
+    assertThat(CopyPlan.next(state(), last, SIZES, 300 * MILLI, 250 * MILLI, 0))
+        .isEqualTo(Next.FREEZE);
+    assertThat(CopyPlan.next(state(), last, SIZES, 900 * MILLI, 250 * MILLI, 0))
+        .isEqualTo(Next.WAIT);
   }
 
   @Test
@@ -128,7 +143,8 @@ class CopyPlanTest {
   }
 
   private Next next(byte[] from, long tripNanos, int refusals) throws StoreDamage {
-    return CopyPlan.next(state(), piece(ByteString.copyFrom(from)), SIZES, tripNanos, refusals);
+    return CopyPlan.next(
+        state(), piece(ByteString.copyFrom(from)), SIZES, tripNanos, MILLI, refusals);
   }
 
   private KvCommand.Piece piece(ByteString from) throws StoreDamage {

@@ -190,7 +190,7 @@ class ExporterTest {
   void whileClientsAskTheNextPieceComesLater() {
     sendFirstPiece();
     askAsClient();
-    answerAfter(SECOND / 50);
+    answerAfter(SECOND / 500);
     assertThat(asked).isEmpty();
     simulation.runFor(SECOND / 10);
     assertThat(asked.remove().piece().getRowsCount()).isPositive();
@@ -199,7 +199,7 @@ class ExporterTest {
   @Test
   void aClusterThatNobodyUsesCopiesWithoutRests() {
     sendFirstPiece();
-    answerAfter(SECOND / 50);
+    answerAfter(SECOND / 500);
     assertThat(asked.remove().piece().getRowsCount()).isPositive();
   }
 

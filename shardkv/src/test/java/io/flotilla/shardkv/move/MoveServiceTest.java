@@ -117,7 +117,22 @@ class MoveServiceTest {
   void aCommandTheLogHasNoRoomForMustBeAskedAgain() {
     group.isBusy = true;
     ask(begin(1).build().toByteString());
-    assertThat(failures.get(0).code()).isEqualTo(RpcFailure.Code.UNKNOWN_OUTCOME);
+    simulation.runFor(2_000_000_000L);
+    assertThat(failures.get(0).code()).isEqualTo(RpcFailure.Code.BUSY);
+  }
+
+  @Test
+  void aCommandTakesRoomThatIsFreeOnlyForAMoment() {
+    group.isBusy = true;
+    ask(begin(1).build().toByteString());
+
+    group.isBusy = false;
+    settle();
+    group.isBusy = true;
+    group.commit();
+    settle();
+
+    assertThat(answers).singleElement().matches(GroupCommandResponse::hasApplied);
   }
 
   @Test

@@ -8,6 +8,8 @@ import io.flotilla.base.shard.NodeAddress;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -16,13 +18,19 @@ import java.util.function.Consumer;
  * gave no answer may have acted all the same. Owned by the loop.
  */
 public final class GroupCalls {
+  /** A slow leader gets at most this many timeouts for one answer. */
+  private static final int TIMEOUTS_MAX = 8;
+
   private final EventLoop loop;
   private final Rpc rpc;
   private final long timeoutNanos;
   private final Leaders leaders = new Leaders();
 
+  /** By gid, the longer timeout of a group whose leader is overloaded. */
+  private final TreeMap<Integer, Long> extended = new TreeMap<>();
+
   /**
-   * @param timeoutNanos how long one member may take to answer
+   * @param timeoutNanos how long one member may take to answer; a slow leader gets longer
    */
   public GroupCalls(EventLoop loop, Rpc rpc, long timeoutNanos) {
     this.loop = loop;
@@ -76,7 +84,10 @@ public final class GroupCalls {
     private final Consumer<Optional<T>> then;
     private final ArrayDeque<NodeAddress> untried;
     private final int first;
+    private final long allowedNanos;
+    private final TreeSet<Integer> late = new TreeSet<>();
     private int asked;
+    private long askedNanos;
 
     Attempt(
         GroupMembers group,
@@ -91,6 +102,7 @@ public final class GroupCalls {
       this.then = then;
       this.untried = new ArrayDeque<>(group.nodes());
       this.first = leaders.guess(group).node();
+      this.allowedNanos = extended.getOrDefault(group.gid(), timeoutNanos);
       prefer(first);
     }
 
@@ -102,7 +114,8 @@ public final class GroupCalls {
         return;
       }
       asked = member.node();
-      rpc.ask(member.client(), method, request, timeoutNanos, this);
+      askedNanos = loop.nanoTime();
+      rpc.ask(member.client(), method, request, allowedNanos, this);
     }
 
     @Override
@@ -112,11 +125,25 @@ public final class GroupCalls {
 
     @Override
     public void fail(RpcFailure failure) {
-      loop.execute(
-          () -> {
-            reader.failed(asked, failure);
-            next();
-          });
+      loop.execute(() -> failed(failure));
+    }
+
+    private void failed(RpcFailure failure) {
+      reader.failed(asked, failure);
+      if (failure.code() == RpcFailure.Code.NO_ANSWER) {
+        late.add(asked);
+      }
+      if (group.nodes().size() == 1) {
+        extendIfLate(asked);
+      }
+      next();
+    }
+
+    /** With a fixed timeout, no answer of an overloaded leader would ever count. */
+    private void extendIfLate(int leader) {
+      if (late.contains(leader)) {
+        extended.put(group.gid(), Math.min(2 * allowedNanos, TIMEOUTS_MAX * timeoutNanos));
+      }
     }
 
     private void answered(ByteString bytes) {
@@ -124,9 +151,13 @@ public final class GroupCalls {
         Heard<T> heard = reader.read(bytes);
         if (heard.answer().isPresent()) {
           leaders.led(group, asked);
+          if (loop.nanoTime() - askedNanos < timeoutNanos / 2) {
+            extended.remove(group.gid());
+          }
           then.accept(heard.answer());
           return;
         }
+        extendIfLate(heard.leader());
         prefer(heard.leader());
       } catch (InvalidProtocolBufferException malformed) {
         // A member that cannot be understood is like one that does not answer.
