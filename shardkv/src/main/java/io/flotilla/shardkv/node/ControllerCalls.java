@@ -9,11 +9,15 @@ import java.util.function.Consumer;
 
 /** Questions to the controller, at one of its nodes after the other. Owned by the loop. */
 final class ControllerCalls {
-  private static final long ASK_NANOS = 1_000_000_000L;
+  private static final long ASK_NANOS_MIN = 1_000_000_000L;
+  private static final long ASK_NANOS_MAX = 16_000_000_000L;
 
   private final Seams seams;
   private final List<String> controllers;
   private int turn;
+
+  /** Doubles when a deadline is exceeded: on slow disks every commit can take longer than it. */
+  private long askNanos = ASK_NANOS_MIN;
 
   ControllerCalls(Seams seams, List<String> controllers) {
     this.seams = seams;
@@ -27,17 +31,24 @@ final class ControllerCalls {
       Consumer<ByteString> then,
       Consumer<RpcFailure> otherwise) {
     String address = controllers.get(Math.floorMod(turn, controllers.size()));
+    long askedNanos = seams.loop().nanoTime();
     seams
         .rpc()
         .ask(
             address,
             method,
             request,
-            ASK_NANOS,
+            askNanos,
             new RpcReply() {
               @Override
               public void answer(ByteString response) {
-                seams.loop().execute(() -> then.accept(response));
+                seams
+                    .loop()
+                    .execute(
+                        () -> {
+                          askNanos = ASK_NANOS_MIN;
+                          then.accept(response);
+                        });
               }
 
               @Override
@@ -46,10 +57,15 @@ final class ControllerCalls {
                     .loop()
                     .execute(
                         () -> {
-                          turn++;
+                          failedAfter(seams.loop().nanoTime() - askedNanos);
                           otherwise.accept(failure);
                         });
               }
             });
+  }
+
+  private void failedAfter(long nanos) {
+    turn++;
+    askNanos = Math.min(Math.max(askNanos, 2 * nanos), ASK_NANOS_MAX);
   }
 }

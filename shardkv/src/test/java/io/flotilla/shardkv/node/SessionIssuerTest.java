@@ -27,6 +27,7 @@ class SessionIssuerTest {
   private final Rpc client = simulation.network().rpc(simulation.node("client"));
   private long blocks;
   private boolean isControllerGone;
+  private long commitNanos;
 
   @Test
   void everySessionIsOfALeasedBlockAndNoTwoAreTheSame() {
@@ -64,8 +65,22 @@ class SessionIssuerTest {
     assertThat(issued.get(0).getSession() >>> OpId.OFFSET_BITS).isEqualTo(2);
   }
 
+  @Test
+  void aBlockIsLeasedFromAControllerWhoseCommitsTakeSeconds() {
+    simulation.runFor(BareNode.SECOND);
+    commitNanos = 3 * BareNode.SECOND;
+    simulation.runFor(HOUR / 4 + 10 * BareNode.SECOND);
+    open();
+    assertThat(issued.get(0).getSession() >>> OpId.OFFSET_BITS).isGreaterThan(1);
+  }
+
   private void start(NodeAccess access) {
-    access.seams().server().bind("flotilla.internal.v1.Node/LeaseBlock", (call, r) -> lease(r));
+    access
+        .seams()
+        .server()
+        .bind(
+            "flotilla.internal.v1.Node/LeaseBlock",
+            (call, r) -> access.seams().loop().schedule(commitNanos, () -> lease(r)));
     SessionIssuer issuer =
         new SessionIssuer(
             access, new ControllerCalls(access.seams(), List.of(access.self().client())));
