@@ -3,6 +3,7 @@ package io.flotilla.bench.cluster;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.raft.transport.Frame;
+import io.flotilla.raft.transport.LinkProbe;
 
 /** A node's wire on which somebody listens to what the node says. */
 final class TappedWire implements Wire {
@@ -26,10 +27,17 @@ final class TappedWire implements Wire {
   }
 
   @Override
+  public void reconnect(String address) {
+    wire.reconnect(address);
+  }
+
+  @Override
   public boolean send(String address, ByteString bytes) {
     Frame frame = Frame.parse(bytes).orElseThrow();
     for (Frame.Item item : frame.items()) {
-      tap.sent(item);
+      if (LinkProbe.of(item).isEmpty()) {
+        tap.sent(item);
+      }
     }
     return wire.send(address, bytes);
   }

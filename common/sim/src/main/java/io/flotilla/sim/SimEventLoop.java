@@ -14,6 +14,9 @@ import java.util.Queue;
  * are late. After the death of its life a loop does nothing, for ever.
  */
 public final class SimEventLoop implements EventLoop {
+  /** How long a starved loop runs before it waits for the processor again. */
+  private static final long SLICE_NANOS = 4_000_000;
+
   private final Simulation simulation;
   private final SimNode node;
   private final Life life;
@@ -23,6 +26,7 @@ public final class SimEventLoop implements EventLoop {
   private final Runnable wake = this::wake;
   private boolean wakeScheduled;
   private long busyUntilNanos;
+  private long sliceEndNanos;
 
   /** A task on its way to another loop (or back to this one) until the running task ends. */
   record Handover(SimEventLoop target, Runnable task) {}
@@ -104,7 +108,7 @@ public final class SimEventLoop implements EventLoop {
   void arrive(Runnable task) {
     long now = simulation.now();
     boolean free = queue.isEmpty() && busyUntilNanos <= now && !node.isPaused();
-    if (free && life.isAlive()) {
+    if (free && !needsSlice() && life.isAlive()) {
       run(task);
     } else {
       enqueue(task);
@@ -130,10 +134,20 @@ public final class SimEventLoop implements EventLoop {
       scheduleWake(node.pausedUntilNanos());
       return;
     }
+    if (needsSlice()) {
+      busyUntilNanos = simulation.now() + node.random("stalls").nextLong(node.stallNanosMax());
+      sliceEndNanos = busyUntilNanos + SLICE_NANOS;
+      scheduleWake(busyUntilNanos);
+      return;
+    }
     Runnable next = queue.poll();
     if (next != null) {
       run(next);
     }
+  }
+
+  private boolean needsSlice() {
+    return node.stallNanosMax() > 0 && simulation.now() >= sliceEndNanos;
   }
 
   private void run(Runnable task) {

@@ -90,6 +90,18 @@ public final class SimNetwork {
     }
   }
 
+  /**
+   * The open wire connection from {@code from} to {@code to} loses every frame and reports nothing.
+   * A new connection works.
+   */
+  public void halfOpen(SimNode from, SimNode to) {
+    simulation.note(from, "half-open to", to.ordinal());
+    simulation.meter().count("flotilla_sim_half_open_total", 1);
+    wires.values().stream()
+        .filter(wire -> wire.life() == from.life())
+        .forEach(wire -> wire.halfOpen(to));
+  }
+
   /** Joins {@code one} and {@code other} again, in both directions. */
   public void heal(SimNode one, SimNode other) {
     simulation.note(one, "healed", other.ordinal());
@@ -101,6 +113,7 @@ public final class SimNetwork {
   public void heal() {
     simulation.note("network healed");
     links.healAll();
+    wires.values().forEach(SimWire::heal);
   }
 
   /** Whether frames from {@code from} reach {@code to}. */

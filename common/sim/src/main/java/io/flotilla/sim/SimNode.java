@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.runtime.EventLoop;
 import java.util.random.RandomGenerator.SplittableGenerator;
 
 /**
@@ -20,6 +21,9 @@ public final class SimNode {
   private int lives = 1;
   private long tasks;
   private long pausedUntilNanos;
+  private long stallNanosMax;
+  private long connectNanos;
+  private long lagNanos;
 
   SimNode(Simulation simulation, String name, int ordinal) {
     this.simulation = simulation;
@@ -75,6 +79,11 @@ public final class SimNode {
     return new SimEventLoop(simulation, this, life, loopName);
   }
 
+  /** Keeps {@code loop}, one of this node's, busy for {@code nanos} after the tasks it has now. */
+  public void occupy(EventLoop loop, long nanos) {
+    loop.execute(() -> simulation.charge(nanos));
+  }
+
   /** Its generator for {@code component}; it goes on after a restart. */
   public SplittableGenerator random(String component) {
     return simulation.random(name + "/" + component);
@@ -115,6 +124,29 @@ public final class SimNode {
     pausedUntilNanos = Math.max(pausedUntilNanos, simulation.now() + nanos);
   }
 
+  /**
+   * Starves the machine of processor time: each of its loops waits up to {@code nanosMax} for every
+   * short time slice. Zero ends it.
+   */
+  public void starve(long nanosMax) {
+    simulation.note(this, "loops stall", nanosMax);
+    stallNanosMax = nanosMax;
+  }
+
+  /**
+   * Each wire connection that it opens takes {@code nanos}, and loses the frames sent meanwhile.
+   */
+  public void connectIn(long nanos) {
+    simulation.note(this, "connecting takes", nanos);
+    connectNanos = nanos;
+  }
+
+  /** Wire frames to it take {@code nanos} longer and keep their order. */
+  public void lag(long nanos) {
+    simulation.note(this, "frames lag", nanos);
+    lagNanos = nanos;
+  }
+
   /** Lets its clock run fast by {@code ppm} parts per million, or slow if negative. */
   public void clockRate(long ppm) {
     simulation.note(this, "clock rate", ppm);
@@ -131,6 +163,18 @@ public final class SimNode {
   @Override
   public String toString() {
     return name;
+  }
+
+  long stallNanosMax() {
+    return stallNanosMax;
+  }
+
+  long lagNanos() {
+    return lagNanos;
+  }
+
+  long connectNanos() {
+    return connectNanos;
   }
 
   void ranTask() {

@@ -23,6 +23,14 @@ final class SimWire implements Wire {
   private Optional<Listener> listener = Optional.empty();
   private int untaken;
 
+  private enum State {
+    CLOSED,
+    CONNECTING,
+    OPEN,
+    /** The other end is gone, and nothing has told this one. */
+    HALF_OPEN
+  }
+
   /** The connection to one address. */
   private final class Link implements Life.Connection {
     private final String address;
@@ -30,6 +38,8 @@ final class SimWire implements Wire {
     private long downUntilNanos;
     private int underway;
     private boolean suspected;
+    private State state = State.CLOSED;
+    private long openedNanos;
 
     Link(String address) {
       this.address = address;
@@ -40,7 +50,7 @@ final class SimWire implements Wire {
         return false;
       }
       FaultPlan.Net net = simulation.faults().net();
-      if (network.isLost()) {
+      if (!connect() || network.isLost()) {
         return true;
       }
       transmit(frame, !network.happens(net.reorder()));
@@ -51,9 +61,22 @@ final class SimWire implements Wire {
       return true;
     }
 
+    /** Opens the connection if needed; returns whether it carries frames now. */
+    private boolean connect() {
+      if (state == State.CLOSED) {
+        state = State.CONNECTING;
+        openedNanos = simulation.now();
+      }
+      if (state == State.CONNECTING && simulation.now() - openedNanos >= node.connectNanos()) {
+        state = State.OPEN;
+      }
+      return state == State.OPEN;
+    }
+
     private void transmit(ByteString frame, boolean inOrder) {
       long late = network.longDelayNanos();
-      long arrival = simulation.now() + network.delayNanos(frame.size()) + late;
+      long lag = network.wireAt(address).map(target -> target.node.lagNanos()).orElse(0L);
+      long arrival = simulation.now() + lag + network.delayNanos(frame.size()) + late;
       // A frame that is very late is overtaken: were it waited for, the whole pair would stand.
       if (inOrder && late == 0) {
         arrival = Math.max(arrival, lastArrivalNanos);
@@ -126,6 +149,7 @@ final class SimWire implements Wire {
 
     private void down() {
       if (simulation.now() >= downUntilNanos) {
+        state = State.CLOSED;
         downUntilNanos = simulation.now() + network.reconnectNanos();
         node.transport().arrive(() -> listener.ifPresent(told -> told.onDown(address)));
       }
@@ -151,6 +175,33 @@ final class SimWire implements Wire {
   @Override
   public boolean send(String address, ByteString frame) {
     return life.isAlive() && outgoing.computeIfAbsent(address, Link::new).send(frame);
+  }
+
+  @Override
+  public void reconnect(String address) {
+    Link link = outgoing.get(address);
+    if (link != null && link.state != State.CONNECTING) {
+      link.state = State.CLOSED;
+    }
+  }
+
+  /** See {@link SimNetwork#halfOpen}. */
+  void halfOpen(SimNode to) {
+    for (Link link : outgoing.values()) {
+      if (link.state == State.OPEN
+          && network.wireAt(link.address).filter(target -> target.node == to).isPresent()) {
+        link.state = State.HALF_OPEN;
+      }
+    }
+  }
+
+  /** Closes the connections that are half-open. */
+  void heal() {
+    for (Link link : outgoing.values()) {
+      if (link.state == State.HALF_OPEN) {
+        link.state = State.CLOSED;
+      }
+    }
   }
 
   Life life() {

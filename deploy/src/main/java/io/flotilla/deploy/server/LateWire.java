@@ -48,6 +48,11 @@ final class LateWire implements Wire, AutoCloseable {
   }
 
   @Override
+  public void reconnect(String peer) {
+    opened.ifPresent(wire -> wire.reconnect(peer));
+  }
+
+  @Override
   public synchronized void close() {
     opened.ifPresent(GrpcWire::close);
   }

@@ -285,6 +285,9 @@ public final class Node {
             new ClusterLevel(),
             introduction,
             listener);
+    if (config.featureLevel() > FeatureLevel.FIRST) {
+      LinkWatch.start(access, links);
+    }
     try {
       for (NodeRole role : roles) {
         role.start(access);

@@ -6,6 +6,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -217,6 +219,20 @@ public final class RaftHost {
   /** The open replicas, for status and invariants. */
   public List<GroupId> groups() {
     return List.copyOf(runners.keySet());
+  }
+
+  /** The other nodes that share a group with this one. */
+  SortedSet<Integer> peers() {
+    TreeSet<Integer> peers = new TreeSet<>();
+    for (GroupRunner<?> runner : runners.values()) {
+      Membership members = runner.status().membership();
+      for (List<Integer> replicas :
+          List.of(members.voters(), members.outgoing(), members.learners())) {
+        replicas.forEach(replica -> peers.add(ReplicaNumber.node(replica)));
+      }
+    }
+    peers.remove(node);
+    return peers;
   }
 
   /** Replicas that have lost something they have promised and not got it back yet. */

@@ -136,6 +136,9 @@ final class Sleepers {
       hasStirred = false;
       sleepers.values().forEach(sleeper -> sleeper.runner().relieve());
     }
+    if (ticks % TICKS_A_HEARTBEAT == 0) {
+      links.pulseForProbes();
+    }
     neighbours.forEach(
         (node, neighbour) -> {
           if (neighbour.followed > 0 && ticks % TICKS_A_HEARTBEAT == 0) {

@@ -8,6 +8,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.core.message.Message;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,6 +36,8 @@ public final class PeerLinks {
   private final TreeMap<Integer, FrameWriter> open = new TreeMap<>();
   private final TreeMap<Integer, Life> lives = new TreeMap<>();
   private long life;
+  private final TreeMap<Integer, EnumSet<LinkProbe>> probes = new TreeMap<>();
+  private LinkObserver observer = LinkObserver.NONE;
   private final TreeMap<Integer, Integer> writeDelays = new TreeMap<>();
   private int writeDelayMillis;
   private FrameGate gate = FrameGate.OPEN;
@@ -89,8 +92,14 @@ public final class PeerLinks {
             meter.count("flotilla_raft_link_down_total", 1);
             loop.execute(() -> directory.nodesAt(address).forEach(gate::unreachable));
             loop.execute(() -> directory.nodesAt(address).forEach(receiver::onUnreachable));
+            loop.execute(() -> directory.nodesAt(address).forEach(observer::onUnreachable));
           }
         });
+  }
+
+  /** Tells {@code next} from now on how the links behave. */
+  public void observeWith(LinkObserver next) {
+    observer = next;
   }
 
   /** Lets peers know from now on how long this node's log takes. */
@@ -117,6 +126,22 @@ public final class PeerLinks {
   /** Says to {@code to} that this node lives, if nothing else is said to it in this turn. */
   public void pulse(int to) {
     open.computeIfAbsent(to, this::newFrame);
+  }
+
+  /** Adds a probe to the next frame for node {@code to}; see {@link #pulseForProbes}. */
+  public void probe(int to, LinkProbe probe) {
+    probes.computeIfAbsent(to, any -> EnumSet.noneOf(LinkProbe.class)).add(probe);
+  }
+
+  /** Opens frames for the probes that no other frame has carried. Called once a heartbeat. */
+  public void pulseForProbes() {
+    probes.keySet().forEach(this::pulse);
+  }
+
+  /** Replaces the connection to {@code node}; see {@link Wire#reconnect}. */
+  public void reconnect(int node) {
+    meter.count("flotilla_raft_reconnects_total", 1);
+    directory.find(node).ifPresent(peer -> wire.reconnect(peer.peer()));
   }
 
   /**
@@ -155,6 +180,10 @@ public final class PeerLinks {
   private void send(int to, FrameWriter frame) {
     meter.count("flotilla_raft_frames_sent_total", 1);
     meter.count("flotilla_raft_messages_sent_total", frame.messages());
+    EnumSet<LinkProbe> due = probes.remove(to);
+    if (due != null) {
+      due.forEach(probe -> probe.addTo(frame));
+    }
     Optional<NodeAddress> peer = directory.find(to);
     // Stamped last: the stamp must cover everything that the messages promise.
     peer.ifPresent(known -> gate.stampsFor(known.store()).addTo(frame));
@@ -182,10 +211,13 @@ public final class PeerLinks {
     Life now = new Life(header.fromStore(), header.life());
     Life before = lives.put(header.from(), now);
     receiver.onFrame(header.from(), !now.equals(before));
+    observer.onFrame(header.from(), !now.equals(before));
     writeDelays.put(header.from(), header.writeDelayMillis());
     for (Frame.Item item : frame.orElseThrow().items()) {
       if (ReplicaNumber.node(item.from()) == header.from()) {
         receiver.onMessage(item.group(), item.from(), item.to(), item.message());
+      } else {
+        LinkProbe.of(item).ifPresent(probe -> observer.onProbe(header.from(), probe));
       }
     }
   }

@@ -1,10 +1,12 @@
 package io.flotilla.raft.host;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.transport.Frame;
+import io.flotilla.raft.transport.LinkProbe;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -21,6 +23,8 @@ public final class SimRaftNode {
   private final Supplier<NodeRole> role;
   private final List<String> failures = new ArrayList<>();
   private final List<String> damages = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
+  private int featureLevel = FeatureLevel.LATEST;
   private boolean isLatched;
   private final WalConfig wal;
   private Consumer<Message> tap = message -> {};
@@ -73,6 +77,16 @@ public final class SimRaftNode {
     return damages;
   }
 
+  /** What it has told the operator, over all lives. */
+  List<String> notices() {
+    return notices;
+  }
+
+  /** From the next start on it behaves as the release of this level. */
+  void understand(int level) {
+    featureLevel = level;
+  }
+
   public String clientAddress() {
     return "node" + id + ":7100";
   }
@@ -110,8 +124,15 @@ public final class SimRaftNode {
       }
 
       @Override
+      public void reconnect(String address) {
+        wire.reconnect(address);
+      }
+
+      @Override
       public boolean send(String address, ByteString bytes) {
-        Frame.parse(bytes).orElseThrow().items().forEach(item -> tap.accept(item.message()));
+        Frame.parse(bytes).orElseThrow().items().stream()
+            .filter(item -> LinkProbe.of(item).isEmpty())
+            .forEach(item -> tap.accept(item.message()));
         return wire.send(address, bytes);
       }
     };
@@ -144,7 +165,8 @@ public final class SimRaftNode {
     node =
         new Node(
             seams,
-            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal),
+            new NodeConfig(id, clientAddress(), peerAddress(), List.of(), true, config, wal)
+                .withFeatureLevel(featureLevel),
             List.of(role.get()),
             new NodeListener() {
               @Override
@@ -168,6 +190,11 @@ public final class SimRaftNode {
               @Override
               public void damaged(String what) {
                 damages.add(what);
+              }
+
+              @Override
+              public void noticed(String line) {
+                notices.add(line);
               }
 
               @Override

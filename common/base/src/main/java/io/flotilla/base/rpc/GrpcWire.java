@@ -5,7 +5,9 @@ import io.flotilla.base.runtime.ThreadEventLoop;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A {@link Wire} over gRPC: a peer port of its own, and one stream to each peer that is spoken to.
@@ -18,6 +20,9 @@ import java.util.function.Consumer;
 public final class GrpcWire implements Wire, AutoCloseable {
   /** The one method of the peer port: the sender streams frames, the receiver says nothing. */
   static final String FRAMES = "flotilla.internal.v1.Peer/Frames";
+
+  /** How long the peer port waits for a sender's handshake, or its answer to a keepalive. */
+  private static final long SENDER_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   private static final Listener NOBODY =
       new Listener() {
@@ -33,7 +38,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
   private final Map<String, WireLink> links = new ConcurrentHashMap<>();
   private final WireLimits limits;
   private final GrpcServerHost host;
-  private final GrpcRpc rpc;
+  private final Supplier<GrpcRpc> clients;
   private final ThreadEventLoop connector;
   private volatile Listener listener = NOBODY;
 
@@ -41,8 +46,8 @@ public final class GrpcWire implements Wire, AutoCloseable {
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal) {
     RpcLimits rpcLimits = RpcLimits.DEFAULT.withMessageBytesMax(limits.frameBytesMax());
     this.limits = limits;
-    this.host = new GrpcServerHost(host, port, rpcLimits, loop);
-    this.rpc = new GrpcRpc(rpcLimits, loop);
+    this.host = new GrpcServerHost(host, port, patient(rpcLimits), loop);
+    this.clients = () -> new GrpcRpc(rpcLimits, loop);
     this.connector = new ThreadEventLoop("flotilla-wire-" + port, onFatal);
   }
 
@@ -94,17 +99,44 @@ public final class GrpcWire implements Wire, AutoCloseable {
     return link.send(frame);
   }
 
+  @Override
+  public void reconnect(String address) {
+    WireLink link = links.get(address);
+    if (link != null) {
+      link.reconnect();
+    }
+  }
+
   /** Closes the port and every connection; frames still queued are lost. */
   @Override
   public void close() {
     listener = NOBODY;
     connector.close();
-    rpc.close();
+    links.values().forEach(WireLink::close);
     host.kill();
   }
 
+  /**
+   * A starved sender can need many seconds between its connect and its first byte. The port gains
+   * nothing by closing that connection early: replacing a dead one is the sender's job.
+   */
+  private static RpcLimits patient(RpcLimits usual) {
+    return new RpcLimits(
+        usual.messageBytesMax(),
+        usual.metadataBytesMax(),
+        usual.callsPerConnectionMax(),
+        usual.resetsMax(),
+        SENDER_NANOS_MAX,
+        usual.keepAliveNanos(),
+        SENDER_NANOS_MAX,
+        usual.idleNanos(),
+        usual.streamQueueBytesMax(),
+        usual.deadlineNanosMax(),
+        usual.addressesMax());
+  }
+
   private WireLink link(String address) {
-    return new WireLink(address, rpc, connector, limits, down -> listener.onDown(down));
+    return new WireLink(address, clients, connector, limits, down -> listener.onDown(down));
   }
 
   /** One peer's stream of frames to us. Network thread, one call at a time. */

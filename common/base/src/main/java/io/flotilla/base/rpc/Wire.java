@@ -19,6 +19,13 @@ public interface Wire {
    */
   boolean send(String address, ByteString frame);
 
+  /**
+   * Drops the connection to {@code address} with its queued frames; the next frame opens a new one.
+   * A connection that is still being opened is kept: on a starved machine that takes long. A wire
+   * without connections does nothing.
+   */
+  default void reconnect(String address) {}
+
   /** What arrives. Called on a transport thread: hop to the owning loop at once. */
   interface Listener {
     /**

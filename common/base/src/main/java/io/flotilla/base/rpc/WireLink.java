@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The frames for one peer: a bounded queue in front of one stream.
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class WireLink {
   private final String address;
-  private final Rpc rpc;
+  private final Supplier<GrpcRpc> clients;
   private final EventLoop connector;
   private final WireLimits limits;
   private final Consumer<String> onDown;
@@ -25,13 +26,21 @@ final class WireLink {
   private boolean paused;
   private boolean retired;
 
+  /** Holds the connection of this link only. It outlives the attempts that wait for it. */
+  private volatile GrpcRpc rpc;
+
   /** The attempt in force; an attempt that is over is known by not being this one. */
   private Attempt current;
 
   WireLink(
-      String address, Rpc rpc, EventLoop connector, WireLimits limits, Consumer<String> onDown) {
+      String address,
+      Supplier<GrpcRpc> clients,
+      EventLoop connector,
+      WireLimits limits,
+      Consumer<String> onDown) {
     this.address = address;
-    this.rpc = rpc;
+    this.clients = clients;
+    this.rpc = clients.get();
     this.connector = connector;
     this.limits = limits;
     this.onDown = onDown;
@@ -45,7 +54,7 @@ final class WireLink {
         || queuedBytes + frame.size() > limits.queueBytesMax()) {
       return false;
     }
-    if (retired || (current.over && !reconnect())) {
+    if (retired || (current.over && !startAttempt())) {
       return false;
     }
     if (queue.isEmpty() && current.stream.isReady()) {
@@ -59,11 +68,29 @@ final class WireLink {
 
   /** Ends a link that is down, for good. Returns whether it was; one that is up stays. */
   synchronized boolean retire() {
-    retired |= current.over;
+    if (current.over && !retired) {
+      retired = true;
+      connector.execute(this::close);
+    }
     return retired;
   }
 
-  private boolean reconnect() {
+  /** See {@link Wire#reconnect}. A new stream would not do: it would use the same socket. */
+  synchronized void reconnect() {
+    if (current.connected && !current.over) {
+      end(current);
+      GrpcRpc silent = rpc;
+      rpc = clients.get();
+      connector.execute(silent::close);
+    }
+  }
+
+  /** Closes the connection. Called without the lock: gRPC may call listeners. */
+  void close() {
+    rpc.close();
+  }
+
+  private boolean startAttempt() {
     if (paused && connector.nanoTime() - retryNanos < 0) {
       return false;
     }
@@ -92,6 +119,7 @@ final class WireLink {
 
   private synchronized void connected(Attempt attempt) {
     if (attempt == current) {
+      attempt.connected = true;
       pauseNanos = limits.backoffNanosMin();
     }
   }
@@ -101,9 +129,7 @@ final class WireLink {
       if (attempt.over) {
         return;
       }
-      attempt.over = true;
-      queue.clear();
-      queuedBytes = 0;
+      end(attempt);
       paused = true;
       retryNanos = connector.nanoTime() + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, limits.backoffNanosMax());
@@ -111,9 +137,16 @@ final class WireLink {
     onDown.accept(address);
   }
 
+  private void end(Attempt attempt) {
+    attempt.over = true;
+    queue.clear();
+    queuedBytes = 0;
+  }
+
   /** One stream, from the decision to open it to its end. Fields under the link's lock. */
   private final class Attempt implements RpcStream.Listener {
     private RpcStream stream = ClosedStream.INSTANCE;
+    private boolean connected;
     private boolean over;
 
     /** On the connector's thread: making a connection costs more than a sender may pay. */

@@ -125,6 +125,20 @@ public abstract class WireContract {
     assertThat(earOfB.frames).doesNotContain(frame(3));
   }
 
+  @Test
+  void framesArriveAfterAReconnectAndThePeerIsNotReportedDown() {
+    End a = end();
+    End b = end();
+    Ear earOfA = listen(a);
+    Ear earOfB = listen(b);
+    a.wire().send(b.address(), frame(1));
+    await(() -> earOfB.frames.size() == 1);
+    a.wire().reconnect(b.address());
+    a.wire().send(b.address(), frame(2));
+    await(() -> earOfB.frames.size() == 2);
+    assertThat(earOfA.downs).isEmpty();
+  }
+
   private static Ear listen(End end) {
     Ear ear = new Ear();
     end.wire().listen(ear);

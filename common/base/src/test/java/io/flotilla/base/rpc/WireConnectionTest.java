@@ -1,0 +1,133 @@
+package io.flotilla.base.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The sockets under a {@link GrpcWire}, seen by a proxy between sender and receiver. */
+final class WireConnectionTest {
+  private static final ByteString FRAME = ByteString.copyFromUtf8("frame");
+  private static final int WAIT_SECONDS = 30;
+
+  private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+  private final NetworkLoop loop = new NetworkLoop("loop", fatal::add);
+  private final Semaphore frames = new Semaphore(0);
+  private final Semaphore downs = new Semaphore(0);
+  private GrpcWire wire;
+  private ServerSocket proxy;
+  private String address;
+
+  @BeforeEach
+  void open() throws IOException {
+    wire = GrpcWire.open("127.0.0.1", 0, WireLimits.DEFAULT, loop, fatal::add);
+    wire.listen(
+        new Wire.Listener() {
+          @Override
+          public void onFrame(ByteString frame, Runnable taken) {
+            frames.release();
+            taken.run();
+          }
+
+          @Override
+          public void onDown(String down) {
+            downs.release();
+          }
+        });
+    proxy = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+    proxy.setSoTimeout(WAIT_SECONDS * 1_000);
+    address = "127.0.0.1:" + proxy.getLocalPort();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    wire.close();
+    loop.close();
+    proxy.close();
+    assertThat(fatal).isEmpty();
+  }
+
+  @Test
+  void reconnectOpensAnotherSocket() throws Exception {
+    wire.send(address, FRAME);
+    try (Socket first = proxy.accept();
+        Socket port = peerPort()) {
+      awaitFrameThrough(first, port);
+
+      wire.reconnect(address);
+      wire.send(address, FRAME);
+
+      try (Socket second = proxy.accept();
+          Socket again = peerPort()) {
+        awaitFrameThrough(second, again);
+      }
+    }
+  }
+
+  @Test
+  void aSlowConnectionSurvivesReconnectsAndTheEndOfItsFirstStream() throws Exception {
+    wire.send(address, FRAME);
+    try (Socket first = proxy.accept();
+        Socket port = peerPort()) {
+      wire.reconnect(address);
+      assertThat(downs.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+      wire.reconnect(address);
+
+      awaitFrameThrough(first, port);
+    }
+  }
+
+  @Test
+  void thePeerPortWaitsForASenderThatIsSlowToShakeHands() throws Exception {
+    try (Socket port = peerPort()) {
+      // The port sends a keepalive after 10 s, and the read then waits as long again.
+      port.setSoTimeout(11_000);
+
+      assertThatThrownBy(() -> port.getInputStream().transferTo(OutputStream.nullOutputStream()))
+          .isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  private Socket peerPort() throws IOException {
+    String own = wire.address();
+    return new Socket(
+        InetAddress.getLoopbackAddress(), Integer.parseInt(own.substring(own.indexOf(':') + 1)));
+  }
+
+  private void awaitFrameThrough(Socket sender, Socket port) throws InterruptedException {
+    frames.drainPermits();
+    copy(sender, port);
+    copy(port, sender);
+    for (int tries = 0; !frames.tryAcquire(100, TimeUnit.MILLISECONDS); tries++) {
+      assertThat(tries).isLessThan(10 * WAIT_SECONDS);
+      wire.send(address, FRAME);
+    }
+  }
+
+  private static void copy(Socket from, Socket to) {
+    Thread copier =
+        new Thread(
+            () -> {
+              try {
+                from.getInputStream().transferTo(to.getOutputStream());
+              } catch (IOException closed) {
+                // The test is over.
+              }
+            });
+    copier.setDaemon(true);
+    copier.start();
+  }
+}

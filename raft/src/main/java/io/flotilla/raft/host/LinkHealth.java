@@ -1,0 +1,78 @@
+package io.flotilla.raft.host;
+
+/** What a node knows of its link to one peer. Pure; time is counted in rounds of pings. */
+final class LinkHealth {
+  /** Rounds without an answer after which the link counts as down. */
+  static final int DOWN_ROUNDS = 6;
+
+  /** Rounds without an answer after which a connection that has worked is replaced. */
+  private static final int SILENT_ROUNDS = 4;
+
+  /**
+   * The same for a new connection. An answer also needs the peer's connection, which may be slow to
+   * open. With a short limit the two nodes would take turns in closing theirs.
+   */
+  private static final int NEW_CONNECTION_ROUNDS = 32;
+
+  private boolean answersPings;
+  private long unanswered;
+  private long unheard = DOWN_ROUNDS;
+  private long sinceFailure = DOWN_ROUNDS;
+  private int untilReconnect = NEW_CONNECTION_ROUNDS;
+
+  /** A frame arrived. A peer in a new life may run another release than before. */
+  void heard(boolean isOfNewLife) {
+    unheard = 0;
+    answersPings &= !isOfNewLife;
+  }
+
+  /** The peer runs a release that answers pings. */
+  void expectAnswers() {
+    answersPings = true;
+  }
+
+  /** The link works in both directions. */
+  void answered() {
+    unanswered = 0;
+    untilReconnect = SILENT_ROUNDS;
+  }
+
+  /** The connection broke, or could not be opened. */
+  void failed() {
+    sinceFailure = 0;
+    untilReconnect = NEW_CONNECTION_ROUNDS;
+  }
+
+  /** Counts a round; returns whether the connection should be replaced. */
+  boolean nextRound() {
+    unanswered++;
+    unheard++;
+    sinceFailure++;
+    if (!answersPings) {
+      // Release 0.1.0 answers no ping: only a connection that fails again and again is evidence.
+      if (sinceFailure >= DOWN_ROUNDS) {
+        unanswered = 0;
+      } else if (unanswered == DOWN_ROUNDS && sinceFailure > 1) {
+        unanswered--; // It takes one more failure.
+      }
+      return false;
+    }
+    if (--untilReconnect > 0) {
+      return false;
+    }
+    untilReconnect = NEW_CONNECTION_ROUNDS;
+    return true;
+  }
+
+  boolean isDown() {
+    return unanswered >= DOWN_ROUNDS;
+  }
+
+  /** Why the link counts as down, for the log. */
+  String symptom() {
+    if (unheard < DOWN_ROUNDS / 2) {
+      return "its frames arrive, but it does not answer ours";
+    }
+    return sinceFailure < DOWN_ROUNDS ? "connections to it fail" : "nothing arrives from it";
+  }
+}

@@ -1,0 +1,107 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.raft.transport.LinkObserver;
+import io.flotilla.raft.transport.LinkProbe;
+import io.flotilla.raft.transport.PeerLinks;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Pings every node that shares a group with this one, reports links that are down, and replaces
+ * silent connections. Owned by the loop.
+ *
+ * <p>Raft sends nothing between two followers. Without pings their connection would be opened, or
+ * found dead, only when the leader is gone and the group depends on it.
+ *
+ * <p>A round that runs late counts once, so a node that was paused does not blame its peers.
+ */
+final class LinkWatch implements LinkObserver {
+
+  private final NodeAccess node;
+  private final Seams seams;
+  private final PeerLinks links;
+  private final TreeMap<Integer, LinkHealth> watched = new TreeMap<>();
+  private final TreeSet<Integer> down = new TreeSet<>();
+
+  private LinkWatch(NodeAccess node, PeerLinks links) {
+    this.node = node;
+    this.seams = node.seams();
+    this.links = links;
+  }
+
+  /** Watches until the node's host stops. */
+  static void start(NodeAccess node, PeerLinks links) {
+    LinkWatch watch = new LinkWatch(node, links);
+    links.observeWith(watch);
+    node.seams().loop().execute(watch::round);
+  }
+
+  @Override
+  public void onFrame(int from, boolean isOfNewLife) {
+    linkTo(from).ifPresent(link -> link.heard(isOfNewLife));
+  }
+
+  @Override
+  public void onProbe(int from, LinkProbe probe) {
+    linkTo(from).ifPresent(LinkHealth::expectAnswers);
+    if (probe == LinkProbe.PONG) {
+      linkTo(from).ifPresent(LinkHealth::answered);
+    } else {
+      links.probe(from, LinkProbe.PONG);
+    }
+  }
+
+  @Override
+  public void onUnreachable(int peer) {
+    linkTo(peer).ifPresent(LinkHealth::failed);
+  }
+
+  private Optional<LinkHealth> linkTo(int peer) {
+    return Optional.ofNullable(watched.get(peer));
+  }
+
+  private void round() {
+    if (node.host().isLatched()) {
+      return;
+    }
+    SortedSet<Integer> peers = node.host().peers();
+    watched.keySet().retainAll(peers);
+    down.retainAll(peers);
+    for (int peer : peers) {
+      LinkHealth link = watched.computeIfAbsent(peer, any -> new LinkHealth());
+      if (node.level().value() > FeatureLevel.FIRST) {
+        link.expectAnswers();
+      }
+      if (link.nextRound()) {
+        links.reconnect(peer);
+      }
+      links.probe(peer, LinkProbe.PING);
+      report(peer, link);
+    }
+    seams.meter().gauge("flotilla_raft_peers_unreachable", down.size());
+    seams.loop().schedule(node.config().raft().electionMaxNanos(), this::round);
+  }
+
+  private void report(int peer, LinkHealth link) {
+    if (link.isDown() && down.add(peer)) {
+      node.listener().noticed(nameOf(peer) + " is down: " + link.symptom());
+    } else if (!link.isDown() && down.remove(peer)) {
+      node.listener().noticed(nameOf(peer) + " is up again");
+    }
+  }
+
+  private String nameOf(int peer) {
+    String address = node.find(peer).map(NodeAddress::peer).orElse("address unknown");
+    return "the link from node "
+        + node.identity().node()
+        + " to node "
+        + peer
+        + " ("
+        + address
+        + ")";
+  }
+}
