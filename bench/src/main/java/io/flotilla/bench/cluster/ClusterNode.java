@@ -32,6 +32,7 @@ final class ClusterNode {
   private Optional<ControllerRole> controller = Optional.empty();
   private Optional<DataRole> data = Optional.empty();
   private Optional<Node> node = Optional.empty();
+  private Optional<Seams> running = Optional.empty();
   private boolean isStarted;
   private boolean isLatched;
 
@@ -98,6 +99,26 @@ final class ClusterNode {
     return controller.orElseThrow().group();
   }
 
+  /** Runs {@code task} on its main loop, unless the process dies first. */
+  void execute(Runnable task) {
+    running.orElseThrow().loop().execute(task);
+  }
+
+  /** The time on its clock. */
+  long nanoTime() {
+    return running.orElseThrow().loop().nanoTime();
+  }
+
+  /** Makes checkpoints wait for {@code nanos}. */
+  void stallCheckpoints(long nanos) {
+    process.occupy(running.orElseThrow().fileLoop(), nanos);
+  }
+
+  /** Makes reads of rows from files wait for {@code nanos}. */
+  void stallReads(long nanos) {
+    process.occupy(running.orElseThrow().readLoop(), nanos);
+  }
+
   /** Replaces the disk of the dead node by an empty one. */
   void wipe() {
     process.disk().wipe();
@@ -132,6 +153,7 @@ final class ClusterNode {
             process,
             client,
             new TappedWire(simulation.network().wire(process, peer), item -> tap.sent(this, item)));
+    running = Optional.of(seams);
     Node assembled =
         new Node(
             seams,

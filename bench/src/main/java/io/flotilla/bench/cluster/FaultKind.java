@@ -28,8 +28,22 @@ enum FaultKind {
   BRIDGE(true),
   /** Each server reaches its two neighbours only. */
   RING(true),
+  /** Connections of one server lose every frame and report nothing; new ones work. */
+  HALF_OPEN(true),
+  /** Two servers cannot reach each other, and after a while a third one is killed. */
+  PAIR_THEN_THIRD(true),
+  /** Frames of peers reach one server late, while calls of clients do not. */
+  SLOW_LINK(true),
+  /** A server needs seconds to open a connection to a peer. */
+  SLOW_CONNECT(true),
+  /** The loops of a server get the processor only now and then. */
+  STARVED_LOOPS(true),
   /** A disk becomes slow. */
   SLOW_DISK(true),
+  /** Reads of rows from files stall, while the log and checkpoints go on. */
+  STALLED_READS(true),
+  /** Checkpoints stall while writes go on; then the next change of a file name fails. */
+  FAILED_CHECKPOINT(true),
   /** A disk is full; space returns later. */
   FULL_DISK(true),
   /** A clock runs fast or slow. */
@@ -58,6 +72,8 @@ enum FaultKind {
   SLOW_CALLS(false),
   /** A sector that was being written when the power went is a mixture of old and new. */
   TORN_SECTORS(false),
+  /** The run ends with a {@link StarvedMajority}. */
+  STARVED_MAJORITY(false),
   /** Shards, groups and members change their places. */
   MOVES(false);
 

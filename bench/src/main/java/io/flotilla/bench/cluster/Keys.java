@@ -1,5 +1,7 @@
 package io.flotilla.bench.cluster;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -62,6 +64,13 @@ final class Keys {
 
   List<Key> all() {
     return all;
+  }
+
+  /** The keys in {@code shard} of so many {@code shards}; there may be none. */
+  List<Key> ofShard(int shard, int shards) {
+    return all.stream()
+        .filter(key -> KeySlot.shard(ByteString.copyFromUtf8(key.name()), shards) == shard)
+        .toList();
   }
 
   /** Any key, the hot ones most of the time. */

@@ -26,6 +26,7 @@ final class LinkFaults {
     switch (kind) {
       case ISOLATE -> network.isolate(one);
       case ONE_WAY -> others.forEach(other -> oneWay(other, one));
+      case HALF_OPEN -> others.forEach(other -> network.halfOpen(one, other));
       case BRIDGE -> {
         some.remove(one);
         others.remove(one);
@@ -34,6 +35,14 @@ final class LinkFaults {
       case RING -> ring(shuffled(random));
       default -> network.partition(some, others);
     }
+  }
+
+  /** Cuts the link between two servers other than {@code third}; returns its repair. */
+  Runnable cutPair(SimNode third, RandomGenerator random) {
+    List<SimNode> others = shuffled(random);
+    others.remove(third);
+    network.partition(others.subList(0, 1), others.subList(1, 2));
+    return () -> network.heal(others.get(0), others.get(1));
   }
 
   void heal() {

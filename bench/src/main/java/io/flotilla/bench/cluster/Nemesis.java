@@ -1,6 +1,7 @@
 package io.flotilla.bench.cluster;
 
 import io.flotilla.sim.FaultPlan;
+import io.flotilla.sim.IoKind;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.Collections;
@@ -34,6 +35,7 @@ final class Nemesis {
   private long strikes;
   private long endNanos;
   private boolean isOver;
+  private boolean isRestarting = true;
   private boolean hasWiped;
 
   Nemesis(SimCluster cluster, Drops drops) {
@@ -64,12 +66,23 @@ final class Nemesis {
       SimNode process = node.process();
       disks.repair(process.disk());
       process.clockRate(0);
+      process.lag(0);
+      process.starve(0);
+      process.connectIn(0);
     }
     startAll();
   }
 
+  /** After {@link #stop}: a node that dies from now on is not restarted. */
+  void stopRestarting() {
+    isRestarting = false;
+  }
+
   /** Again and again: what has failed on a slow disk may be heard of only after its repair. */
   private void startAll() {
+    if (!isRestarting) {
+      return;
+    }
     for (ClusterNode node : cluster.nodes()) {
       if (node.isLatched()) {
         node.process().crash(false);
@@ -163,9 +176,32 @@ final class Nemesis {
       }
       case BIT_FLIP -> rot.strike(node, own);
       case PAUSE -> pause(process, own);
+      case FAILED_CHECKPOINT -> {
+        node.stallCheckpoints(own.nextLong(500 * MILLI));
+        process.disk().fail(IoKind.NAME, 1);
+      }
+      case STALLED_READS -> node.stallReads(own.nextLong(1_000 * MILLI));
       case CLOCK_RATE -> process.clockRate(own.nextLong(-1_000, 1_001));
       case CLOCK_JUMP -> process.clockJump(own.nextLong(5_000 * MILLI));
-      case PARTITION, ISOLATE, ONE_WAY, BRIDGE, RING -> cut(kind, process, own);
+      case PARTITION, ISOLATE, ONE_WAY, BRIDGE, RING, HALF_OPEN -> cut(kind, process, own);
+      case PAIR_THEN_THIRD -> {
+        Runnable repair = links.cutPair(process, own);
+        long cutNanos = own.nextLong(8_000 * MILLI);
+        after(cutNanos, "third node stops", () -> process.crash(false));
+        after(cutNanos + own.nextLong(1_000 * MILLI), "link recovers", repair);
+      }
+      case SLOW_LINK -> {
+        process.lag(own.nextLong(300 * MILLI));
+        after(own.nextLong(8_000 * MILLI), "link speeds up", () -> process.lag(0));
+      }
+      case SLOW_CONNECT -> {
+        process.connectIn(own.nextLong(4_000 * MILLI));
+        after(own.nextLong(6_000 * MILLI), "connecting recovers", () -> process.connectIn(0));
+      }
+      case STARVED_LOOPS -> {
+        process.starve((10L << own.nextInt(6)) * MILLI);
+        after(own.nextLong(4_000 * MILLI), "processor returns", () -> process.starve(0));
+      }
       default -> disks.strike(kind, process.disk(), own);
     }
   }
@@ -177,12 +213,16 @@ final class Nemesis {
 
   private void cut(FaultKind kind, SimNode process, RandomGenerator own) {
     links.cut(kind, process, own);
+    after(own.nextLong(4_000 * MILLI), "links recover", links::heal);
+  }
+
+  private void after(long nanos, String label, Runnable action) {
     simulation.at(
-        own.nextLong(4_000 * MILLI),
-        "links recover",
+        nanos,
+        label,
         () -> {
           if (!isOver) {
-            links.heal();
+            action.run();
           }
         });
   }

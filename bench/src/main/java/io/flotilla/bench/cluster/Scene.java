@@ -166,6 +166,11 @@ public final class Scene {
     new Liveness(cluster, watch, truth).await(LONG_NANOS);
   }
 
+  /** Starves all nodes, stops one, and requires that every group serves; then repairs it all. */
+  public void starveMajority() {
+    new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
+  }
+
   /** Has {@code shard} moved to {@code gid}, and waits for the end of it. */
   public void moveTo(int shard, int gid) {
     if (phase(gid, shard) == Phase.SERVING) {

@@ -24,6 +24,9 @@ final class SeedRun {
   /** Operations that are outstanding at most. */
   static final int LANES = MACHINES * LANES_EACH;
 
+  /** One of so many seeds ends with a {@link StarvedMajority}. */
+  private static final int STARVED_EVERY = 4;
+
   private static final long OPERATIONS_MIN = 680;
   private static final int COLD_KEYS_PER_STYLE = 14;
   private static final long BIRTH_NANOS_MAX = 10 * SECOND;
@@ -49,11 +52,16 @@ final class SeedRun {
     this.coverage = new Coverage(truth, simulation.meter());
     Judges.of(truth, coverage::answeredAcrossAMove).forEach(watch::add);
     watch.add(coverage);
+    Keys keys = new Keys(COLD_KEYS_PER_STYLE);
     this.workload =
         new Workload(
             cluster,
-            new Keys(COLD_KEYS_PER_STYLE),
+            keys,
             new Workload.Size(MACHINES, LANES_EACH, drops.clients(), OPERATIONS_MIN, SECOND / 8));
+    cluster.tap(
+        new MoveTap(
+            shard -> workload.chase(keys.ofShard(shard, cluster.config().shards())),
+            new ReadsAtFreeze(cluster, keys)::freezing));
     this.nemesis = new Nemesis(cluster, drops);
     this.mover = new Mover(cluster, truth, workload.recorder());
     simulation.afterEveryEvent(workload.recorder()::check);
@@ -119,6 +127,12 @@ final class SeedRun {
         "liveness: the last look was not answered");
     workload.recorder().judge();
     compareReplicas();
+    if (simulation.seed() % STARVED_EVERY == 0 && drops.has(FaultKind.STARVED_MAJORITY)) {
+      // A late order may have begun another change, and a group that changes may need every node.
+      liveness.await(HEAL_NANOS_MAX);
+      nemesis.stopRestarting();
+      new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
+    }
   }
 
   /** Whatever has happened to them: replicas that can be reached hold the same, row by row. */

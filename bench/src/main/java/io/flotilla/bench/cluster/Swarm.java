@@ -17,6 +17,20 @@ import java.util.random.RandomGenerator;
 record Swarm(List<FaultKind> kinds, FaultPlan plan, long pauseNanosMax) {
   private static final long MILLI = 1_000_000L;
 
+  /** One of so many runs has only {@link #DELAYS}. */
+  private static final int DELAYS_ONLY_OF = 6;
+
+  /**
+   * Faults that widen races and leave the cluster serving. Among crashes and partitions it is down
+   * most of the time, and few calls get far enough to race.
+   */
+  private static final List<FaultKind> DELAYS =
+      List.of(
+          FaultKind.SLOW_LINK,
+          FaultKind.SLOW_DISK,
+          FaultKind.STALLED_READS,
+          FaultKind.FAILED_CHECKPOINT);
+
   Swarm {
     kinds = List.copyOf(kinds);
   }
@@ -37,7 +51,8 @@ record Swarm(List<FaultKind> kinds, FaultPlan plan, long pauseNanosMax) {
       }
     }
     long pauseNanosMax = (200L << random.nextInt(3)) * MILLI;
-    return new Swarm(List.copyOf(drawn), left(FaultPlan.drawn(random), drops), pauseNanosMax);
+    List<FaultKind> kinds = random.nextInt(DELAYS_ONLY_OF) == 0 ? DELAYS : List.copyOf(drawn);
+    return new Swarm(kinds, left(FaultPlan.drawn(random), drops), pauseNanosMax);
   }
 
   /** What is left of {@code plan}. */

@@ -10,6 +10,8 @@ import java.util.random.RandomGenerator;
 /** What clients do during a run: a number of operations, some lanes each, then one last look. */
 final class Workload {
   private static final int CALLS_AT_A_BEAT = 3;
+  private static final int WRITES_OF_A_CHASE = 4;
+  private static final int CHASERS = 3;
 
   /** How long a client process lives on average. */
   private static final long STAY_NANOS = 20_000_000_000L;
@@ -22,6 +24,7 @@ final class Workload {
   private final Door unary;
   private final Door batched;
   private final Lane reader;
+  private final List<Lane> chasers = new ArrayList<>();
   private final RandomGenerator random;
   private final long operations;
   private long endNanos;
@@ -57,6 +60,10 @@ final class Workload {
       machines.add(machine);
     }
     this.reader = lane(new LibraryDoor(cluster, "reader", Duration.ofSeconds(20)), "reader");
+    Door chasing = new LibraryDoor(cluster, "chaser", Duration.ofSeconds(2));
+    for (int number = 1; number <= CHASERS; number++) {
+      chasers.add(lane(chasing, "chaser" + number));
+    }
   }
 
   private Lane lane(Door library, String name) {
@@ -75,6 +82,26 @@ final class Workload {
     machines.forEach(this::leaveLater);
   }
 
+  /**
+   * Every second time, writes keys of a shard without a pause while it is copied. A copy takes a
+   * few milliseconds, so the other lanes seldom hit one.
+   */
+  void chase(List<Keys.Key> moving) {
+    if (!moving.isEmpty() && random.nextBoolean()) {
+      simulation.at(
+          0,
+          "client chases a move",
+          () -> chasers.forEach(chaser -> chase(chaser, moving, WRITES_OF_A_CHASE)));
+    }
+  }
+
+  private void chase(Lane chaser, List<Keys.Key> moving, int writes) {
+    if (writes > 0 && !chaser.isBusy() && !isEnough()) {
+      chaser.write(
+          moving.get(random.nextInt(moving.size())), () -> chase(chaser, moving, writes - 1));
+    }
+  }
+
   /** Nothing begins any more. */
   void stop() {
     endNanos = simulation.now();
@@ -87,7 +114,9 @@ final class Workload {
 
   /** Whether all operations have begun and ended. */
   boolean isDone() {
-    return isEnough() && lanes.stream().noneMatch(Lane::isBusy);
+    return isEnough()
+        && chasers.stream().noneMatch(Lane::isBusy)
+        && lanes.stream().noneMatch(Lane::isBusy);
   }
 
   /** Reads every key once more. */

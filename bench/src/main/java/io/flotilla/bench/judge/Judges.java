@@ -52,6 +52,7 @@ public final class Judges {
         new Fences(),
         new FrozenStill(),
         new ReadyFits(truth, id -> truth.controller().flatMap(state -> state.move(id))),
+        new CompleteCopy(),
         new OneEnd(),
         new WayOut(truth),
         new NothingLeft(),

@@ -16,6 +16,7 @@ public final class Scenarios {
           new MovedController(),
           new NodeWithoutMap(),
           new ReturnedNode(),
+          new Starvation(),
           new WipedNode());
 
   private Scenarios() {}

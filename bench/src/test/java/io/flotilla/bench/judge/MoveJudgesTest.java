@@ -106,6 +106,15 @@ final class MoveJudgesTest {
   }
 
   @Test
+  void anIncompleteCopyIsNoticedThoughItsMoveWouldBeAborted() {
+    truth.listen(new CompleteCopy());
+    holds(() -> source(stuck(shard(Phase.EXPORTING, 1, 1, 9, 4))));
+    broken("complete copy", () -> source(stuck(shard(Phase.FROZEN, 1, 1, 9, 4))));
+    holds(() -> target(shard(Phase.STAGING, 2, 2, 9, 4)));
+    broken("complete copy", () -> target(stuck(shard(Phase.STAGING, 2, 2, 9, 4))));
+  }
+
+  @Test
   void aMoveWithTwoEndsIsNoticed() {
     OneEnd judge = new OneEnd();
     judge.check(move(1, Move.Phase.COPY));
@@ -171,6 +180,27 @@ final class MoveJudgesTest {
 
   private void target(ShardState state) {
     target.standing(state).becomes(truth, Role.LEADER, 1, 6, ++targetApplied);
+  }
+
+  private static ShardState stuck(ShardState state) {
+    ShardState.Transit move = state.transit();
+    ShardState.Transit stuck =
+        new ShardState.Transit(
+            move.move(),
+            move.epoch(),
+            move.peer(),
+            move.peerIncarnation(),
+            "incomplete",
+            move.changes(),
+            move.carried());
+    return new ShardState(
+        state.phase(),
+        state.fence(),
+        state.epoch(),
+        state.rowEpoch(),
+        stuck,
+        state.tally(),
+        state.forward());
   }
 
   private static ShardState expired(ShardState state, long before) {
