@@ -9,6 +9,7 @@ public final class Scenarios {
   private static final List<Scenario> ALL =
       List.of(
           new CrashMatrix(),
+          new DeadLink(),
           new FrozenSource(),
           new GroupGone(),
           new HotShards(),

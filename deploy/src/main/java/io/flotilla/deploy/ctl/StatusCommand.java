@@ -8,6 +8,7 @@ import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.StatusJson;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
@@ -58,6 +59,20 @@ final class StatusCommand extends ListingCommand {
           group.getNodesList());
     }
     print(table);
+    printWarnings(status);
+    return Exit.DONE;
+  }
+
+  private void printWarnings(StatusResponse status) {
+    for (DownLink link : status.getLinksDownList()) {
+      shell()
+          .out()
+          .printf(
+              Locale.ROOT,
+              "the link from node %d to node %d is DOWN%n",
+              link.getFrom(),
+              link.getTo());
+    }
     for (HotShard hot : status.getHotShardsList()) {
       shell()
           .out()
@@ -80,6 +95,5 @@ final class StatusCommand extends ListingCommand {
                 group.getDivergedList());
       }
     }
-    return Exit.DONE;
   }
 }

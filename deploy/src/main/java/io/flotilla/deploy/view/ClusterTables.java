@@ -13,7 +13,16 @@ public final class ClusterTables {
   /** The nodes that have registered. */
   public static Table nodes(NodesResponse nodes) {
     Table table =
-        new Table("node", "client", "peer", "zone", "controller", "reachable", "drained", "groups");
+        new Table(
+            "node",
+            "client",
+            "peer",
+            "zone",
+            "controller",
+            "reachable",
+            "drained",
+            "groups",
+            "links_down");
     for (NodeStatus node : nodes.getNodesList()) {
       table.row(
           node.getNode().getNode(),
@@ -23,7 +32,8 @@ public final class ClusterTables {
           node.getController(),
           node.getReachable(),
           node.getDrained(),
-          node.getGroupsList());
+          node.getGroupsList(),
+          node.getLinksDownList());
     }
     return table;
   }

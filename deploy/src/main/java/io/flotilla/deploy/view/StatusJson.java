@@ -1,6 +1,7 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
@@ -33,6 +34,14 @@ public final class StatusJson {
       json.writeNumberField("bytes", group.getBytes());
       writeNodes(json, "nodes", group.getNodesList());
       writeNodes(json, "diverged", group.getDivergedList());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeArrayFieldStart("links_down");
+    for (DownLink link : status.getLinksDownList()) {
+      json.writeStartObject();
+      json.writeNumberField("from", link.getFrom());
+      json.writeNumberField("to", link.getTo());
       json.writeEndObject();
     }
     json.writeEndArray();

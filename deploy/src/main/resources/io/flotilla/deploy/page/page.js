@@ -57,6 +57,7 @@ async function ask(what) {
 function problems({status, nodes}) {
   return [
     ...nodes.filter(node => !node.reachable).map(node => `node ${node.node} does not answer`),
+    ...status.links_down.map(({from, to}) => `the link from node ${from} to node ${to} is down`),
     ...status.groups.filter(group => !group.leader).map(group => `group ${group.gid} has no leader`),
     ...status.groups.filter(group => group.diverged.length)
         .map(group => `replicas of group ${group.gid} differ, on nodes ${group.diverged.join(', ')}`),

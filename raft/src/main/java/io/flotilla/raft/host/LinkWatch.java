@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.raft.transport.LinkObserver;
 import io.flotilla.raft.transport.LinkProbe;
 import io.flotilla.raft.transport.PeerLinks;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
  * <p>A round that runs late counts once, so a node that was paused does not blame its peers.
  */
 final class LinkWatch implements LinkObserver {
+  private static final String METHOD = "flotilla.internal.v1.Node/Links";
 
   private final NodeAccess node;
   private final Seams seams;
@@ -37,6 +39,12 @@ final class LinkWatch implements LinkObserver {
   static void start(NodeAccess node, PeerLinks links) {
     LinkWatch watch = new LinkWatch(node, links);
     links.observeWith(watch);
+    node.seams()
+        .server()
+        .bind(
+            METHOD,
+            (call, reply) ->
+                node.seams().loop().execute(() -> reply.answer(watch.status().toByteString())));
     node.seams().loop().execute(watch::round);
   }
 
@@ -62,6 +70,10 @@ final class LinkWatch implements LinkObserver {
 
   private Optional<LinkHealth> linkTo(int peer) {
     return Optional.ofNullable(watched.get(peer));
+  }
+
+  private LinksResponse status() {
+    return LinksResponse.newBuilder().addAllDown(down).build();
   }
 
   private void round() {

@@ -134,10 +134,11 @@ final class ControllerService implements Backend {
           log.read(
               reply,
               () ->
-                  survey.ask(
+                  survey.askWithLinks(
                       state().nodes().values(),
                       Methods.HELLO,
-                      hellos -> reply.answer(Views.nodes(state(), hellos).toByteString())));
+                      (hellos, links) ->
+                          reply.answer(Views.nodes(state(), hellos, links).toByteString())));
       case Methods.STATUS -> log.read(reply, () -> status(reply));
       case Methods.MOVE ->
           assignments.serve(MoveRequest.parseFrom(bytes), call.remainingNanos(), reply);
@@ -183,13 +184,14 @@ final class ControllerService implements Backend {
   }
 
   private void status(RpcReply reply) {
-    survey.ask(
+    survey.askWithLinks(
         state().nodes().values(),
         Methods.REPLICAS,
-        replicas ->
+        (replicas, links) ->
             reply.answer(
                 Views.status(cluster, log.leader(), state(), replicas).toBuilder()
                     .addAllControllers(voting())
+                    .addAllLinksDown(links.all())
                     .build()
                     .toByteString()));
   }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Asks all nodes the same thing at once. Owned by the loop. */
@@ -52,6 +53,27 @@ final class Survey {
             @Override
             public void fail(RpcFailure failure) {
               loop.execute(answers::count);
+            }
+          });
+    }
+  }
+
+  /** The same, with the nodes' links. Both are asked at once: a silent node costs one timeout. */
+  void askWithLinks(
+      Collection<NodeAddress> nodes,
+      String method,
+      BiConsumer<SortedMap<Integer, ByteString>, DownLinks> then) {
+    TreeMap<String, SortedMap<Integer, ByteString>> byMethod = new TreeMap<>();
+    for (String each : List.of(method, DownLinks.METHOD)) {
+      ask(
+          nodes,
+          each,
+          answers -> {
+            byMethod.put(each, answers);
+            SortedMap<Integer, ByteString> asked = byMethod.get(method);
+            SortedMap<Integer, ByteString> links = byMethod.get(DownLinks.METHOD);
+            if (asked != null && links != null) {
+              then.accept(asked, new DownLinks(links));
             }
           });
     }

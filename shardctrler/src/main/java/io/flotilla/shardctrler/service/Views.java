@@ -58,7 +58,8 @@ final class Views {
     return response.build();
   }
 
-  static NodesResponse nodes(ControllerState state, SortedMap<Integer, ByteString> hellos) {
+  static NodesResponse nodes(
+      ControllerState state, SortedMap<Integer, ByteString> hellos, DownLinks links) {
     NodesResponse.Builder response = NodesResponse.newBuilder();
     SortedMap<Integer, Integer> announced = featureLevels(hellos);
     for (NodeAddress node : state.nodes().values()) {
@@ -70,6 +71,7 @@ final class Views {
               .setController(holdsController(node, state))
               .setReachable(hellos.containsKey(node.node()))
               .setFeatureLevel(announced.getOrDefault(node.node(), 0))
+              .addAllLinksDown(links.of(node.node()))
               .addAllGroups(groupsOf(node, state.map())));
     }
     return response.build();
