@@ -28,22 +28,12 @@ final class RecoverCommandTest {
 
   @Test
   void recoversAllLostGroupsAndLeavesABackup() throws IOException {
-    Layout layout =
-        new Layout(5, 5, 3, 16, temp.toAbsolutePath().resolve("cluster"), Ports.base(5));
-    Servers servers =
-        new Killable(
-            layout.nodeIds().stream()
-                .<Servers>map(node -> new InProcessServers(layout, Shell.real()))
-                .toList());
+    Layout layout = layout();
+    Servers servers = servers(layout);
     endpoint = layout.endpoints().get(0);
     try (Playground playground = new Playground(layout, servers, false)) {
       playground.start(line -> {});
-      Path records =
-          Files.write(
-              temp.resolve("records.tsv"),
-              IntStream.range(0, 500).mapToObj(i -> "key" + i + "\tvalue" + i).toList());
-      expect(0, "import", records.toString());
-      expect(0, "ctl", "verify", "--wait"); // Every replica has every record then.
+      Path records = fill();
       String before = expect(0, "export");
       servers.kill(4);
       servers.kill(5);
@@ -71,6 +61,51 @@ final class RecoverCommandTest {
       expect(0, "ctl", "restore", "--force", save);
       assertThat(expect(0, "export")).isEqualTo(before);
     }
+  }
+
+  @Test
+  void rebuildsTheControllerAndThenRecoversTheGroups() throws IOException {
+    Layout layout = layout();
+    Servers servers = servers(layout);
+    endpoint = layout.endpoints().get(4);
+    try (Playground playground = new Playground(layout, servers, false)) {
+      playground.start(line -> {});
+      fill();
+      String before = expect(0, "export");
+      expect(0, "ctl", "recover-controller", "--force");
+      servers.kill(1);
+      servers.kill(2);
+
+      assertThat(expect(1, "ctl", "recover-controller")).contains("--force --lost 1,2");
+      assertThat(expect(0, "ctl", "recover-controller", "--force", "--lost", "1,2"))
+          .contains("runs on nodes 3,4,5", "run flotilla ctl recover");
+      expect(0, "ctl", "recover", "--force", "all", "--save", temp.resolve("save").toString());
+
+      assertThat(expect(0, "export")).isEqualTo(before);
+      expect(0, "put", "key1", "new");
+    }
+  }
+
+  private Layout layout() throws IOException {
+    return new Layout(5, 5, 3, 16, temp.toAbsolutePath().resolve("cluster"), Ports.base(5));
+  }
+
+  private static Servers servers(Layout layout) {
+    return new Killable(
+        layout.nodeIds().stream()
+            .<Servers>map(node -> new InProcessServers(layout, Shell.real()))
+            .toList());
+  }
+
+  /** Imports records, waits until every replica has them, and returns their file. */
+  private Path fill() throws IOException {
+    Path records =
+        Files.write(
+            temp.resolve("records.tsv"),
+            IntStream.range(0, 500).mapToObj(i -> "key" + i + "\tvalue" + i).toList());
+    expect(0, "import", records.toString());
+    expect(0, "ctl", "verify", "--wait");
+    return records;
   }
 
   /** Servers in this process that can be stopped one by one. */
