@@ -22,6 +22,7 @@ import io.flotilla.shardkv.group.ShardStatus;
 import io.flotilla.shardkv.group.Stamp;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.Pace;
 import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -37,7 +37,7 @@ public final class Operations {
     this.parking = new Parking(loop);
     this.brake = new WriteBrake(loop);
     this.traffic = new Traffic(loop);
-    this.scans = new Scans(loop);
+    this.scans = new Scans(loop, traffic);
   }
 
   /** A replica was opened here. */

@@ -20,10 +20,21 @@ final class Scans {
 
   private static final int WAITING_MAX = 1_024;
 
+  /** The most that scans get of a node while it also serves single keys. */
+  private static final long SHARED_BYTES_PER_SECOND = 32 << 20;
+
+  /**
+   * Small pages add up before they cause a pause; a timer for each would cost more than they do.
+   */
+  private static final long PAUSE_NANOS_MIN = 5_000_000;
+
   private final EventLoop loop;
+  private final Traffic traffic;
+  private final Pace pace = new Pace(SHARED_BYTES_PER_SECOND);
   private final Turns turns;
 
-  Scans(EventLoop loop) {
+  Scans(EventLoop loop, Traffic traffic) {
+    this.traffic = traffic;
     this.loop = loop;
     this.turns = new Turns(loop, RUNNING_MAX, WAITING_MAX);
   }
@@ -37,11 +48,22 @@ final class Scans {
                     group,
                     operation,
                     outcome -> {
+                      charge(outcome);
                       answer.accept(outcome);
                       over.run();
                     }));
     if (!isTaken) {
       answer.accept(Refusals.busy());
+    }
+  }
+
+  private void charge(Outcome page) {
+    if (traffic.isGoingOn()) {
+      long now = loop.nanoTime();
+      pace.sent(now, page.getSerializedSize());
+      if (pace.delayNanos(now) >= PAUSE_NANOS_MIN) {
+        turns.pause(pace.delayNanos(now));
+      }
     }
   }
 

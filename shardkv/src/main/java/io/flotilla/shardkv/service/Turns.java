@@ -1,7 +1,9 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -14,6 +16,7 @@ final class Turns {
   private final int waitingMax;
   private final ArrayDeque<Consumer<Runnable>> waiting = new ArrayDeque<>();
   private int running;
+  private Optional<Timeout> pause = Optional.empty();
 
   Turns(EventLoop loop, int runningMax, int waitingMax) {
     this.loop = loop;
@@ -27,7 +30,7 @@ final class Turns {
    * @return false if too many wait; then it never begins
    */
   boolean add(Consumer<Runnable> work) {
-    if (running >= runningMax && waiting.size() >= waitingMax) {
+    if (!isFree() && waiting.size() >= waitingMax) {
       return false;
     }
     waiting.add(work);
@@ -35,8 +38,24 @@ final class Turns {
     return true;
   }
 
+  /** Nothing more begins for this long from now. */
+  void pause(long nanos) {
+    pause.ifPresent(Timeout::cancel);
+    pause = Optional.of(loop.schedule(nanos, this::resume));
+  }
+
+  /** Only one begins: it may cause the next pause. */
+  private void resume() {
+    pause = Optional.empty();
+    next();
+  }
+
+  private boolean isFree() {
+    return running < runningMax && pause.isEmpty();
+  }
+
   private void next() {
-    if (running < runningMax && !waiting.isEmpty()) {
+    if (isFree() && !waiting.isEmpty()) {
       running++;
       waiting.remove().accept(this::over);
     }

@@ -34,6 +34,18 @@ final class TurnsTest {
     assertThat(begun).endsWith(8);
   }
 
+  @Test
+  void aPauseDelaysWorkAndKeepsTheBound() {
+    turns.pause(10_000_000);
+    assertThat(List.of(add(1), add(2), add(3), add(4))).containsExactly(true, true, true, false);
+    simulation.runFor(9_000_000);
+    assertThat(begun).isEmpty();
+
+    simulation.runFor(2_000_000);
+
+    assertThat(begun).containsExactly(1);
+  }
+
   private boolean add(int number) {
     return turns.add(
         over -> {
