@@ -117,9 +117,14 @@ final class ControllerForwarder {
       if (call.method().equals(Methods.WATCH_AFTER)) {
         return Math.min(remaining, Watchers.HOLD_NANOS_MAX + QUESTION_NANOS);
       }
-      return Methods.isQuestion(call.method())
-          ? Math.min((remaining + 1) / 2, 2 * QUESTION_NANOS)
-          : remaining;
+      if (!Methods.isQuestion(call.method())) {
+        return remaining;
+      }
+      // While any node is off, the leader needs the whole time of a survey for these.
+      boolean isSurvey =
+          call.method().equals(Methods.STATUS) || call.method().equals(Methods.NODES);
+      long survey = isSurvey ? Math.min(remaining, Survey.TIMEOUT_NANOS) : 0;
+      return survey + Math.min((remaining - survey + 1) / 2, 2 * QUESTION_NANOS);
     }
 
     private void answered(ByteString bytes) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /** Asks all nodes the same thing at once. Owned by the loop. */
 final class Survey {
   /** A node that has not answered by then counts as not reachable. */
-  private static final long TIMEOUT_NANOS = 1_000_000_000L;
+  static final long TIMEOUT_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
   private final Rpc rpc;
