@@ -13,6 +13,7 @@ import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** What a recovery does in each state that two lost nodes of five can leave a cluster in. */
@@ -111,6 +112,22 @@ final class RecoveryTest {
     assertThatThrownBy(() -> tool.run(3)).hasMessageContaining("between groups 3 and 4");
     tool.run();
 
+    outage.verify();
+  }
+
+  @Test
+  void savesAShardWhoseMoveCommitsAfterTheMapWasRead() {
+    int shard = outage.shardsOf(1).get(0);
+    AtomicBoolean isStruck = new AtomicBoolean();
+    tool.diesWhen(
+        () -> {
+          if (tool.waits() == 2 && !isStruck.getAndSet(true)) {
+            outage.await(admin.move(shard, 3));
+            outage.settle();
+            outage.strike();
+          }
+          return false;
+        });
     outage.verify();
   }
 

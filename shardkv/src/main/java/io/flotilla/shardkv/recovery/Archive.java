@@ -88,6 +88,7 @@ public final class Archive implements AutoCloseable {
       throw new RecoveryException(Kind.REFUSED, "%s: another recovery has just used it", name);
     }
     rows.truncate(0);
+    end = 0;
   }
 
   /** The offset of the next page to be appended. */

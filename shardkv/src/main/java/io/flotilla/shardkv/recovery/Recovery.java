@@ -7,6 +7,7 @@ import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.RecoveryException.Kind;
+import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.StatusResponse;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * One run of the recovery of groups that have lost their majority: check, save, move.
@@ -30,9 +32,9 @@ public final class Recovery {
   private final RecoverySeams seams;
   private final RecoveryListener listener;
   private final RecoveryCalls calls;
-  private final ShardMap map;
-  private final NodesResponse nodes;
   private final Census census;
+  private ShardMap map;
+  private NodesResponse nodes;
 
   /** Asks the controller and all nodes for their state. Changes nothing. */
   public Recovery(RecoverySeams seams, RecoveryListener listener) {
@@ -71,12 +73,14 @@ public final class Recovery {
     }
     Preconditions.requireNoSharedMove(
         chosen, lost(map), calls.controller(admin -> admin.moves(false)));
-    RecoveryPlan empty = emptyPlan(status.getCluster(), chosen);
     if (directory.isEmpty()) {
-      return move(order, empty, Optional.empty());
+      return move(order, emptyPlan(status.getCluster(), chosen), Optional.empty());
     }
     try (Archive archive = Archive.open(directory.get())) {
-      RecoveryPlan plan = save(order, chosen, empty.toBuilder(), archive);
+      RecoveryPlan plan;
+      do {
+        plan = save(order, chosen, emptyPlan(status.getCluster(), chosen).toBuilder(), archive);
+      } while (hasGainedShards(chosen));
       archive.seal(plan);
       directory.get().export(archive, plan, map);
       return move(order, plan, Optional.of(archive));
@@ -92,22 +96,47 @@ public final class Recovery {
     }
   }
 
+  /**
+   * A move that was ready when the nodes died still commits, perhaps after the map was read. If one
+   * has brought a shard to a chosen group, the recovery goes on with the new owners.
+   */
+  private boolean hasGainedShards(List<Integer> chosen) {
+    ShardMap now = calls.controller(admin -> admin.query(-1));
+    boolean hasGained =
+        IntStream.range(0, now.shardCount())
+            .anyMatch(
+                shard ->
+                    chosen.contains(now.shard(shard).owner())
+                        && !chosen.contains(map.shard(shard).owner()));
+    if (hasGained) {
+      map = now;
+    }
+    return hasGained;
+  }
+
   /** A node that answers the controller is slow or hidden from this machine, not lost. */
   private void awaitLivingNodes(StallWatch watch) {
-    for (NodeStatus status : nodes.getNodesList()) {
-      int node = status.getNode().getNode();
-      while (status.getReachable()
-          && !census.isReachable(node)
-          && !Collections.disjoint(status.getGroupsList(), lost(map))) {
-        watch.stalled(
-            "node "
-                + node
-                + " answers the controller, but not this command at "
-                + status.getNode().getClient());
-        calls.pause(RecoveryCalls.RETRY_NANOS);
-        census.take();
-      }
+    for (var hidden = hiddenNode(); hidden.isPresent(); hidden = hiddenNode()) {
+      NodeMessage node = hidden.get();
+      watch.stalled(
+          "node "
+              + node.getNode()
+              + " answers the controller, but not this command at "
+              + node.getClient());
+      calls.pause(RecoveryCalls.RETRY_NANOS);
+      nodes = calls.controller(AdminClient::nodes);
+      census.take();
     }
+  }
+
+  private Optional<NodeMessage> hiddenNode() {
+    List<Integer> lost = lost(map);
+    return nodes.getNodesList().stream()
+        .filter(
+            status -> status.getReachable() && !Collections.disjoint(status.getGroupsList(), lost))
+        .map(NodeStatus::getNode)
+        .filter(node -> !census.isReachable(node.getNode()))
+        .findFirst();
   }
 
   /** The plan for groups of which no replica is left. */
