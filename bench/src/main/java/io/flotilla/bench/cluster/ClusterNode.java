@@ -13,16 +13,19 @@ import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** One server of a simulated cluster: what a server process assembles, over simulated seams. */
 final class ClusterNode {
   private static final String IO_ERROR = "input/output error";
   private static final String NO_SPACE = "no space";
+  private static final String OLDER_COPY = "older copy";
 
   private final Simulation simulation;
   private final SimNode process;
@@ -40,6 +43,9 @@ final class ClusterNode {
   private boolean hasLived;
 
   private int disks = 1;
+  private boolean isRestored;
+  private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
+  private final List<String> lines = new ArrayList<>();
 
   ClusterNode(Simulation simulation, ClusterConfig config, int id, SimCluster.Tap tap) {
     this.tap = tap;
@@ -123,7 +129,25 @@ final class ClusterNode {
   void wipe() {
     process.disk().wipe();
     hasLived = false;
+    isRestored = false;
     disks++;
+  }
+
+  /** Replaces the disk of the dead node by a copy. Only such a node may be refused as one. */
+  void restore(DiskImage image) {
+    process.disk().restore(image);
+    isRestored = true;
+    disks++;
+  }
+
+  /** Changes its configuration from the next start on. */
+  void configure(UnaryOperator<NodeConfig> change) {
+    settings = change;
+  }
+
+  /** What it has told its operator in this life. */
+  List<String> lines() {
+    return lines;
   }
 
   void restart() {
@@ -131,6 +155,7 @@ final class ClusterNode {
   }
 
   private void boot() {
+    lines.clear();
     isStarted = false;
     isLatched = false;
     String client = clientAddress(id);
@@ -157,12 +182,18 @@ final class ClusterNode {
     Node assembled =
         new Node(
             seams,
-            new NodeConfig(
-                id, client, peer, controllers, isController, config.raft(), config.wal()),
+            settings.apply(
+                new NodeConfig(
+                    id, client, peer, controllers, isController, config.raft(), config.wal())),
             roles,
             new Listener());
     node = Optional.of(assembled);
     assembled.start();
+  }
+
+  private boolean isOutOfBallast() {
+    return process.disk().isCopyOnWrite()
+        && process.disk().files().stream().noneMatch(file -> file.startsWith("ballast/"));
   }
 
   private final class Listener implements NodeListener {
@@ -178,13 +209,32 @@ final class ClusterNode {
     @Override
     public void failed(String reason) {
       // A failed disk is the operator's, and so is a full one for who has nothing on it yet.
-      boolean isTheirs = reason.contains(IO_ERROR) || (!hasLived && reason.contains(NO_SPACE));
-      Check.that(isTheirs, "node %d cannot start: %s", id, reason);
+      boolean isTheirs =
+          reason.contains(IO_ERROR)
+              || ((!hasLived || isOutOfBallast()) && reason.contains(NO_SPACE));
+      lines.add(reason);
+      Check.that(
+          isTheirs || (isRestored && reason.contains(OLDER_COPY)),
+          "node %d cannot start: %s",
+          id,
+          reason);
       isLatched = true;
     }
 
     @Override
-    public void damaged(String what) {}
+    public void damaged(String what) {
+      lines.add(what);
+    }
+
+    @Override
+    public void refused(String reason) {
+      lines.add(reason);
+    }
+
+    @Override
+    public void noticed(String line) {
+      lines.add(line);
+    }
 
     @Override
     public void latched(String reason) {

@@ -24,7 +24,10 @@ final class DiskFaults {
         simulation.at(random.nextLong(3_000 * MILLI), "disk recovers", () -> disk.slow(1));
       }
       case FULL_DISK -> {
-        disk.capacity(disk.used() + random.nextInt(1 << 19));
+        if (random.nextInt(3) == 0) {
+          disk.copyOnWrite();
+        }
+        disk.capacity(disk.used() + random.nextInt(disk.isCopyOnWrite() ? 1 << 14 : 1 << 19));
         simulation.at(
             random.nextLong(4_000 * MILLI), "space returns", () -> disk.capacity(ENDLESS));
       }

@@ -181,6 +181,10 @@ public final class SimDisk implements Disk {
     isCopyOnWrite = true;
   }
 
+  public boolean isCopyOnWrite() {
+    return isCopyOnWrite;
+  }
+
   /** Bytes in use, in whole pages. */
   public long used() {
     return used;
