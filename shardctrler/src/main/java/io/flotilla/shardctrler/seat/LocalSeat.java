@@ -57,6 +57,7 @@ public final class LocalSeat {
 
   private final NodeAccess node;
   private final Replica replica;
+  private final Runnable onNews;
   private final SealedFile file;
   private SeatsRequest told = SeatsRequest.getDefaultInstance();
   private Optional<Seats> known = Optional.empty();
@@ -69,7 +70,11 @@ public final class LocalSeat {
 
   private boolean isStopped;
 
-  public LocalSeat(NodeAccess node, Replica replica) {
+  /**
+   * @param onNews runs on the loop when the seats or the feature level have changed
+   */
+  public LocalSeat(NodeAccess node, Replica replica, Runnable onNews) {
+    this.onNews = onNews;
     this.node = node;
     this.replica = replica;
     this.file = new SealedFile(node.seams().disk(), "", FILE);
@@ -203,6 +208,7 @@ public final class LocalSeat {
 
   private void remembered(SeatsRequest request, boolean isStaying, RpcReply reply) {
     learn(request);
+    onNews.run();
     reply.answer(SeatsResponse.getDefaultInstance().toByteString());
     if (isStaying) {
       isBusy = false;

@@ -40,7 +40,8 @@ public final class ControllerRole implements NodeRole {
   @Override
   public void start(NodeAccess node) {
     HeldController controller = new HeldController(node, config);
-    LocalSeat place = new LocalSeat(node, controller);
+    LocalSeat place =
+        new LocalSeat(node, controller, () -> registration.ifPresent(Registration::repeat));
     Seams seams = node.seams();
     ControllerForwarder forwarder =
         new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);

@@ -6,10 +6,12 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.shardctrler.state.Messages;
+import java.util.Optional;
 
 /**
  * Makes a node known to its controller under its present addresses, however long that takes.
@@ -28,6 +30,7 @@ final class Registration implements RpcReply {
   private final Meter meter;
   private final ByteString request;
   private long pauseNanos = TIMEOUT_NANOS;
+  private Optional<Timeout> pause = Optional.empty();
   private boolean isStopped;
 
   Registration(NodeAccess node, ControllerFront front) {
@@ -46,7 +49,17 @@ final class Registration implements RpcReply {
             .toByteString();
   }
 
+  /** The controller may have taken this node for outdated, or may need it for a seat. */
+  void repeat() {
+    pauseNanos = TIMEOUT_NANOS;
+    if (pause.isPresent()) {
+      pause.get().cancel();
+      start();
+    }
+  }
+
   void start() {
+    pause = Optional.empty();
     if (!isStopped) {
       front.route(new Call(Methods.REGISTER, request, TIMEOUT_NANOS, "self"), this);
     }
@@ -66,7 +79,11 @@ final class Registration implements RpcReply {
 
   @Override
   public void answer(ByteString response) {
-    loop.schedule(pauseNanos, this::start);
+    loop.execute(this::rest);
+  }
+
+  private void rest() {
+    pause = Optional.of(loop.schedule(pauseNanos, this::start));
     pauseNanos *= 2;
   }
 

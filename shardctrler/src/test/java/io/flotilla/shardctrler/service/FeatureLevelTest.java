@@ -62,6 +62,23 @@ final class FeatureLevelTest {
     cluster.join(1);
   }
 
+  @Test
+  void currentNodeThatMissedTheSurveyIsNotOutdatedForLong() {
+    SimServer idle = cluster.servers.get(3);
+    upgrade(List.of(idle));
+    cluster.simulation.runFor(250 * SECOND); // Its next registration is minutes away.
+    cluster.simulation.network().isolate(idle.process());
+    upgrade(cluster.servers.subList(0, 3));
+    assertThat(levels()).containsOnly(FeatureLevel.LATEST);
+
+    cluster.simulation.network().heal();
+    cluster.simulation.runFor(10 * SECOND);
+
+    JoinRequest join =
+        JoinRequest.newBuilder().addGroups(JoinGroup.newBuilder().setGid(1).addNodes(4)).build();
+    assertThat(cluster.ask(1, Methods.JOIN, join, SECOND).failure()).isEmpty();
+  }
+
   @Test // it could not apply what is in the logs by now
   void nodeIsNotStartedWithAReleaseThatIsTooOld() {
     upgrade(cluster.servers);
