@@ -7,13 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.AdminClient;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.shardctrler.rebuild.ControllerRebuild;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.sim.SimNode;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a recovery does in each state that two lost nodes of five can leave a cluster in. */
@@ -58,6 +64,54 @@ final class RecoveryTest {
     assertThat(anotherDirectory().run(4)).isEmpty();
     outage.verify();
     assertThat(outage.controller().pinned()).containsExactlyInAnyOrderElementsOf(pins);
+  }
+
+  @Test
+  void recoversAGroupWhoseSecondReplicaIsDamaged() {
+    outage.lead(2, 2);
+    SimNode damaged = outage.node(3);
+    OpenGroup replica =
+        outage.cluster.nodes().get(2).operations().orElseThrow().group(2).orElseThrow();
+    damaged.loop("main").execute(() -> replica.raft().checkpoint(() -> {}));
+    outage.simulation.runFor(Outage.SECOND);
+    outage.strike();
+    damaged.crash(false);
+    damaged.disk().flipBit("groups/2.1/store/MANIFEST", 100);
+    outage.simulation.runFor(5 * Outage.SECOND);
+    restart(3);
+
+    tool.run();
+
+    assertThat(tool.givenUp).containsExactly(2, 3, 4);
+    outage.verify();
+  }
+
+  @Test
+  void savesAReplicaThatWasOffWhileTheControllerWasRebuilt() {
+    outage.lead(1, 3);
+    outage.simulation.runFor(Outage.SECOND);
+    // After a restart, nodes know only the map in which no shard had an owner yet.
+    IntStream.rangeClosed(1, 5).forEach(node -> outage.node(node).crash(true));
+    outage.restart(4);
+    outage.restart(5);
+    SimNode machine = outage.simulation.node("rebuild");
+    ControllerRebuild rebuild =
+        new ControllerRebuild(
+            new ClientSeams(
+                machine.loop("main"),
+                outage.simulation.network().rpc(machine),
+                machine.random("main")),
+            ClientConfig.of(List.of(ClusterNode.clientAddress(4))),
+            List.of());
+    outage.await(rebuild.run(List.of(1, 2, 3), line -> {}));
+    outage.restart(3);
+    outage.simulation.runFor(20 * Outage.SECOND);
+
+    tool.run();
+
+    assertThat(tool.givenUp).containsExactly(1, 5);
+    outage.expected.forEach(
+        (key, value) -> assertThat(outage.await(outage.client.get(bytes(key)))).isEqualTo(value));
   }
 
   @Test

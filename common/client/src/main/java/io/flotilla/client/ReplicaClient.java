@@ -270,7 +270,8 @@ public final class ReplicaClient {
                     replica.getAppliedIndex(),
                     replica.getReplica(),
                     replica.getVotersList(),
-                    replica.getOutgoingList()))
+                    replica.getOutgoingList(),
+                    replica.getDamaged()))
         .toList();
   }
 

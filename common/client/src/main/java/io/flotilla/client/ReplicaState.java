@@ -15,6 +15,7 @@ import java.util.List;
  * @param replica its number in the group: a node that has lost its disk has another one
  * @param voters numbers of those that vote by the last membership in its log; none if it is empty
  * @param outgoing voters too, while the membership changes: then a majority of each is needed
+ * @param isDamaged whether it has lost entries, and cannot vote until a leader heals it
  */
 public record ReplicaState(
     int gid,
@@ -26,9 +27,36 @@ public record ReplicaState(
     long applied,
     int replica,
     List<Integer> voters,
-    List<Integer> outgoing) {
+    List<Integer> outgoing,
+    boolean isDamaged) {
   public ReplicaState {
     voters = List.copyOf(voters);
     outgoing = List.copyOf(outgoing);
+  }
+
+  /** An intact replica. */
+  public ReplicaState(
+      int gid,
+      long incarnation,
+      boolean isLeader,
+      long term,
+      long lastTerm,
+      long lastIndex,
+      long applied,
+      int replica,
+      List<Integer> voters,
+      List<Integer> outgoing) {
+    this(
+        gid,
+        incarnation,
+        isLeader,
+        term,
+        lastTerm,
+        lastIndex,
+        applied,
+        replica,
+        voters,
+        outgoing,
+        false);
   }
 }

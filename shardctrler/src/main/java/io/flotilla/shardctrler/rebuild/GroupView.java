@@ -24,6 +24,7 @@ final class GroupView {
   private final GroupMembers mapped;
   private final Optional<ReplicaReport> best;
   private final Health health;
+  private final boolean hasMostNodes;
 
   GroupView(GroupMembers mapped, List<Inventory.NodeReport> nodes) {
     this.mapped = mapped;
@@ -38,6 +39,9 @@ final class GroupView {
     Optional<ReplicaReport> leader =
         furthest(replicas.stream().filter(ReplicaReport::getConfirmed).toList());
     this.best = leader.or(() -> furthest(replicas));
+    this.hasMostNodes =
+        2 * nodes.stream().filter(node -> mapped.replicaOn(node.address()).isPresent()).count()
+            > mapped.replicas().size();
     if (leader.isPresent()) {
       this.health = Health.LED;
     } else {
@@ -91,6 +95,12 @@ final class GroupView {
 
   Health health() {
     return health;
+  }
+
+  /** A new group whose nodes have not heard of it yet has no majority either, but owns nothing. */
+  boolean mayOwnUnreportedShards() {
+    return health == Health.LOST
+        && (!hasMostNodes || report().getApplied() > 0 || report().getDamaged());
   }
 
   /** The report of the leader, else of the furthest replica, else an empty one. */

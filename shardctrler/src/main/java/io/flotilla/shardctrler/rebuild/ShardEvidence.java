@@ -66,7 +66,23 @@ final class ShardEvidence {
       return new ShardEntry(move.get().to(), owner, epoch);
     }
     long highest = Math.max(Math.max(epoch, fence), move.map(Move::commandEpoch).orElse(0L));
-    return new ShardEntry(owner == 0 ? mappedTarget : owner, owner, highest);
+    if (owner != 0) {
+      return new ShardEntry(owner, owner, highest);
+    }
+    return possibleOwner()
+        .map(gid -> new ShardEntry(gid, gid, highest + 1))
+        .orElse(new ShardEntry(mappedTarget, 0, highest));
+  }
+
+  /**
+   * A shard without a known owner may have rows on a replica that is off now. It must not start
+   * empty unless the recovery of that group finds none.
+   */
+  private Optional<Integer> possibleOwner() {
+    return groups.values().stream()
+        .filter(GroupView::mayOwnUnreportedShards)
+        .map(GroupView::gid)
+        .min(Comparator.comparing(gid -> gid != mappedTarget));
   }
 
   /** A shard has one move at a time. An older one appears only in the report of a lost group. */

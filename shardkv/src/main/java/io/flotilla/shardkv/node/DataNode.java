@@ -59,7 +59,7 @@ public final class DataNode {
     this.sessions = new SessionIssuer(node, calls);
     this.chains = new ChainWatch(node, operations);
     new KvService(seams.loop(), seams.rpc(), operations, scans).bind(seams.server());
-    new ReplicaService(seams.loop(), operations, chains).bind(seams.server());
+    new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
     new TransferService(seams.loop(), operations).bind(seams.server());
     new MembersService(seams.loop(), operations).bind(seams.server());
     moves.bind(seams.server());

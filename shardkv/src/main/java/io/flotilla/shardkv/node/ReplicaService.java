@@ -6,21 +6,26 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasResponse;
 import io.flotilla.internal.v1.ShardLoad;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Traffic;
+import java.util.List;
 
 /** Tells how the replicas of this node stand. */
 final class ReplicaService {
   private final EventLoop loop;
+  private final RaftHost host;
   private final Operations operations;
   private final ChainWatch chains;
 
-  ReplicaService(EventLoop loop, Operations operations, ChainWatch chains) {
+  ReplicaService(EventLoop loop, RaftHost host, Operations operations, ChainWatch chains) {
+    this.host = host;
     this.loop = loop;
     this.operations = operations;
     this.chains = chains;
@@ -33,8 +38,9 @@ final class ReplicaService {
 
   private void answer(RpcReply reply) {
     ReplicasResponse.Builder response = ReplicasResponse.newBuilder();
+    List<GroupId> damaged = host.suspects();
     for (OpenGroup group : operations.groups()) {
-      response.addReplicas(status(group));
+      response.addReplicas(status(group).setDamaged(damaged.contains(group.raft().id())));
     }
     addLoads(response);
     reply.answer(response.build().toByteString());
@@ -62,7 +68,7 @@ final class ReplicaService {
     }
   }
 
-  private ReplicaStatus status(OpenGroup group) {
+  private ReplicaStatus.Builder status(OpenGroup group) {
     GroupStatus raft = group.raft().status();
     KvMachine machine = group.machine();
     ReplicaStatus.Builder status =
@@ -87,6 +93,6 @@ final class ReplicaService {
         status.addServing(shard);
       }
     }
-    return status.build();
+    return status;
   }
 }

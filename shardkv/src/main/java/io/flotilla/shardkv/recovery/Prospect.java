@@ -63,7 +63,7 @@ public final class Prospect {
 
   /** Whether the reachable replicas can commit. */
   public boolean hasMajority() {
-    return isQuorum(this::isReachable);
+    return isQuorum(this::counts);
   }
 
   /** The node whose log goes furthest: what was acknowledged is most likely to be there. */
@@ -81,23 +81,28 @@ public final class Prospect {
           + ", or give it up with --nothing-left and restore a backup";
     }
     if (hasMajority()) {
-      boolean isLed = reachable.values().stream().anyMatch(ReplicaState::isLeader);
-      return isLed
+      return isLed()
           ? "serves; nothing to recover"
           : "has a majority and no leader yet; it elects one by itself";
     }
     List<Integer> missing =
         Stream.concat(newest().voters().stream(), newest().outgoing().stream())
-            .filter(voter -> !isReachable(voter))
+            .filter(voter -> !counts(voter))
             .map(ReplicaNumber::node)
             .distinct()
             .sorted()
             .toList();
     // A write is acknowledged once a majority has it; the missing ones may be that majority alone.
-    boolean mayLose = isQuorum(voter -> !isReachable(voter));
-    return "NO MAJORITY: start nodes "
-        + missing
-        + " again if that is possible at all. The most advanced log is on node "
+    boolean mayLose = isQuorum(voter -> !counts(voter));
+    List<Integer> damaged =
+        missing.stream()
+            .filter(node -> on(node).filter(ReplicaState::isDamaged).isPresent())
+            .toList();
+    List<Integer> absent = missing.stream().filter(node -> !damaged.contains(node)).toList();
+    return "NO MAJORITY: "
+        + (absent.isEmpty() ? "" : "start nodes " + absent + " again if that is possible at all. ")
+        + (damaged.isEmpty() ? "" : "The replicas on nodes " + damaged + " are damaged. ")
+        + "The most advanced log is on node "
         + best().orElseThrow()
         + "; going on from it "
         + (mayLose
@@ -112,8 +117,15 @@ public final class Prospect {
     return on(best().orElseThrow()).orElseThrow();
   }
 
-  private boolean isReachable(int voter) {
-    return on(ReplicaNumber.node(voter)).filter(each -> each.replica() == voter).isPresent();
+  private boolean isLed() {
+    return reachable.values().stream().anyMatch(ReplicaState::isLeader);
+  }
+
+  /** Only a leader heals a damaged replica, and that replica cannot help to elect one. */
+  private boolean counts(int voter) {
+    return on(ReplicaNumber.node(voter))
+        .filter(each -> each.replica() == voter && (!each.isDamaged() || isLed()))
+        .isPresent();
   }
 
   /** Whether those that pass can commit without the others. */
