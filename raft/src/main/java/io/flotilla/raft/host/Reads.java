@@ -46,6 +46,7 @@ final class Reads {
       return false;
     }
     waiting++;
+    // SAFETY reads-wait-for-a-new-round: a round under way may be older than a finished write
     asked.add(read);
     return true;
   }
@@ -115,6 +116,7 @@ final class Reads {
 
   /** Whether a read waits for nothing but its turn. */
   boolean mayRelease(LogPosition applied) {
+    // SAFETY reads-wait-for-apply: the state must hold all that was committed before the read
     return !granted.isEmpty() && granted.peek().index() <= applied.index();
   }
 

@@ -42,10 +42,11 @@ final class ClientRules {
     return id.hasSession() ? once(operation, state) : unrecorded(operation, state);
   }
 
-  /** Outside a session nothing is retried, so nothing needs to be remembered. */
+  /** Outside a session nothing is retried, so the answer is not recorded. */
   private KvResult unrecorded(KvCommand.Mutate operation, ShardState state) throws StoreDamage {
     ChangeRules.Effect effect =
         changes.apply(state.namespace(operation.shard()), state.tally(), operation);
+    // SAFETY plain-changes-are-copied: a shard that is being exported must remember the key
     commit(operation, state, effect.tally());
     return new KvResult.Answered(effect.answer());
   }

@@ -123,6 +123,7 @@ final class MoveRules {
     return take(
         stamp,
         state -> {
+          // SAFETY freeze-only-complete-copies: a dropped change would never be sent
           if (!state.isIn(stamp) || state.transit().isStuck()) {
             return Optional.empty();
           }

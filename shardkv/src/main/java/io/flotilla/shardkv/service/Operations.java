@@ -305,6 +305,7 @@ public final class Operations {
     }
     if (!group.isLedHere()) {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
+      // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
     } else if (isServedOrHandled(group, operation)) {
       operation.complete(found);
     }

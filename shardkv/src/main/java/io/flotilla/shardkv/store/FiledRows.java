@@ -98,7 +98,9 @@ final class FiledRows {
         new FileReads.Heard<>() {
           @Override
           public void found(List<Optional<Row>> rows) {
-            found.rows(rows, view == newest);
+            // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
+            boolean areNewest = view == newest;
+            found.rows(rows, areNewest);
           }
 
           @Override

@@ -79,11 +79,13 @@ final class PageRun {
   private void decide() {
     if (files.isClosed() || reader.isGone()) {
       reader.lost();
+      // SAFETY page-of-one-checkpoint: a newer one has taken rows out of memory
     } else if (files.newest() != view) {
       start();
     } else if (!isOrdered()) {
       loop.execute(this::decide);
     } else {
+      // SAFETY memory-hides-files: a row in files may have been changed or deleted since
       filed.removeIf(row -> recent.hidesFiles(row.namespace(), RowKind.DATA, row.key()));
       try {
         cut();

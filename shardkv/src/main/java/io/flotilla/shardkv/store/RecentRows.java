@@ -97,6 +97,7 @@ final class RecentRows implements TableMemory.Holder {
 
   /** What was frozen is in no file: this is still all there is of those changes. */
   void notWritten() {
+    // SAFETY failed-checkpoint-loses-nothing: rows were written while it ran
     frozen.absorb(active);
     active = frozen;
     frozen = new Overlay(memory);

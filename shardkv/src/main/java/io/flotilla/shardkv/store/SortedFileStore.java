@@ -309,6 +309,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void restored() {
     files.restored();
+    // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
     recent.clear();
     goneBytes = 0;
     recovered = files.header();

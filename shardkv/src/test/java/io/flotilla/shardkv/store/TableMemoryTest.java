@@ -76,6 +76,26 @@ final class TableMemoryTest {
   }
 
   @Test
+  void aRowFromFilesIsCachedUnlessACheckpointOvertookItsRead() throws Exception {
+    SortedFileStore store = stores.get(0);
+    put(store, 0, 100);
+    world.checkpoint(store, 1, "");
+    put(stores.get(1), 0, 100);
+    Row newer = Row.of(bytes("newer"), 101);
+    world.node.occupy(world.readLoop, 1_000_000_000L);
+
+    assertThat(isInMemory(store)).as("the old row is being read").isFalse();
+    store.put(ONE, DATA, bytes("key7"), newer);
+    world.checkpoint(store, 2, "");
+    assertThat(store.get(ONE, DATA, bytes("key7"))).contains(newer);
+
+    List<RowKey> other = List.of(new RowKey(ONE, DATA, bytes("key8")));
+    assertThat(store.fetch(other, () -> {})).as("read from files").isTrue();
+    world.settle();
+    assertThat(store.fetch(other, () -> {})).as("read from files again").isFalse();
+  }
+
+  @Test
   void aClosedStoreLeavesNothingBehind() {
     put(stores.get(0), 0, 400);
     stores.get(0).close();
