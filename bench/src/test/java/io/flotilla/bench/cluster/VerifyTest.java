@@ -56,7 +56,8 @@ final class VerifyTest {
       files = victim.process().disk().files();
       await(client.append(KEY, VALUE));
       await(client.append(KEY, VALUE));
-      simulation.runFor(SECOND);
+      // Followers apply within a heartbeat. After five the group sleeps and may checkpoint.
+      simulation.runFor(3 * cluster.config().raft().heartbeatNanos());
     } while (!victim.process().disk().files().equals(files));
     FlippedMemory.flip(victim, GROUP, KEY, cluster.config().shards());
     simulation.runFor(30 * SECOND);
