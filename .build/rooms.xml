@@ -46,6 +46,15 @@
       <message key="matchxpath.match" value="Use String.format or printf with Locale.ROOT."/>
     </module>
 
+    <module name="MatchXpath">
+      <property name="id" value="retiredNames"/>
+      <property name="query" value="//IDENT[matches(@text, concat(
+          'amnesia|slumber|sleepers|succession|tenure|farewell|cradle|unborn|introductions|',
+          'resignation|relief|confidant|frontdesk|keptlog'), 'i')
+          or @text = ('Birth', 'Claims', 'Handover', 'Handovers', 'Parking')]"/>
+      <message key="matchxpath.match" value="This name is retired; use the term in docs/GLOSSARY.md."/>
+    </module>
+
     <!-- Transactions of mapdb are not crash-safe; the other two hide damage. -->
     <module name="MatchXpath">
       <property name="id" value="mapdbTraps"/>

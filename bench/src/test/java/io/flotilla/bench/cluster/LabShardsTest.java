@@ -83,16 +83,16 @@ final class LabShardsTest {
     lab.join(2);
     lab.settle();
     for (int sleeper = 0; sleeper < 2; sleeper++) {
-      int[] sleepers = {
+      int[] quiescent = {
         lab.serversOf(1)[sleeper], lab.serversOf(2)[sleeper], lab.serversOf(3)[sleeper]
       };
-      lab.crash(sleepers);
+      lab.crash(quiescent);
       lab.join(3);
       lab.settle();
       lab.leave(3);
       lab.appendToAll("b");
       lab.settle();
-      lab.start(sleepers);
+      lab.start(quiescent);
       lab.sleep(SECOND);
     }
     lab.crash(lab.serversOf(1)[2], lab.serversOf(2)[2]);

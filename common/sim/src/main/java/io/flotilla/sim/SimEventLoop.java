@@ -29,7 +29,7 @@ public final class SimEventLoop implements EventLoop {
   private long sliceEndNanos;
 
   /** A task on its way to another loop (or back to this one) until the running task ends. */
-  record Handover(SimEventLoop target, Runnable task) {}
+  record LeadershipTransfer(SimEventLoop target, Runnable task) {}
 
   /** A task for later; {@code cancelled} is looked at again when its turn on the loop comes. */
   private final class Timer extends Event implements Timeout {
@@ -85,7 +85,7 @@ public final class SimEventLoop implements EventLoop {
     if (simulation.isIdle()) {
       enqueue(task);
     } else {
-      simulation.stage(new Handover(this, task));
+      simulation.stage(new LeadershipTransfer(this, task));
     }
   }
 
@@ -164,26 +164,26 @@ public final class SimEventLoop implements EventLoop {
       simulation.leave();
       simulation.threw(node, thrown);
     }
-    List<Handover> handovers = simulation.staged();
+    List<LeadershipTransfer> changes = simulation.staged();
     if (!life.isAlive()) {
       queue.clear();
       return;
     }
     busyUntilNanos = simulation.now() + chargedNanos + simulation.jitterNanos();
     if (chargedNanos == 0) {
-      deliver(handovers);
-    } else if (!handovers.isEmpty()) {
+      deliver(changes);
+    } else if (!changes.isEmpty()) {
       long end = simulation.now() + chargedNanos;
-      simulation.schedule(end, life, label, 0, () -> deliver(handovers));
+      simulation.schedule(end, life, label, 0, () -> deliver(changes));
     }
     if (!queue.isEmpty()) {
       scheduleWake(busyUntilNanos);
     }
   }
 
-  private static void deliver(List<Handover> handovers) {
-    for (Handover handover : handovers) {
-      handover.target.enqueue(handover.task);
+  private static void deliver(List<LeadershipTransfer> changes) {
+    for (LeadershipTransfer transfer : changes) {
+      transfer.target.enqueue(transfer.task);
     }
   }
 }

@@ -36,7 +36,7 @@ public final class Simulation {
   private Optional<SimulationFailure> failure = Optional.empty();
   private FaultPlan faults;
   private Object running = NOBODY;
-  private List<SimEventLoop.Handover> staged = List.of();
+  private List<SimEventLoop.LeadershipTransfer> staged = List.of();
   private long chargedNanos;
   private long nowNanos;
   private long sequence;
@@ -225,16 +225,16 @@ public final class Simulation {
   }
 
   /** Keeps what the running task hands to a loop until that task has ended. */
-  void stage(SimEventLoop.Handover handover) {
+  void stage(SimEventLoop.LeadershipTransfer transfer) {
     if (staged.isEmpty()) {
       staged = new ArrayList<>(4);
     }
-    staged.add(handover);
+    staged.add(transfer);
   }
 
   /** Takes what the task that just ended has staged. */
-  List<SimEventLoop.Handover> staged() {
-    List<SimEventLoop.Handover> taken = staged;
+  List<SimEventLoop.LeadershipTransfer> staged() {
+    List<SimEventLoop.LeadershipTransfer> taken = staged;
     staged = List.of();
     return taken;
   }

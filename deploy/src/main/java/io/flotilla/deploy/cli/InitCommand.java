@@ -4,7 +4,7 @@ import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.deploy.birth.ClusterBirth;
+import io.flotilla.deploy.bootstrap.ClusterBootstrap;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
@@ -79,11 +79,12 @@ final class InitCommand extends FlotillaCommand {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
-      ClusterBirth birth = new ClusterBirth(rpc, new SecureRandom(), timeout.toNanos());
+      ClusterBootstrap bootstrap = new ClusterBootstrap(rpc, new SecureRandom(), timeout.toNanos());
       shell()
           .out()
           .println(
-              birth.carryOut(new ClusterBirth.Plan(name.orElse(""), named(), shards, replicas)));
+              bootstrap.carryOut(
+                  new ClusterBootstrap.Plan(name.orElse(""), named(), shards, replicas)));
     }
     return Exit.DONE;
   }

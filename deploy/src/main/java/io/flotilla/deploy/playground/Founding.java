@@ -7,7 +7,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.birth.ClusterBirth;
+import io.flotilla.deploy.bootstrap.ClusterBootstrap;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import java.security.SecureRandom;
@@ -50,11 +50,12 @@ final class Founding {
 
   private boolean born() {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
-      ClusterBirth birth = new ClusterBirth(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
-      return birth.isBorn(layout.controllers())
-          || !birth
+      ClusterBootstrap bootstrap =
+          new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
+      return bootstrap.isBorn(layout.controllers())
+          || !bootstrap
               .carryOut(
-                  new ClusterBirth.Plan(
+                  new ClusterBootstrap.Plan(
                       "playground", layout.controllers(), layout.shards(), layout.replicas()))
               .isEmpty();
     } catch (CommandFailure failure) {

@@ -233,7 +233,7 @@ final class Follower implements Role {
   /** Who does not stand where the leader does stays awake, and answers as to any heartbeat. */
   private void sleep(Sleep word) {
     RaftLog log = replica.log();
-    if (word.commit() != log.lastIndex() || replica.amnesia().lasts() || !replica.maySleep()) {
+    if (word.commit() != log.lastIndex() || replica.lostLog().lasts() || !replica.maySleep()) {
       wake(leader);
       replica.out().sendNow(leader, new HeartbeatReply(replica.term(), 0));
       return;

@@ -10,14 +10,14 @@ import io.flotilla.raft.core.message.Message.Sleep;
 final class Heartbeats {
   private final Replica replica;
   private final PeerSet peers;
-  private final Slumber slumber;
+  private final Quiescence quiescence;
   private long dueNanos;
   private boolean isWanted;
 
-  Heartbeats(Replica replica, PeerSet peers, Slumber slumber) {
+  Heartbeats(Replica replica, PeerSet peers, Quiescence quiescence) {
     this.replica = replica;
     this.peers = peers;
-    this.slumber = slumber;
+    this.quiescence = quiescence;
     this.dueNanos = replica.nowNanos() + replica.config().heartbeatNanos();
   }
 
@@ -28,7 +28,7 @@ final class Heartbeats {
       dueNanos = now + replica.config().heartbeatNanos();
       isWanted = true;
       peers.all().forEach(Progress::heartbeatDue);
-      slumber.beat();
+      quiescence.beat();
     }
   }
 
@@ -52,13 +52,13 @@ final class Heartbeats {
   private void send(Progress peer, long readRound) {
     // SAFETY heartbeat-commits-what-matched: a follower commits only what it is known to have
     long commit = Math.min(peer.match(), replica.log().commitIndex());
-    peer.farewell().told(commit);
+    peer.removal().told(commit);
     replica
         .out()
         .sendNow(
             peer.peer(),
-            slumber.isOffered()
-                ? new Sleep(replica.term(), commit, slumber.attempt())
+            quiescence.isOffered()
+                ? new Sleep(replica.term(), commit, quiescence.attempt())
                 : new Heartbeat(replica.term(), commit, readRound));
   }
 }

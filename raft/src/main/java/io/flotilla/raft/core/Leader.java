@@ -35,8 +35,8 @@ final class Leader implements Role {
   private final Replicator replicator;
   private final ReadQueue reads = new ReadQueue();
   private final PeerSet peers;
-  private final Succession succession;
-  private final Slumber slumber;
+  private final LeaderChanges changes;
+  private final Quiescence quiescence;
 
   private final Heartbeats heartbeats;
   private final Commitment commitment;
@@ -48,9 +48,9 @@ final class Leader implements Role {
     this.log = replica.log();
     this.replicator = new Replicator(replica);
     this.peers = new PeerSet(replica);
-    this.succession = new Succession(replica, peers);
-    this.slumber = new Slumber(replica, peers, reads, succession);
-    this.heartbeats = new Heartbeats(replica, peers, slumber);
+    this.changes = new LeaderChanges(replica, peers);
+    this.quiescence = new Quiescence(replica, peers, reads, changes);
+    this.heartbeats = new Heartbeats(replica, peers, quiescence);
     this.commitment = new Commitment(replica, peers, voteDurable);
   }
 
@@ -71,21 +71,21 @@ final class Leader implements Role {
 
   @Override
   public boolean isAsleep() {
-    return slumber.isAsleep();
+    return quiescence.isAsleep();
   }
 
   /** The group wakes as a whole: everybody hears from the leader at once. */
   @Override
   public void wake(int from) {
-    if (slumber.isAsleep()) {
-      slumber.disturb();
+    if (quiescence.isAsleep()) {
+      quiescence.disturb();
       heartbeats.hurry();
     }
   }
 
   /** Whether somebody may sleep in its care. */
-  boolean mayHaveSleepers() {
-    return slumber.mayHaveSleepers();
+  boolean mayHaveQuiescent() {
+    return quiescence.mayHaveQuiescent();
   }
 
   /** CheckQuorum: a leader nobody answers makes room, and sends its clients elsewhere (6.2). */
@@ -99,14 +99,14 @@ final class Leader implements Role {
       replica.follow(0);
       return;
     }
-    succession.tick();
-    advanceSuccession();
+    changes.tick();
+    advanceChanges();
     heartbeats.tick();
   }
 
   ProposeOutcome propose(ByteString command) {
-    if (succession.target() != 0) {
-      return new ProposeOutcome.NotLeader(ReplicaNumber.node(succession.target()));
+    if (changes.target() != 0) {
+      return new ProposeOutcome.NotLeader(ReplicaNumber.node(changes.target()));
     }
     // Whatever the size of the command: large ones would never find room among many small ones.
     if (log.unsettledBytes() >= replica.config().maxUnappliedBytes()) {
@@ -114,38 +114,38 @@ final class Leader implements Role {
     }
     Entry entry = new Entry(replica.term(), log.lastIndex() + 1, Entry.Kind.COMMAND, command);
     log.append(entry);
-    slumber.disturb();
+    quiescence.disturb();
     replicationWanted = true;
     return new ProposeOutcome.Accepted(entry.position());
   }
 
-  /** See {@link Succession#changeMembers}; never before an entry of the term is committed. */
+  /** See {@link LeaderChanges#changeMembers}; never before an entry of the term is committed. */
   Optional<ChangeResult> changeMembers(Membership target) {
     if (!commitment.hasBegun()) {
       return Optional.of(new ChangeResult.Busy("the term has not committed an entry yet"));
     }
-    slumber.disturb();
-    Optional<ChangeResult> end = succession.changeMembers(target);
-    advanceSuccession();
+    quiescence.disturb();
+    Optional<ChangeResult> end = changes.changeMembers(target);
+    advanceChanges();
     return end;
   }
 
-  /** See {@link Succession#transferTo}. */
+  /** See {@link LeaderChanges#transferTo}. */
   Optional<TransferResult> transferTo(int node) {
-    slumber.disturb();
-    return succession.transferTo(node);
+    quiescence.disturb();
+    return changes.transferTo(node);
   }
 
   void readIndex(long readId) {
     // SAFETY no-read-asleep: a leader that sleeps may have been replaced long ago
-    slumber.disturb();
+    quiescence.disturb();
     reads.add(readId);
   }
 
   /** Something of the own log became durable: the leader is a voter like any other. */
   void persisted() {
     commitment.advance();
-    advanceSuccession();
+    advanceChanges();
   }
 
   void fetched(int peerId, long fromIndex, List<Entry> entries) {
@@ -185,12 +185,12 @@ final class Leader implements Role {
       heartbeatAnswered(peer, reply);
     } else if (message instanceof Asleep reply) {
       peer.contacted(replica.nowNanos());
-      slumber.agreed(peer, reply.attempt());
+      quiescence.agreed(peer, reply.attempt());
     } else if (message instanceof Wake) {
-      slumber.disturb();
+      quiescence.disturb();
       heartbeats.hurry();
     } else if (message instanceof ReadRequest request) {
-      slumber.disturb();
+      quiescence.disturb();
       reads.addFrom(peer.peer(), request.readId());
     } else if (message instanceof SnapshotReply reply) {
       peer.contacted(replica.nowNanos());
@@ -206,7 +206,7 @@ final class Leader implements Role {
     return commitment.maySpeak()
         && (replicationWanted
             || heartbeats.isWanted()
-            || succession.hasNoPlace()
+            || changes.hasNoPlace()
             || (commitment.hasBegun() && reads.mayOpen()));
   }
 
@@ -225,20 +225,20 @@ final class Leader implements Role {
       peers.all().forEach(replicator::replicate);
     }
     heartbeats.emit(reads.openRound());
-    if (succession.hasNoPlace()) {
-      succession.resign();
+    if (changes.hasNoPlace()) {
+      changes.resign();
     }
   }
 
   /** See {@link RaftCore#successors}. */
   List<Integer> successors() {
-    return succession.candidates();
+    return changes.candidates();
   }
 
   /** See {@link RaftCore#leaseBasis}. */
   long leaseBasis() {
     long since = replica.log().memberships().inForceSince();
-    long basis = Math.max(commitment.startIndex(), Math.max(since, succession.settledAt()));
+    long basis = Math.max(commitment.startIndex(), Math.max(since, changes.settledAt()));
     // SAFETY leases-stand-on-commits: until then another quorum may elect somebody
     boolean isCommitted = log.commitIndex() >= basis;
     return isCommitted ? basis : 0;
@@ -256,7 +256,7 @@ final class Leader implements Role {
       peer.refused(reply.index(), replicator.retryAt(reply));
     } else if (peer.accepted(reply.index(), replicator.firstSendable())) {
       commitment.advance();
-      advanceSuccession();
+      advanceChanges();
     }
     replicationWanted |= peer.wants(log.lastIndex());
   }
@@ -264,7 +264,7 @@ final class Leader implements Role {
   private void heartbeatAnswered(Progress peer, HeartbeatReply reply) {
     peer.acknowledgedRound(reply.readRound());
     confirmReads();
-    succession.heardFrom(peer.peer());
+    changes.heardFrom(peer.peer());
     if (peer.heartbeatAnswered()) {
       replicator.ask(peer);
     }
@@ -278,7 +278,7 @@ final class Leader implements Role {
     }
   }
 
-  private void advanceSuccession() {
-    replicationWanted |= commitment.hasBegun() && succession.advance();
+  private void advanceChanges() {
+    replicationWanted |= commitment.hasBegun() && changes.advance();
   }
 }

@@ -37,7 +37,7 @@ final class Progress {
   /** The leader's attempt to put the group to sleep that this peer has agreed to last. */
   private long asleepSince;
 
-  private final Farewell farewell = new Farewell();
+  private final RemovedPeer removal = new RemovedPeer();
 
   Progress(int peer, long next, long nowNanos, CoreConfig config) {
     this.peer = peer;
@@ -83,13 +83,13 @@ final class Progress {
   }
 
   /** How far it is from being let go of, if the membership has no place for it. */
-  Farewell farewell() {
-    return farewell;
+  RemovedPeer removal() {
+    return removal;
   }
 
   /** Whether it has acknowledged everything up to {@code lastIndex}, and stays. */
   boolean hasAll(long lastIndex) {
-    return match == lastIndex && state == PeerState.REPLICATE && !farewell.hasBegun();
+    return match == lastIndex && state == PeerState.REPLICATE && !removal.hasBegun();
   }
 
   void fellAsleep(long attempt) {

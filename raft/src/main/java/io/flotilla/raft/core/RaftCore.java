@@ -51,7 +51,7 @@ public final class RaftCore {
    * @param others replicas that may know who leads: nobody calls this one while its group sleeps
    */
   public void lost(LogPosition position, List<Integer> others) {
-    replica.amnesia().begin(position, others);
+    replica.lostLog().begin(position, others);
   }
 
   /** Its number in the group. */
@@ -61,7 +61,7 @@ public final class RaftCore {
 
   /** Up to where entries may be missing that are not back yet. */
   public Optional<LogPosition> lost() {
-    return replica.amnesia().lost();
+    return replica.lostLog().lost();
   }
 
   /**
@@ -220,7 +220,7 @@ public final class RaftCore {
 
   /** Drains all that must now happen. */
   public Ready ready() {
-    replica.amnesia().judge(log);
+    replica.lostLog().judge(log);
     if (replica.role() instanceof Leader leader) {
       leader.emit();
     }

@@ -22,7 +22,7 @@ final class Replica {
   private final ElectionTimer timer;
   private final VoteSync voteSync;
   private final RaftLog log;
-  private final Amnesia amnesia = new Amnesia();
+  private final LostLogGuard lostLog = new LostLogGuard();
   private final ReadyBuilder out = new ReadyBuilder();
   private long term;
   private int vote;
@@ -57,9 +57,9 @@ final class Replica {
     return log;
   }
 
-  /** See {@link Amnesia}. */
-  Amnesia amnesia() {
-    return amnesia;
+  /** See {@link LostLogGuard}. */
+  LostLogGuard lostLog() {
+    return lostLog;
   }
 
   ReadyBuilder out() {
@@ -137,7 +137,7 @@ final class Replica {
    * count itself.
    */
   boolean mayCampaign() {
-    if (amnesia.lasts()) {
+    if (lostLog.lasts()) {
       return false;
     }
     MembershipHistory memberships = log.memberships();
@@ -185,7 +185,7 @@ final class Replica {
 
   /** Who leads no longer must not leave anybody asleep in its care. */
   private void wakeFollowers() {
-    if (role instanceof Leader leader && leader.mayHaveSleepers()) {
+    if (role instanceof Leader leader && leader.mayHaveQuiescent()) {
       askNow(new Wake(term));
     }
   }
@@ -243,7 +243,7 @@ final class Replica {
     if (membership().all().contains(self)) {
       askNow(new Wake(term));
     }
-    amnesia.acquaintances().forEach(other -> out.sendNow(other, new Wake(term)));
+    lostLog.acquaintances().forEach(other -> out.sendNow(other, new Wake(term)));
   }
 
   /** Messages to every other voter that promise nothing. */

@@ -123,7 +123,7 @@ final class Replicator {
   private void snapshot(Progress peer) {
     peer.needsSnapshot();
     // Who is leaving is told so if that is cheap; a snapshot is not.
-    if (!peer.farewell().hasBegun()) {
+    if (!peer.removal().hasBegun()) {
       replica.out().snapshotTo(peer.peer());
     }
   }

@@ -30,12 +30,12 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   private final GroupListener listener;
   private final Turns turns;
   private final Meter meter;
-  private final FrontDesk<R> desk;
+  private final GroupHandle<R> desk;
   private final ReadDesk reads;
   private final Applier<R> applier;
   private final Checkpoints checkpoints;
   private final SnapshotTraffic snapshots;
-  private final KeptLog kept;
+  private final RetainedLog kept;
   private final TurnRecords records;
   private long toldLogBytes;
   private boolean isSuspect;
@@ -65,10 +65,10 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
         new SnapshotTraffic(
             new SnapshotReplica(this, core, machine, applier, checkpoints, records, ports),
             ports.snapshotLoops());
-    this.kept = new KeptLog(id, core, applier, snapshots, ports);
+    this.kept = new RetainedLog(id, core, applier, snapshots, ports);
     this.reads = new ReadDesk(core, applier, config, ports);
     this.desk =
-        new FrontDesk<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
+        new GroupHandle<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
   }
 
   GroupId id() {

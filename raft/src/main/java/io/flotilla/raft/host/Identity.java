@@ -33,7 +33,7 @@ public record Identity(
   }
 
   /** The identity of a directory that has just been taken into use. */
-  static Identity unborn(int node, long store) {
+  static Identity uninitialized(int node, long store) {
     return new Identity(node, store, "", List.of(), 0, 0, 0, 0);
   }
 

@@ -54,7 +54,7 @@ public final class Node {
   private Optional<HistoryFile> history = Optional.empty();
   private Optional<RollbackGuard> guard = Optional.empty();
   private Optional<RaftHost> host = Optional.empty();
-  private Optional<Introductions> introductions = Optional.empty();
+  private Optional<PeerDiscovery> discovery = Optional.empty();
   private final DirectoryWatch watch;
   private final Ballast ballast;
   private boolean isStopped;
@@ -97,7 +97,7 @@ public final class Node {
     isStopped = true;
     watch.stop();
     guard.ifPresent(RollbackGuard::stop);
-    introductions.ifPresent(Introductions::stop);
+    discovery.ifPresent(PeerDiscovery::stop);
     if (host.isPresent()) {
       roles.forEach(NodeRole::stop);
       host.get().stop();
@@ -159,9 +159,9 @@ public final class Node {
     if (seams.disk().exists(WAL)) {
       throw new StartFailure("the data directory has a log but no " + IdentityFile.NAME);
     }
-    Identity unborn = Identity.unborn(config.node(), newStore);
-    file.write(unborn);
-    return unborn;
+    Identity uninitialized = Identity.uninitialized(config.node(), newStore);
+    file.write(uninitialized);
+    return uninitialized;
   }
 
   private void directoryOpen(Disk.Lock taken, Identity identity, long number, HistoryFile past) {
@@ -175,7 +175,7 @@ public final class Node {
       recover(identity);
     } else {
       bindHello(identity);
-      new Birth(seams, config, identity, this::write, listener);
+      new Bootstrap(seams, config, identity, this::write, listener);
       listener.waiting();
     }
   }
@@ -207,7 +207,7 @@ public final class Node {
 
   private void recover(Identity identity) {
     bindHello(identity);
-    Birth.refuse(seams, identity.cluster());
+    Bootstrap.refuse(seams, identity.cluster());
     ClusterName.mismatch(config.clusterName(), identity.cluster())
         .ifPresent(
             line ->
@@ -340,18 +340,18 @@ public final class Node {
     seams
         .server()
         .bind(
-            Introductions.HELLO,
+            PeerDiscovery.HELLO,
             (call, reply) -> {
-              seams.loop().execute(() -> introductions.ifPresent(open -> open.heard(call)));
+              seams.loop().execute(() -> discovery.ifPresent(open -> open.heard(call)));
               reply.answer(hello.toByteString());
             });
   }
 
   /** Only who holds the controller depends on it: everybody else asks the controller. */
   private void introduce(String cluster, NodeAddress self) {
-    if (introductions.isEmpty()) {
-      Introductions started = new Introductions(seams, cluster, self, directory);
-      introductions = Optional.of(started);
+    if (discovery.isEmpty()) {
+      PeerDiscovery started = new PeerDiscovery(seams, cluster, self, directory);
+      discovery = Optional.of(started);
       started.start(config.controllers());
     }
   }

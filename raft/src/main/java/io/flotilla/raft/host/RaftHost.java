@@ -46,7 +46,7 @@ public final class RaftHost {
   private final LogBudget budget;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
   private final ClosedReplicas closed;
-  private final Sleepers sleepers;
+  private final QuiescentReplicas quiescent;
   private MissingReplica missing = (group, replica) -> {};
   private boolean isLatched;
 
@@ -80,7 +80,7 @@ public final class RaftHost {
             (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
     this.budget = new LogBudget(config.checkpointLogBytes());
     long tickNanos = config.heartbeatNanos() / 2;
-    this.sleepers = new Sleepers(links, (int) (config.electionMinNanos() / tickNanos));
+    this.quiescent = new QuiescentReplicas(links, (int) (config.electionMinNanos() / tickNanos));
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
     links.listen(seams.loop(), new Incoming());
   }
@@ -105,7 +105,7 @@ public final class RaftHost {
         new GroupRunner<>(
             spec.id(), coreOf(spec, recovery, lost), machine, listener, config, portsOf(spec));
     runners.put(spec.id(), runner);
-    sleepers.turned(runner);
+    quiescent.turned(runner);
     runner.repair(recovery);
     return runner.group();
   }
@@ -130,7 +130,7 @@ public final class RaftHost {
         snapshotLoops,
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
-        new Tenure(spec.home(), delay, links, config.heartbeatNanos() / 2),
+        new LeaderPlacement(spec.home(), delay, links, config.heartbeatNanos() / 2),
         budget,
         wal::keepAfter,
         Reads.FORWARDED_FIRST + seams.random().nextLong(Reads.FORWARDED_FIRST));
@@ -174,7 +174,7 @@ public final class RaftHost {
   private Optional<GroupRunner<?>> take(GroupId id) {
     GroupRunner<?> runner = runners.remove(id);
     if (runner != null) {
-      sleepers.closed(id);
+      quiescent.closed(id);
       links.replicaClosed();
     }
     return Optional.ofNullable(runner);
@@ -213,7 +213,7 @@ public final class RaftHost {
 
   /** How many of the open replicas sleep. */
   public int asleep() {
-    return sleepers.count();
+    return quiescent.count();
   }
 
   /** The open replicas, for status and invariants. */
@@ -293,7 +293,7 @@ public final class RaftHost {
   void resign(Runnable then) {
     // The turn to come tells the log what it need not keep, and nothing is behind it in the log.
     Runnable settled = () -> wal.append(List.of(), seams.loop(), then);
-    Resignation.of(List.copyOf(runners.values()), () -> seams.loop().execute(settled));
+    GracefulShutdown.of(List.copyOf(runners.values()), () -> seams.loop().execute(settled));
   }
 
   /** Stops all replicas; what was proposed and not seen applied is answered as unknown. */
@@ -314,7 +314,7 @@ public final class RaftHost {
     @Override
     public void onFrame(int from, boolean isOfNewLife) {
       if (!isLatched) {
-        sleepers.heard(from, isOfNewLife);
+        quiescent.heard(from, isOfNewLife);
       }
     }
 
@@ -351,8 +351,8 @@ public final class RaftHost {
   private void tick(long nowNanos) {
     delay.tick(seams.loop().nanoTime());
     links.report(delay.millis());
-    sleepers.tick(nowNanos);
-    seams.meter().gauge("flotilla_raft_groups_asleep", sleepers.count());
+    quiescent.tick(nowNanos);
+    seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
     if (!turns.isTurnComing()) {
       links.flush();
     }
@@ -370,7 +370,7 @@ public final class RaftHost {
   }
 
   private void turned(GroupRunner<?> runner) {
-    sleepers.turned(runner);
+    quiescent.turned(runner);
     budget.changed(runner.logGrowth());
   }
 }

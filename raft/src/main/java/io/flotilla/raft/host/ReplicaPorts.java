@@ -15,9 +15,9 @@ import java.util.function.ObjLongConsumer;
  * @param snapshotLoops where transfers run
  * @param meter what is counted
  * @param lease measures how long a quorum's word holds
- * @param tenure says when another replica should lead
+ * @param placement says when another replica should lead
  * @param budget says whether the node's log has room for more
- * @param keptLogs told behind which entry the log of a group stays; see {@link Wal#keepAfter}
+ * @param retainedLogs told behind which entry the log of a group stays; see {@link Wal#keepAfter}
  * @param firstForwardedRead drawn anew for each replica that is opened
  */
 record ReplicaPorts(
@@ -26,7 +26,7 @@ record ReplicaPorts(
     SnapshotLoops snapshotLoops,
     Meter meter,
     Lease lease,
-    Tenure tenure,
+    LeaderPlacement placement,
     LogBudget budget,
-    ObjLongConsumer<GroupId> keptLogs,
+    ObjLongConsumer<GroupId> retainedLogs,
     long firstForwardedRead) {}

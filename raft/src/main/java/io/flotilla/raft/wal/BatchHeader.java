@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * @param store whose log it is
  * @param segment the file it was written to
  * @param offset where in that file
- * @param claims about the rest of the log
+ * @param watermarks about the rest of the log
  * @param groups the groups touched
  */
 record BatchHeader(
@@ -30,7 +30,7 @@ record BatchHeader(
     long store,
     long segment,
     long offset,
-    Claims claims,
+    LogWatermarks watermarks,
     List<Touched> groups) {
   /** Batches begin at multiples of this, the unit a disk writes whole. */
   static final int ALIGN = 512;
@@ -104,7 +104,7 @@ record BatchHeader(
         buffer.getLong(at + 40),
         buffer.getLong(at + 48),
         buffer.getLong(at + 56),
-        new Claims(
+        new LogWatermarks(
             buffer.getLong(at + 64),
             buffer.getLong(at + 72),
             buffer.getLong(at + 48) + buffer.getInt(at + 28),
@@ -115,7 +115,7 @@ record BatchHeader(
 
   /** How many records the log has had before this batch. */
   long recordsBefore() {
-    return claims.records() - records;
+    return watermarks.records() - records;
   }
 
   /** Whether the body that follows the header at {@code at} is as it was written. */
@@ -144,15 +144,18 @@ record BatchHeader(
   private static void seal(
       ByteBuffer buffer, int length, int groups, int records, long first, long number, Place at) {
     int end = FIXED_BYTES + TOUCHED_BYTES * groups;
-    Claims claims = at.claims;
-    int following = (int) (claims.lastSegment() - at.segment);
+    LogWatermarks watermarks = at.watermarks;
+    int following = (int) (watermarks.lastSegment() - at.segment);
     buffer.putInt(0, MAGIC).putShort(4, (short) VERSION).putShort(6, (short) FIXED_BYTES);
     buffer.putInt(8, crc(buffer, end, length));
     buffer.putInt(16, length).putInt(20, groups).putInt(24, records).putInt(28, following);
     buffer.putLong(32, number).putLong(40, at.store).putLong(48, at.segment);
     buffer.putLong(56, at.offset);
-    buffer.putLong(64, claims.syncedThrough()).putLong(72, claims.firstSegment());
-    buffer.putLong(80, claims.highestTerm()).putLong(88, claims.records()).putLong(96, first);
+    buffer.putLong(64, watermarks.syncedThrough()).putLong(72, watermarks.firstSegment());
+    buffer
+        .putLong(80, watermarks.highestTerm())
+        .putLong(88, watermarks.records())
+        .putLong(96, first);
     buffer.putInt(CRC_AT, headerCrc(buffer, 0, end));
   }
 
@@ -179,7 +182,7 @@ record BatchHeader(
    * @param store whose log it is
    * @param segment the file
    * @param offset where in the file
-   * @param claims what it says about the rest of the log
+   * @param watermarks what it says about the rest of the log
    */
-  record Place(long store, long segment, long offset, Claims claims) {}
+  record Place(long store, long segment, long offset, LogWatermarks watermarks) {}
 }

@@ -10,7 +10,7 @@ import java.util.List;
 final class Gaps implements SegmentScan.Visitor {
   private static final long UNKNOWN = 0;
 
-  private final Claims claims;
+  private final LogWatermarks watermarks;
   private final List<Patch> patches = new ArrayList<>();
   private final List<Replay.Taken> unsynced = new ArrayList<>();
 
@@ -40,10 +40,10 @@ final class Gaps implements SegmentScan.Visitor {
   /**
    * Looks for gaps in a log whose first segment is {@code firstId}.
    *
-   * @param claims what all of its batches say together
+   * @param watermarks what all of its batches say together
    */
-  Gaps(long firstId, Claims claims) {
-    this.claims = claims;
+  Gaps(long firstId, LogWatermarks watermarks) {
+    this.watermarks = watermarks;
     this.nextBatch = firstId == 1 ? 1 : UNKNOWN;
   }
 
@@ -61,7 +61,7 @@ final class Gaps implements SegmentScan.Visitor {
     close(header.first() - 1, header.recordsBefore());
     nextBatch = header.number() + 1;
     spaces.add(new Space(segment, end, end));
-    if (header.number() > claims.syncedThrough()) {
+    if (header.number() > watermarks.syncedThrough()) {
       unsynced.add(new Replay.Taken(segment, offset, header.length(), header.number()));
     }
   }
@@ -82,7 +82,7 @@ final class Gaps implements SegmentScan.Visitor {
   List<Patch> found() {
     if (spaces.stream().anyMatch(Space::hasRemains)) {
       long last = Math.max(nextBatch, lastNamed);
-      close(last, claims.records());
+      close(last, watermarks.records());
       nextBatch = last + 1;
     }
     return List.copyOf(patches);

@@ -39,7 +39,7 @@ final class Healing {
 
   /** Marks the groups that may have lost something, durably. */
   void mark(SuspectGroups suspects) throws DiskException {
-    long term = tail.claims().highestTerm();
+    long term = tail.watermarks().highestTerm();
     LogIndex index = new LogIndex();
     Batch batch = new Batch(config.maxBatchBytes());
     for (GroupId suspect : suspects.found()) {
@@ -76,8 +76,9 @@ final class Healing {
   void fill(Gaps.Patch patch) throws DiskException {
     Segment segment = patch.segment();
     int length = Math.max(patch.length(), BatchHeader.ALIGN);
-    Claims claims = tail.claims().before(patch.first(), patch.records());
-    BatchHeader.Place place = new BatchHeader.Place(store, segment.id(), patch.offset(), claims);
+    LogWatermarks watermarks = tail.watermarks().before(patch.first(), patch.records());
+    BatchHeader.Place place =
+        new BatchHeader.Place(store, segment.id(), patch.offset(), watermarks);
     segment.claim(patch.offset() + length, BatchHeader.ALIGN, Integer.MAX_VALUE);
     segment.continueAt(patch.offset());
     segment.write(BatchHeader.empty(length, patch.first(), patch.last(), place));

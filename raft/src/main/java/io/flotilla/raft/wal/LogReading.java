@@ -27,7 +27,7 @@ final class LogReading {
   Replay replay(List<Segment> segments) throws DiskException, WalDamage {
     Replay replay = readAll(segments);
     if (replay.isUnneeded()) {
-      long first = replay.claims().firstSegment();
+      long first = replay.watermarks().firstSegment();
       segments.removeIf(segment -> segment.id() < first);
       replay = readAll(segments);
     }
@@ -43,16 +43,17 @@ final class LogReading {
   }
 
   /** Who may have lost something in what is known to have been synced. */
-  SuspectGroups suspects(List<Segment> segments, Claims claims) throws DiskException, WalDamage {
+  SuspectGroups suspects(List<Segment> segments, LogWatermarks watermarks)
+      throws DiskException, WalDamage {
     List<GroupId> elsewhere = home.roster().groups();
-    SuspectGroups suspects = new SuspectGroups(segments.get(0).id(), claims, elsewhere);
+    SuspectGroups suspects = new SuspectGroups(segments.get(0).id(), watermarks, elsewhere);
     read(segments, suspects);
     return suspects;
   }
 
   /** Where batches are missing, the end of the log included. */
-  Gaps gaps(List<Segment> segments, Claims claims) throws DiskException, WalDamage {
-    Gaps gaps = new Gaps(segments.get(0).id(), claims);
+  Gaps gaps(List<Segment> segments, LogWatermarks watermarks) throws DiskException, WalDamage {
+    Gaps gaps = new Gaps(segments.get(0).id(), watermarks);
     read(segments, gaps);
     return gaps;
   }
@@ -70,11 +71,11 @@ final class LogReading {
 
   /** Refuses a log of which a whole file is gone, or nothing of the last one is left. */
   private void refuseMissing(List<Segment> segments, Replay replay) throws WalDamage {
-    Claims claims = replay.claims();
+    LogWatermarks watermarks = replay.watermarks();
     Segment newest = segments.get(segments.size() - 1);
     List<Long> ids = segments.stream().map(Segment::id).toList();
-    long last = Math.max(newest.id(), claims.lastSegment());
-    for (long id = Math.max(1, claims.firstSegment()); id <= last; id++) {
+    long last = Math.max(newest.id(), watermarks.lastSegment());
+    for (long id = Math.max(1, watermarks.firstSegment()); id <= last; id++) {
       if (!ids.contains(id)) {
         throw lostWhole(id, "segment missing");
       }

@@ -22,10 +22,10 @@ final class LogTail {
   /** Closed segments whose files are not released yet. */
   private final Deque<Long> unneeded = new ArrayDeque<>();
 
-  private Optional<Segment> unborn = Optional.empty();
+  private Optional<Segment> uninitialized = Optional.empty();
   private long lastBatch;
   private long carriedThrough;
-  private Claims claims;
+  private LogWatermarks watermarks;
 
   /** Segments below this one may go: a durable batch says that nobody needs them. */
   private long firstKept;
@@ -52,14 +52,14 @@ final class LogTail {
       SegmentFiles files,
       List<Segment> segments,
       long lastBatch,
-      Claims found) {
+      LogWatermarks found) {
     this.config = config;
     this.store = store;
     this.files = files;
     this.segments = new ArrayDeque<>(segments);
     this.lastBatch = lastBatch;
     this.firstKept = oldest().id();
-    this.claims = found.endingWith(current().id()).synced(lastBatch, firstKept);
+    this.watermarks = found.endingWith(current().id()).synced(lastBatch, firstKept);
   }
 
   /** The segment the next batch goes to, once there is room. */
@@ -85,8 +85,8 @@ final class LogTail {
   }
 
   /** What the next batch will say of the rest of the log. */
-  Claims claims() {
-    return claims;
+  LogWatermarks watermarks() {
+    return watermarks;
   }
 
   /**
@@ -112,9 +112,9 @@ final class LogTail {
    */
   void write(Batch batch, LogIndex index) throws DiskException {
     batch.enter(index, current());
-    claims = claims.with(batch.records(), batch.highestTerm());
+    watermarks = watermarks.with(batch.records(), batch.highestTerm());
     lastBatch++;
-    carriedThrough = claims.syncedThrough();
+    carriedThrough = watermarks.syncedThrough();
     int length = batch.length();
     int zeros = current().restOfPage(length);
     ByteBuffer sealed = batch.seal(lastBatch, place(current()), zeros);
@@ -161,7 +161,7 @@ final class LogTail {
    * synced itself: if it survives, damage to the batch before it is told from a torn write.
    */
   void writeIdle() throws DiskException {
-    if (carriedThrough < claims.syncedThrough() && hasReserve(EMPTY_BYTES)) {
+    if (carriedThrough < watermarks.syncedThrough() && hasReserve(EMPTY_BYTES)) {
       writeEmpty();
     }
   }
@@ -183,13 +183,13 @@ final class LogTail {
   void unpinned() {
     // The sync of a stalled batch must find the claims that the batch was sealed with.
     if (!isStalled()) {
-      claims = claims.synced(claims.syncedThrough(), firstPinned());
+      watermarks = watermarks.synced(watermarks.syncedThrough(), firstPinned());
     }
   }
 
   /** Lets go of the segments that hold nothing of any group, once that is written down. */
   void deleteUnneeded() throws DiskException {
-    if (firstKept < claims.firstSegment() && isClaimed(EMPTY_BYTES)) {
+    if (firstKept < watermarks.firstSegment() && isClaimed(EMPTY_BYTES)) {
       confirm();
     }
     while (oldest().id() < firstKept) {
@@ -204,7 +204,7 @@ final class LogTail {
 
   void close() {
     segments.forEach(Segment::close);
-    unborn.ifPresent(Segment::close);
+    uninitialized.ifPresent(Segment::close);
   }
 
   /**
@@ -215,14 +215,14 @@ final class LogTail {
   private void goOnIn(Segment next) throws DiskException {
     Segment full = current();
     full.claim(full.position() + EMPTY_BYTES, EMPTY_BYTES, Integer.MAX_VALUE);
-    claims = claims.endingWith(next.id());
+    watermarks = watermarks.endingWith(next.id());
     unfinished.add(() -> next.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 2, place(next))));
     unfinished.add(next::sync);
     unfinished.add(() -> files.bear(next));
     unfinished.add(
         () -> {
           full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));
-          unborn = Optional.empty();
+          uninitialized = Optional.empty();
           segments.addLast(next);
           lastBatch += 2;
           sync(full);
@@ -241,11 +241,11 @@ final class LogTail {
   private void writeEmpty() throws DiskException {
     current().write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(current())));
     lastBatch++;
-    carriedThrough = claims.syncedThrough();
+    carriedThrough = watermarks.syncedThrough();
   }
 
   private BatchHeader.Place place(Segment segment) {
-    return new BatchHeader.Place(store, segment.id(), segment.position(), claims);
+    return new BatchHeader.Place(store, segment.id(), segment.position(), watermarks);
   }
 
   /**
@@ -253,10 +253,10 @@ final class LogTail {
    * would be lost with it if the segment went first.
    */
   private void sync(Segment segment) throws DiskException {
-    long told = claims.firstSegment();
+    long told = watermarks.firstSegment();
     segment.sync();
     firstKept = told;
-    claims = claims.synced(lastBatch, firstPinned());
+    watermarks = watermarks.synced(lastBatch, firstPinned());
   }
 
   private long firstPinned() {
@@ -269,10 +269,11 @@ final class LogTail {
   }
 
   private Segment prepareNext(int bytes) throws DiskException {
-    if (unborn.isEmpty()) {
-      unborn = Optional.of(files.createUnborn(current().id() + 1, config.spareBytes()));
+    if (uninitialized.isEmpty()) {
+      uninitialized =
+          Optional.of(files.createUninitialized(current().id() + 1, config.spareBytes()));
     }
-    Segment next = unborn.get();
+    Segment next = uninitialized.get();
     claim(next, bytes);
     return next;
   }

@@ -21,7 +21,7 @@ final class Replay implements SegmentScan.Visitor {
   private Optional<Segment> lastHeard = Optional.empty();
   private long nextBatch;
   private long records;
-  private Claims claims = Claims.NONE;
+  private LogWatermarks watermarks = LogWatermarks.NONE;
   private boolean sawGap;
 
   /** Whether the last batch taken says that the log goes on in another segment. */
@@ -77,11 +77,11 @@ final class Replay implements SegmentScan.Visitor {
       record += view.get().bytes();
     }
     unsynced.add(new Taken(segment, (int) header.offset(), header.length(), header.number()));
-    unsynced.removeIf(taken -> taken.number() <= claims.syncedThrough());
+    unsynced.removeIf(taken -> taken.number() <= watermarks.syncedThrough());
     segment.continueAt((int) header.offset() + header.length());
     nextBatch = header.number() + 1;
-    records = header.claims().records();
-    isFull = header.claims().lastSegment() > segment.id();
+    records = header.watermarks().records();
+    isFull = header.watermarks().lastSegment() > segment.id();
     lastTaken = current;
   }
 
@@ -91,7 +91,7 @@ final class Replay implements SegmentScan.Visitor {
   }
 
   private void hear(BatchHeader header) {
-    claims = claims.and(header.claims());
+    watermarks = watermarks.and(header.watermarks());
     lastHeard = current;
   }
 
@@ -100,18 +100,18 @@ final class Replay implements SegmentScan.Visitor {
   }
 
   /** What all batches found say together. */
-  Claims claims() {
-    return claims;
+  LogWatermarks watermarks() {
+    return watermarks;
   }
 
   /** What can be said once all that was not taken is dropped. */
-  Claims claimsOfTaken() {
-    return claims.before(nextBatch, records);
+  LogWatermarks watermarksOfTaken() {
+    return watermarks.before(nextBatch, records);
   }
 
   /** Batches taken that no batch calls synced: the last one or two. */
   List<Taken> unsynced() {
-    unsynced.removeIf(taken -> taken.number() <= claims.syncedThrough());
+    unsynced.removeIf(taken -> taken.number() <= watermarks.syncedThrough());
     return unsynced;
   }
 
@@ -135,7 +135,7 @@ final class Replay implements SegmentScan.Visitor {
 
   /** Whether only segments that the log has moved past are not as they were written. */
   boolean isUnneeded() {
-    return claims.firstSegment() > brokeIn();
+    return watermarks.firstSegment() > brokeIn();
   }
 
   /** The segment behind whose last batch taken something is missing, if anything is. */
@@ -145,7 +145,7 @@ final class Replay implements SegmentScan.Visitor {
 
   /** Whether the batch that would have come next is known to have been synced. */
   boolean isRot() {
-    return nextBatch == UNKNOWN || claims.syncedThrough() >= nextBatch;
+    return nextBatch == UNKNOWN || watermarks.syncedThrough() >= nextBatch;
   }
 
   int endOf(Segment segment) {

@@ -14,7 +14,7 @@ import java.util.List;
  * be filled with zeros first, and the disk would get every byte twice.
  */
 final class SegmentFiles {
-  private static final String UNBORN = "next";
+  private static final String UNINITIALIZED = "next";
   private static final String OLD = ".old";
 
   /** A checkpoint often lets go of several segments at once. */
@@ -34,7 +34,7 @@ final class SegmentFiles {
     disk.createDirectories(directory);
     int slash = directory.lastIndexOf('/');
     disk.dirSync(slash < 0 ? "" : directory.substring(0, slash));
-    disk.delete(path(UNBORN));
+    disk.delete(path(UNINITIALIZED));
     for (String name : disk.list(directory)) {
       if (name.endsWith(OLD)) {
         disk.delete(path(name));
@@ -70,22 +70,22 @@ final class SegmentFiles {
    * Creates a segment that is not part of the log yet, in the file of an old one if there is one
    * and the disk has {@code spare} bytes.
    */
-  Segment createUnborn(long id, long spare) throws DiskException {
+  Segment createUninitialized(long id, long spare) throws DiskException {
     giveBackBelow(spare);
     if (old.isEmpty()) {
-      return new Segment(id, disk.create(path(UNBORN)));
+      return new Segment(id, disk.create(path(UNINITIALIZED)));
     }
-    disk.rename(old.element(), path(UNBORN));
+    disk.rename(old.element(), path(UNINITIALIZED));
     old.remove();
-    return new Segment(id, disk.open(path(UNBORN)));
+    return new Segment(id, disk.open(path(UNINITIALIZED)));
   }
 
   /**
-   * Makes the segment of {@link #createUnborn} part of the log. Its name is durable before its
-   * first batch is: a batch acknowledged in a file that a power loss can unname would be lost.
+   * Makes the segment of {@link #createUninitialized} part of the log. Its name is durable before
+   * its first batch is: a batch acknowledged in a file that a power loss can unname would be lost.
    */
   void bear(Segment segment) throws DiskException {
-    disk.rename(path(UNBORN), path(segment.id()));
+    disk.rename(path(UNINITIALIZED), path(segment.id()));
     disk.dirSync(directory);
   }
 

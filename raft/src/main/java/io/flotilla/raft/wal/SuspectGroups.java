@@ -19,7 +19,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
   private static final long UNKNOWN = -1;
 
   private final long firstSegment;
-  private final Claims claims;
+  private final LogWatermarks watermarks;
   private final List<GroupId> elsewhere;
   private final TreeMap<GroupId, Last> last = new TreeMap<>();
   private final TreeSet<GroupId> suspects = new TreeSet<>();
@@ -47,12 +47,12 @@ final class SuspectGroups implements SegmentScan.Visitor {
    * Looks for damage in what was synced.
    *
    * @param firstSegment where the log begins, with whatever number
-   * @param claims what all of its batches say together
+   * @param watermarks what all of its batches say together
    * @param elsewhere groups known from other places: all their records may have been in one batch
    */
-  SuspectGroups(long firstSegment, Claims claims, List<GroupId> elsewhere) {
+  SuspectGroups(long firstSegment, LogWatermarks watermarks, List<GroupId> elsewhere) {
     this.firstSegment = firstSegment;
-    this.claims = claims;
+    this.watermarks = watermarks;
     this.elsewhere = elsewhere;
     this.expected = firstSegment == 1 ? 1 : 0;
     this.records = firstSegment == 1 ? 0 : UNKNOWN;
@@ -67,7 +67,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
   @Override
   public void broken(BatchHeader header) {
     missingBefore(header);
-    if (header.number() <= claims.syncedThrough()) {
+    if (header.number() <= watermarks.syncedThrough()) {
       header.groups().forEach(touched -> see(touched, header.number()));
       header.groups().forEach(touched -> suspects.add(touched.group()));
     }
@@ -100,7 +100,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
   }
 
   private void missingBefore(BatchHeader header) {
-    long through = Math.min(header.first() - 1, claims.syncedThrough());
+    long through = Math.min(header.first() - 1, watermarks.syncedThrough());
     boolean isFirst = expected == 0 && header.offset() == 0 && header.segment() == firstSegment;
     if (!isFirst) {
       // What went with damage that is healed is counted too: its holes are still there.
@@ -110,7 +110,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
       lastNameless = through >= expected ? through : lastNameless;
     }
     expected = Math.max(expected, header.number() + 1);
-    records = header.claims().records();
+    records = header.watermarks().records();
   }
 
   private void see(BatchHeader.Touched touched, long batch) {

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  * prefix of its records.
  *
  * <p>On a full disk appends wait, in memory, until space returns or checkpoints have made some
- * ({@link Relief}). After any other failure nothing is known about what reached the disk: the log
- * is latched, its listener is told once, and no callback is called ever after.
+ * ({@link FullDiskCompaction}). After any other failure nothing is known about what reached the
+ * disk: the log is latched, its listener is told once, and no callback is called ever after.
  */
 public final class Wal {
   /** See {@link #keepAfter}. */
@@ -43,7 +43,7 @@ public final class Wal {
   private final LogIndex index;
   private final EntryReader reader;
   private final WalCleaner cleaner;
-  private final Relief relief;
+  private final FullDiskCompaction compaction;
   private final Batch batch;
   private final AppendQueue appends;
 
@@ -79,7 +79,7 @@ public final class Wal {
     this.index = found.index();
     this.reader = reader;
     this.cleaner = new WalCleaner(config, reader);
-    this.relief = new Relief(config, cleaner);
+    this.compaction = new FullDiskCompaction(config, cleaner);
     this.batch = new Batch(config.maxBatchBytes());
     this.appends = new AppendQueue(config.maxRecordBytes());
   }
@@ -231,7 +231,7 @@ public final class Wal {
 
   /** Everything that was staged is durable. */
   private void appendsDurable() {
-    durableBatch = tail.claims().syncedThrough();
+    durableBatch = tail.watermarks().syncedThrough();
     appends.acknowledge();
   }
 
@@ -265,7 +265,7 @@ public final class Wal {
   private void waitForSpace() {
     try {
       if (!tail.isStalled()) {
-        relief.bring(appends.records(), tail, index);
+        compaction.bring(appends.records(), tail, index);
       }
     } catch (DiskException.Full full) {
       // The next flush tries again.

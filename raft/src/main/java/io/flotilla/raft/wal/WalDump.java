@@ -109,7 +109,7 @@ public final class WalDump {
               header.first(),
               header.number(),
               header.length(),
-              header.claims().syncedThrough(),
+              header.watermarks().syncedThrough(),
               readable,
               List.copyOf(items)));
     }

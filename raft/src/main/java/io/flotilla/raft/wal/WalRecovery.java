@@ -71,12 +71,12 @@ public final class WalRecovery {
   void create() throws DiskException {
     files.prepare();
     if (files.ids().isEmpty()) {
-      Segment first = files.createUnborn(1, 0);
+      Segment first = files.createUninitialized(1, 0);
       first.claim(config.aheadBytes(), config.aheadBytes(), config.segmentBytes());
-      Claims claims = new Claims(0, 1, 1, 0, 0);
+      LogWatermarks watermarks = new LogWatermarks(0, 1, 1, 0, 0);
       first.write(
           BatchHeader.empty(
-              BatchHeader.ALIGN, 1, new BatchHeader.Place(home.store(), 1, 0, claims)));
+              BatchHeader.ALIGN, 1, new BatchHeader.Place(home.store(), 1, 0, watermarks)));
       first.sync();
       files.bear(first);
       first.close();
@@ -96,7 +96,7 @@ public final class WalRecovery {
       List<Segment> segments = new ArrayList<>(opened);
       Replay replay = reading.replay(segments);
       if (replay.isRot()) {
-        throw reading.rot(replay, reading.suspects(segments, replay.claims()).found());
+        throw reading.rot(replay, reading.suspects(segments, replay.watermarks()).found());
       }
       reading.refuseHoles(segments, replay.index());
       Optional<WalDamage> lost = reading.lost(replay.index());
@@ -128,7 +128,7 @@ public final class WalRecovery {
     sync(segments, replay.unsynced());
     LogTail tail =
         new LogTail(
-            config, home.store(), files, segments, replay.lastBatch(), replay.claimsOfTaken());
+            config, home.store(), files, segments, replay.lastBatch(), replay.watermarksOfTaken());
     List<RecoveredGroup> groups = reader.readAll(replay.index());
     Optional<WalDamage> lost = reading.lost(replay.index());
     return new Found(tail, replay.index(), groups, torn, rot.or(() -> lost));
@@ -136,15 +136,15 @@ public final class WalRecovery {
 
   /** Makes the log whole again, and {@code segments} what it consists of then. */
   private WalDamage heal(List<Segment> segments, Replay replay) throws DiskException, WalDamage {
-    SuspectGroups suspects = reading.suspects(segments, replay.claims());
+    SuspectGroups suspects = reading.suspects(segments, replay.watermarks());
     WalDamage rot = reading.rot(replay, suspects.found());
-    Gaps gaps = reading.gaps(segments, replay.claims());
+    Gaps gaps = reading.gaps(segments, replay.watermarks());
     List<Gaps.Patch> patches = gaps.found();
     sync(segments, gaps.unsynced());
     // None of them may be called unneeded before the log is read again.
     segments.forEach(Segment::pin);
     LogTail tail =
-        new LogTail(config, home.store(), files, segments, gaps.lastBatch(), replay.claims());
+        new LogTail(config, home.store(), files, segments, gaps.lastBatch(), replay.watermarks());
     Healing healing = new Healing(config, home.store(), tail);
     healing.mark(suspects);
     for (Gaps.Patch patch : patches) {

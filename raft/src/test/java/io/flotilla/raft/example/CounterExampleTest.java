@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.raft.host.SimBirth;
+import io.flotilla.raft.host.SimBootstrap;
 import io.flotilla.raft.host.SimRaftNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class CounterExampleTest {
                 return counters.get(node);
               }));
     }
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
   }
 
   private int awaitLeader() {

@@ -19,7 +19,7 @@ class ClosingReplicasTest {
 
   @Test // as when a node stops because the last of its groups has been handed over
   void nothingIsAppliedByAReplicaThatAnotherOnesAnswerHasClosed() {
-    SimBirth.bear(simulation, List.of(node));
+    SimBootstrap.bear(simulation, List.of(node));
     simulation.runUntil(() -> node.isStarted() && second.group.status().isLeader(), SECOND);
     node.process()
         .loop("main")

@@ -27,7 +27,7 @@ class FinalCheckpointTest {
 
   @BeforeEach
   void lead() {
-    SimBirth.bear(simulation, List.of(node));
+    SimBootstrap.bear(simulation, List.of(node));
     assertThat(simulation.runUntil(() -> node.host().asleep() == 1, 10 * SECOND)).isTrue();
   }
 

@@ -29,7 +29,7 @@ final class LaggingLeaderTest {
 
   @Test // a client may have read at a follower what this leader would not show it
   void itAnswersNoReadAloneUntilItHasAppliedWhatOthersWereTold() {
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
     simulation.runFor(2 * SECOND);
     ScantMachine leader =
         machines.stream().filter(each -> each.group.status().isLeader()).findFirst().orElseThrow();
@@ -52,7 +52,7 @@ final class LaggingLeaderTest {
 
   @Test
   void withLittleRoomItTakesOnlyWhatIsUrgent() {
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
     simulation.runFor(2 * SECOND);
     ScantMachine leader =
         machines.stream().filter(each -> each.group.status().isLeader()).findFirst().orElseThrow();

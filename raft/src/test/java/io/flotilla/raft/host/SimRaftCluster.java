@@ -43,7 +43,7 @@ final class SimRaftCluster {
                 return roles.get(node);
               }));
     }
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
   }
 
   List<SimRaftNode> nodes() {

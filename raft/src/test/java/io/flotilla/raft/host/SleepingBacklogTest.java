@@ -20,7 +20,7 @@ class SleepingBacklogTest {
 
   @Test
   void whatIsCommittedIsAppliedBeforeItsGroupSleeps() {
-    SimBirth.bear(simulation, List.of(node));
+    SimBootstrap.bear(simulation, List.of(node));
     simulation.runUntil(() -> machine.group.status().isLeader(), SECOND);
     for (int i = 0; i < COMMANDS; i++) {
       node.process()

@@ -23,7 +23,7 @@ class SleepingCheckpointsTest {
   @Test // all replicas begin theirs at the same entry, and on a full disk one may never end
   void followersThatWriteCheckpointsMissADeadLeader() {
     machines.forEach(machine -> machine.isShort = true);
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
     simulation.runFor(5 * SECOND);
     assertThat(machines).allMatch(machine -> machine.asked.size() == 1);
     SimRaftNode dead = nodes.stream().filter(this::leads).findFirst().orElseThrow();
@@ -36,7 +36,7 @@ class SleepingCheckpointsTest {
 
   @Test
   void oneThatFailsIsTriedAgainThoughTheGroupSleeps() {
-    SimBirth.bear(simulation, nodes);
+    SimBootstrap.bear(simulation, nodes);
     simulation.runFor(5 * SECOND);
     assertThat(nodes).allMatch(node -> node.host().asleep() == 1);
     ScantMachine machine = machine(2);

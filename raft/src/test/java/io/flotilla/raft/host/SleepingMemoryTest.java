@@ -65,7 +65,7 @@ class SleepingMemoryTest {
   }
 
   private void fallAsleep() {
-    SimBirth.bear(simulation, List.of(node));
+    SimBootstrap.bear(simulation, List.of(node));
     assertThat(simulation.runUntil(() -> node.host().asleep() == 2, 10 * SECOND)).isTrue();
   }
 

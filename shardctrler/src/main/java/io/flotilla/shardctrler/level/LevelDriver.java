@@ -23,7 +23,7 @@ public final class LevelDriver {
   private final int understood;
 
   /** Counts the times this node has begun or ceased to lead: an earlier time asks no more. */
-  private long tenure;
+  private long generation;
 
   /** Asks every registered node. */
   public interface Nodes {
@@ -51,20 +51,20 @@ public final class LevelDriver {
 
   /** This node leads, and has applied what was committed before. */
   public void start() {
-    tenure++;
-    ask(tenure);
+    generation++;
+    ask(generation);
   }
 
   /** This node leads no longer. */
   public void stop() {
-    tenure++;
+    generation++;
   }
 
   private void ask(long asking) {
-    if (asking == tenure && state.get().featureLevel() < understood) {
+    if (asking == generation && state.get().featureLevel() < understood) {
       nodes.ask(
           announced -> {
-            if (asking == tenure) {
+            if (asking == generation) {
               LevelRules.next(state.get(), announced)
                   .ifPresent(raise -> decisions.propose(raise, isApplied -> {}));
             }

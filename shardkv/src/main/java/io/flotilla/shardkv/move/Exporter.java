@@ -58,7 +58,7 @@ final class Exporter {
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final Pace pace = new Pace(COPY_BYTES_PER_SECOND);
-  private final TreeMap<Chain.Place, Chain> driven = new TreeMap<>();
+  private final TreeMap<ShardExport.Place, ShardExport> driven = new TreeMap<>();
 
   /** A moving average over the answered pieces of all shards. */
   private long usualTripNanos;
@@ -98,17 +98,17 @@ final class Exporter {
     if (!isOurs(gid, shard)) {
       return;
     }
-    Chain.Place place = new Chain.Place(gid, shard);
-    Chain chain = driven.get(place);
-    if (chain == null) {
-      chain = new Chain(place);
-      driven.put(place, chain);
-      step(chain, Optional.empty());
-    } else if (chain.timer.isPresent()) {
-      chain.timer.get().cancel();
-      chain.timer = Optional.empty();
-      chain.waits = 0;
-      step(chain, Optional.empty());
+    ShardExport.Place place = new ShardExport.Place(gid, shard);
+    ShardExport export = driven.get(place);
+    if (export == null) {
+      export = new ShardExport(place);
+      driven.put(place, export);
+      step(export, Optional.empty());
+    } else if (export.timer.isPresent()) {
+      export.timer.get().cancel();
+      export.timer = Optional.empty();
+      export.waits = 0;
+      step(export, Optional.empty());
     }
   }
 
@@ -124,25 +124,25 @@ final class Exporter {
   }
 
   /** One step from what is applied now; {@code heard} is empty if nobody has been asked yet. */
-  private void step(Chain chain, Optional<Heard> heard) {
-    int shard = chain.place.shard();
-    if (!isOurs(chain.place.gid(), shard)) {
-      driven.remove(chain.place);
+  private void step(ShardExport export, Optional<Heard> heard) {
+    int shard = export.place.shard();
+    if (!isOurs(export.place.gid(), shard)) {
+      driven.remove(export.place);
       return;
     }
-    OpenGroup group = operations.group(chain.place.gid()).orElseThrow();
+    OpenGroup group = operations.group(export.place.gid()).orElseThrow();
     ShardState state = group.machine().shard(shard);
     Optional<GroupMembers> destination = destination(state);
     Optional<Heard> known = heard.filter(h -> h.move() == state.transit().move());
     if (state.transit().isStuck()) {
       onStuck.accept(group.machine().status(shard));
-      later(chain);
+      later(export);
     } else if (destination.isEmpty()) {
-      later(chain);
+      later(export);
     } else if (known.isEmpty()) {
-      send(chain, state.transit().move(), destination.get(), probe(shard, state));
+      send(export, state.transit().move(), destination.get(), probe(shard, state));
     } else {
-      drive(chain, group, destination.get(), known.get());
+      drive(export, group, destination.get(), known.get());
     }
   }
 
@@ -153,103 +153,103 @@ final class Exporter {
     return PieceRequest.newBuilder().setStamp(MoveMessages.toProto(stamp)).build();
   }
 
-  private void drive(Chain chain, OpenGroup group, GroupMembers to, Heard heard) {
-    ShardState state = group.machine().shard(chain.place.shard());
+  private void drive(ShardExport export, OpenGroup group, GroupMembers to, Heard heard) {
+    ShardState state = group.machine().shard(export.place.shard());
     PieceCursor at = PieceCursor.decode(heard.cursor()).orElseThrow();
-    CopyPlan.Stride stride = stride(chain, group, at);
-    long restNanos = chain.heardAtNanos + stride.restNanos() - loop.nanoTime();
+    CopyPlan.Stride stride = stride(export, group, at);
+    long restNanos = export.heardAtNanos + stride.restNanos() - loop.nanoTime();
     if (restNanos > 0) {
-      again(chain, restNanos, Optional.of(heard));
+      again(export, restNanos, Optional.of(heard));
       return;
     }
-    Optional<KvCommand.Piece> piece = cut(chain, group, heard, stride.bytes());
+    Optional<KvCommand.Piece> piece = cut(export, group, heard, stride.bytes());
     if (piece.isEmpty()) {
       // Everything is over there and the controller decides, or this leader has still to catch up.
-      later(chain);
+      later(export);
       return;
     }
-    trim(chain, group, state, at);
+    trim(export, group, state, at);
     switch (CopyPlan.next(
         state,
         piece.get(),
         group.machine().sizes(),
-        chain.tripNanos,
+        export.tripNanos,
         usualTripNanos,
-        chain.refusals)) {
-      case FREEZE -> freeze(chain, group, state, heard);
-      case SEND -> sendPaced(chain, group, to, heard, piece.get());
+        export.refusals)) {
+      case FREEZE -> freeze(export, group, state, heard);
+      case SEND -> sendPaced(export, group, to, heard, piece.get());
       case WAIT -> {
-        chain.refusals++;
-        again(chain, RETRY_NANOS, Optional.empty());
+        export.refusals++;
+        again(export, RETRY_NANOS, Optional.empty());
       }
     }
   }
 
-  private CopyPlan.Stride stride(Chain chain, OpenGroup group, PieceCursor at) {
+  private CopyPlan.Stride stride(ShardExport export, OpenGroup group, PieceCursor at) {
     return CopyPlan.stride(
-        group.machine().shard(chain.place.shard()),
+        group.machine().shard(export.place.shard()),
         at,
         group.machine().sizes(),
-        chain.tripNanos,
+        export.tripNanos,
         operations.traffic().isGoingOn());
   }
 
   private static Optional<KvCommand.Piece> cut(
-      Chain chain, OpenGroup group, Heard heard, int bytesMax) {
+      ShardExport export, OpenGroup group, Heard heard, int bytesMax) {
     try {
-      return group.machine().reads().piece(chain.place.shard(), heard.cursor(), bytesMax);
+      return group.machine().reads().piece(export.place.shard(), heard.cursor(), bytesMax);
     } catch (StoreDamage damage) {
       return Optional.empty();
     }
   }
 
   /** Lets all replicas of the source forget what the destination holds. */
-  private void trim(Chain chain, OpenGroup group, ShardState state, PieceCursor at) {
+  private void trim(ShardExport export, OpenGroup group, ShardState state, PieceCursor at) {
     OptionalLong upTo = CopyPlan.trim(state, at, group.machine().sizes());
-    if (upTo.isPresent() && !chain.isTrimming) {
-      chain.isTrimming = true;
-      KvCommand trim = new KvCommand.Trim(stamp(chain, group, state), upTo.getAsLong());
-      group.raft().propose(KvCommandCodec.encode(trim), result -> chain.isTrimming = false);
+    if (upTo.isPresent() && !export.isTrimming) {
+      export.isTrimming = true;
+      KvCommand trim = new KvCommand.Trim(stamp(export, group, state), upTo.getAsLong());
+      group.raft().propose(KvCommandCodec.encode(trim), result -> export.isTrimming = false);
     }
   }
 
-  private void freeze(Chain chain, OpenGroup group, ShardState state, Heard heard) {
+  private void freeze(ShardExport export, OpenGroup group, ShardState state, Heard heard) {
     group
         .raft()
         .propose(
-            KvCommandCodec.encode(new KvCommand.Freeze(stamp(chain, group, state))),
+            KvCommandCodec.encode(new KvCommand.Freeze(stamp(export, group, state))),
             result -> {
               if (result instanceof ProposeResult.Applied<KvResult>) {
-                chain.frozenAtNanos = OptionalLong.of(loop.nanoTime());
-                step(chain, Optional.of(heard));
+                export.frozenAtNanos = OptionalLong.of(loop.nanoTime());
+                step(export, Optional.of(heard));
               } else {
-                later(chain); // A refusal comes within this call: to try at once would not end.
+                later(export); // A refusal comes within this call: to try at once would not end.
               }
             });
   }
 
-  private static Stamp stamp(Chain chain, OpenGroup group, ShardState state) {
+  private static Stamp stamp(ShardExport export, OpenGroup group, ShardState state) {
     ShardState.Transit transit = state.transit();
-    return new Stamp(transit.move(), chain.place.shard(), transit.epoch(), group.raft().id());
+    return new Stamp(transit.move(), export.place.shard(), transit.epoch(), group.raft().id());
   }
 
   /** While the shard is served there is no hurry; once it is frozen there is nothing else. */
   private void sendPaced(
-      Chain chain, OpenGroup group, GroupMembers to, Heard heard, KvCommand.Piece piece) {
-    ShardState state = group.machine().shard(chain.place.shard());
+      ShardExport export, OpenGroup group, GroupMembers to, Heard heard, KvCommand.Piece piece) {
+    ShardState state = group.machine().shard(export.place.shard());
     long delay = state.phase() == Phase.EXPORTING ? delayNanos() : 0;
     if (delay > 0) {
-      again(chain, delay, Optional.of(heard));
+      again(export, delay, Optional.of(heard));
       return;
     }
     // Only now: a piece that has rested was planned before, and is no second refusal.
-    chain.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
+    export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
     PieceRequest request = MoveMessages.toProto(piece);
     int bytes = request.getSerializedSize();
     pace.sent(loop.nanoTime(), bytes);
     meter.count("flotilla_move_pieces_total", 1);
     meter.count("flotilla_move_sent_bytes_total", bytes);
-    send(chain, heard.move(), to, request);
+    send(export, heard.move(), to, request);
   }
 
   private long delayNanos() {
@@ -259,20 +259,20 @@ final class Exporter {
   }
 
   /** Whether clients wait for the shard: it goes first, whatever else this node copies. */
-  private boolean isUrgent(Chain chain, long now) {
-    return chain.frozenAtNanos.isPresent()
-        && now - chain.frozenAtNanos.getAsLong() < YIELD_NANOS_MAX
-        && isFrozen(chain.place);
+  private boolean isUrgent(ShardExport export, long now) {
+    return export.frozenAtNanos.isPresent()
+        && now - export.frozenAtNanos.getAsLong() < YIELD_NANOS_MAX
+        && isFrozen(export.place);
   }
 
-  private boolean isFrozen(Chain.Place place) {
+  private boolean isFrozen(ShardExport.Place place) {
     return operations
         .group(place.gid())
         .filter(group -> group.machine().shard(place.shard()).phase() == Phase.FROZEN)
         .isPresent();
   }
 
-  private void send(Chain chain, long move, GroupMembers to, PieceRequest piece) {
+  private void send(ShardExport export, long move, GroupMembers to, PieceRequest piece) {
     long sentNanos = loop.nanoTime();
     calls.ask(
         to,
@@ -280,12 +280,12 @@ final class Exporter {
         piece.toByteString(),
         Exporter::read,
         answer -> {
-          chain.heardAtNanos = loop.nanoTime();
-          chain.tripNanos = chain.heardAtNanos - sentNanos;
+          export.heardAtNanos = loop.nanoTime();
+          export.tripNanos = export.heardAtNanos - sentNanos;
           if (answer.isPresent()) {
-            usualTripNanos += (chain.tripNanos - usualTripNanos) / TRIPS_AVERAGED;
+            usualTripNanos += (export.tripNanos - usualTripNanos) / TRIPS_AVERAGED;
           }
-          answered(chain, move, piece, answer);
+          answered(export, move, piece, answer);
         });
   }
 
@@ -297,7 +297,8 @@ final class Exporter {
         : GroupCalls.Heard.answer(response);
   }
 
-  private void answered(Chain chain, long move, PieceRequest sent, Optional<PieceResponse> answer) {
+  private void answered(
+      ShardExport export, long move, PieceRequest sent, Optional<PieceResponse> answer) {
     if (answer.isEmpty()) {
       onNoLeader.run();
     }
@@ -309,46 +310,46 @@ final class Exporter {
     Optional<PieceCursor> at =
         isOver ? Optional.empty() : PieceCursor.decode(answer.get().getCursor());
     if (at.isEmpty()) {
-      later(chain);
+      later(export);
     } else {
-      cameTo(chain, sent, at.get(), new Heard(move, answer.get().getCursor()));
+      cameTo(export, sent, at.get(), new Heard(move, answer.get().getCursor()));
     }
   }
 
-  private void cameTo(Chain chain, PieceRequest sent, PieceCursor at, Heard heard) {
+  private void cameTo(ShardExport export, PieceRequest sent, PieceCursor at, Heard heard) {
     boolean isProbe = sent.getTo().isEmpty();
     if (!isProbe && heard.cursor().equals(sent.getFrom())) {
-      later(chain); // It was taken for right and has changed nothing: no use in hurrying.
+      later(export); // It was taken for right and has changed nothing: no use in hurrying.
       return;
     }
     if (!isProbe) {
-      chain.waits = 0;
+      export.waits = 0;
     }
-    Runnable next = () -> step(chain, Optional.of(heard));
-    Optional<OpenGroup> group = operations.group(chain.place.gid());
-    if (group.isEmpty() || !readAhead(chain, group.get(), at, heard, next)) {
+    Runnable next = () -> step(export, Optional.of(heard));
+    Optional<OpenGroup> group = operations.group(export.place.gid());
+    if (group.isEmpty() || !readAhead(export, group.get(), at, heard, next)) {
       next.run();
     }
   }
 
   private boolean readAhead(
-      Chain chain, OpenGroup group, PieceCursor at, Heard heard, Runnable next) {
-    int bytes = stride(chain, group, at).bytes();
-    return group.machine().reads().readAhead(chain.place.shard(), heard.cursor(), bytes, next);
+      ShardExport export, OpenGroup group, PieceCursor at, Heard heard, Runnable next) {
+    int bytes = stride(export, group, at).bytes();
+    return group.machine().reads().readAhead(export.place.shard(), heard.cursor(), bytes, next);
   }
 
-  private void later(Chain chain) {
-    again(chain, RETRY_NANOS << Math.min(chain.waits++, DOUBLINGS_MAX), Optional.empty());
+  private void later(ShardExport export) {
+    again(export, RETRY_NANOS << Math.min(export.waits++, DOUBLINGS_MAX), Optional.empty());
   }
 
-  private void again(Chain chain, long delayNanos, Optional<Heard> heard) {
-    chain.timer =
+  private void again(ShardExport export, long delayNanos, Optional<Heard> heard) {
+    export.timer =
         Optional.of(
             loop.schedule(
                 delayNanos,
                 () -> {
-                  chain.timer = Optional.empty();
-                  step(chain, heard);
+                  export.timer = Optional.empty();
+                  step(export, heard);
                 }));
   }
 

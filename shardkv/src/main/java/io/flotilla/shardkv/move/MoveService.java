@@ -67,7 +67,7 @@ public final class MoveService {
   private MoveReport.Builder news = MoveReport.newBuilder();
 
   /** Which of the controllers is told first. */
-  private int confidant;
+  private int preferredController;
 
   /**
    * @param controllers client addresses of nodes that pass reports on to the controller
@@ -198,7 +198,7 @@ public final class MoveService {
     if (triesLeft == 0) {
       return;
     }
-    int told = confidant;
+    int told = preferredController;
     rpc.ask(
         controllers.get(told),
         SERVICE + "Report",
@@ -216,8 +216,8 @@ public final class MoveService {
   }
 
   private void unheard(int told, ByteString report, int triesLeft) {
-    if (confidant == told) {
-      confidant = (told + 1) % controllers.size();
+    if (preferredController == told) {
+      preferredController = (told + 1) % controllers.size();
     }
     report(report, triesLeft);
   }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 public final class Operations {
   private final EventLoop loop;
-  private final Parking parking;
+  private final ParkedCalls parkedCalls;
   private final WriteBrake brake;
   private final Traffic traffic;
   private final Scans scans;
@@ -34,7 +34,7 @@ public final class Operations {
 
   public Operations(EventLoop loop) {
     this.loop = loop;
-    this.parking = new Parking(loop);
+    this.parkedCalls = new ParkedCalls(loop);
     this.brake = new WriteBrake(loop);
     this.traffic = new Traffic(loop);
     this.scans = new Scans(loop, traffic);
@@ -50,7 +50,7 @@ public final class Operations {
   /** A replica was removed from here. */
   public void closed(int gid) {
     groups.remove(gid);
-    parking.takeAll(gid).forEach(waiting -> waiting.complete(Refusals.notLeader(0)));
+    parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(Refusals.notLeader(0)));
   }
 
   /** The role of a replica has changed: who lost leadership keeps nobody waiting. */
@@ -58,7 +58,7 @@ public final class Operations {
     OpenGroup group = groups.get(gid);
     if (group != null && !group.isLedHere()) {
       Outcome refusal = Refusals.notLeader(group.raft().status().leader());
-      parking.takeAll(gid).forEach(waiting -> waiting.complete(refusal));
+      parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(refusal));
     }
   }
 
@@ -66,7 +66,7 @@ public final class Operations {
   public void mapChanged(ShardMap newer) {
     map = Optional.of(newer);
     traffic.cover(newer.shardCount());
-    parking.places().forEach(place -> release(place.gid(), place.shard()));
+    parkedCalls.places().forEach(place -> release(place.gid(), place.shard()));
   }
 
   /** The newest map this node has seen. */
@@ -91,7 +91,7 @@ public final class Operations {
 
   /** Calls waiting for a move, for metrics. */
   public int parkedCalls() {
-    return parking.calls();
+    return parkedCalls.calls();
   }
 
   /** How much clients have asked for lately. */
@@ -197,7 +197,7 @@ public final class Operations {
     } else if (isGone(group, shard)) {
       ShardEntry entry = map.orElseThrow().shard(shard);
       operation.complete(Refusals.wrongOwner(new ShardState.Forward(entry.owner(), entry.epoch())));
-    } else if (!parking.park(gid, shard, operation)) {
+    } else if (!parkedCalls.park(gid, shard, operation)) {
       operation.complete(Refusals.busy());
     }
     return false;
@@ -317,7 +317,7 @@ public final class Operations {
     boolean stillParks =
         group != null && group.machine().shard(shard).phase().parks() && !isGone(group, shard);
     if (!stillParks) {
-      parking.take(gid, shard).forEach(this::admit);
+      parkedCalls.take(gid, shard).forEach(this::admit);
     }
   }
 }

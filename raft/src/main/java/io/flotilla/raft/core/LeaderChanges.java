@@ -12,23 +12,23 @@ import java.util.Optional;
  * What a leader does about who comes after it: a change of the members or a transfer of leadership,
  * never both at once, and stepping down when the group has decided to do without it.
  */
-final class Succession {
+final class LeaderChanges {
   private final Replica replica;
   private final PeerSet peers;
   private final Reconfiguration reconfiguration;
-  private final Handover handover;
+  private final LeadershipTransfer transfer;
 
-  Succession(Replica replica, PeerSet peers) {
+  LeaderChanges(Replica replica, PeerSet peers) {
     this.replica = replica;
     this.peers = peers;
     this.reconfiguration = new Reconfiguration(replica, peers);
-    this.handover = new Handover(replica, peers);
+    this.transfer = new LeadershipTransfer(replica, peers);
   }
 
   /** Begins a change of the membership; how it ended if it has ended already. */
   Optional<ChangeResult> changeMembers(Membership target) {
     // Whoever asks before the last end is told would take that for the end of this one.
-    return handover.isUnderWay() || replica.out().hasEnd()
+    return transfer.isUnderWay() || replica.out().hasEnd()
         ? Optional.of(new ChangeResult.Busy("another change, or a transfer, is under way"))
         : reconfiguration.begin(target);
   }
@@ -38,14 +38,14 @@ final class Succession {
     if (reconfiguration.isUnderWay() || replica.out().hasEnd()) {
       return Optional.of(new TransferResult.Busy("another transfer, or a change, is under way"));
     }
-    Optional<TransferResult> end = handover.begin(node);
-    handover.advance();
+    Optional<TransferResult> end = transfer.begin(node);
+    transfer.advance();
     return end;
   }
 
   /** The node leadership is being handed to; 0 if it is not. */
   int target() {
-    return handover.target();
+    return transfer.target();
   }
 
   /** The nodes of voters that live and are sent the log as it grows. */
@@ -59,21 +59,21 @@ final class Succession {
         .toList();
   }
 
-  /** See {@link Handover#settledAt}. */
+  /** See {@link LeadershipTransfer#settledAt}. */
   long settledAt() {
-    return handover.settledAt();
+    return transfer.settledAt();
   }
 
   /** Time has passed. */
   void tick() {
-    handover.expires();
+    transfer.expires();
     peers.dismiss();
   }
 
   /** A peer has answered a heartbeat. */
   void heardFrom(int node) {
-    handover.heardFrom(node);
-    handover.advance();
+    transfer.heardFrom(node);
+    transfer.advance();
   }
 
   /**
@@ -82,13 +82,13 @@ final class Succession {
    * @return whether the log has grown
    */
   boolean advance() {
-    handover.advance();
-    return !handover.isUnderWay() && reconfiguration.advance();
+    transfer.advance();
+    return !transfer.isUnderWay() && reconfiguration.advance();
   }
 
   /** Whether nobody comes, goes or takes over, and this leader has its place. */
   boolean isSettled() {
-    return !handover.isUnderWay()
+    return !transfer.isUnderWay()
         && !reconfiguration.isUnderWay()
         && replica.membership().isVoter(replica.self());
   }
@@ -106,7 +106,7 @@ final class Succession {
     long last = replica.log().lastIndex();
     for (Progress peer : peers.all()) {
       if (replica.membership().isVoter(peer.peer()) && peer.match() == last) {
-        Handover.tell(replica, peer.peer());
+        LeadershipTransfer.tell(replica, peer.peer());
         break;
       }
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * target gets what it lacks and is told to campaign at once. At the deadline, an election timeout
  * later, the leader goes on as if nothing had been.
  */
-final class Handover {
+final class LeadershipTransfer {
   private static final int NOBODY = 0;
 
   private final Replica replica;
@@ -20,7 +20,7 @@ final class Handover {
   private boolean isTold;
   private long settledAt;
 
-  Handover(Replica replica, PeerSet peers) {
+  LeadershipTransfer(Replica replica, PeerSet peers) {
     this.replica = replica;
     this.peers = peers;
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * Calls that wait for the move of their shard to be decided: bounded in number and bytes, each with
  * its remaining time, past which it is dropped unproposed. Owned by the loop.
  */
-final class Parking {
+final class ParkedCalls {
   private static final int CALLS_MAX = 65_536;
   private static final long BYTES_MAX = 64L << 20;
   private static final long SWEEP_NANOS = 50_000_000;
@@ -31,7 +31,7 @@ final class Parking {
   private long bytes;
   private boolean isSweeping;
 
-  Parking(EventLoop loop) {
+  ParkedCalls(EventLoop loop) {
     this.loop = loop;
   }
 

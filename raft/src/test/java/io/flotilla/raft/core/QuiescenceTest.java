@@ -26,7 +26,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** When a group without work falls silent, and all that wakes it. */
-class SlumberTest {
+class QuiescenceTest {
   private static final LogPosition LAST = new LogPosition(3, 2);
 
   @Test

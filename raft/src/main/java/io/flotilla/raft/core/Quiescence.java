@@ -8,14 +8,14 @@ package io.flotilla.raft.core;
  * <p>From then on no time passes for the group, and nothing is sent. That its leader is still there
  * is the host's to watch, for all groups of a node together.
  */
-final class Slumber {
+final class Quiescence {
   /** Heartbeats without anything else to say before the first offer. */
   private static final int QUIET_BEATS = 5;
 
   private final Replica replica;
   private final PeerSet peers;
   private final ReadQueue reads;
-  private final Succession succession;
+  private final LeaderChanges changes;
   private int quietBeats;
 
   /** An answer to an offer made before something happened must not count after it. */
@@ -24,11 +24,11 @@ final class Slumber {
   private boolean isAsleep;
   private boolean hasOffered;
 
-  Slumber(Replica replica, PeerSet peers, ReadQueue reads, Succession succession) {
+  Quiescence(Replica replica, PeerSet peers, ReadQueue reads, LeaderChanges changes) {
     this.replica = replica;
     this.peers = peers;
     this.reads = reads;
-    this.succession = succession;
+    this.changes = changes;
   }
 
   boolean isAsleep() {
@@ -36,7 +36,7 @@ final class Slumber {
   }
 
   /** Whether somebody may sleep, or have slept and not heard that the group is awake. */
-  boolean mayHaveSleepers() {
+  boolean mayHaveQuiescent() {
     return hasOffered;
   }
 
@@ -93,7 +93,7 @@ final class Slumber {
         && log.commitIndex() == log.lastIndex()
         && log.persisted().equals(log.last())
         && reads.isEmpty()
-        && succession.isSettled()
+        && changes.isSettled()
         && peers.all().stream().allMatch(peer -> peer.hasAll(log.lastIndex()));
   }
 }

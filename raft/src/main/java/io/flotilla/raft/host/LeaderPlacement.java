@@ -6,7 +6,7 @@ import io.flotilla.raft.transport.PeerLinks;
 import java.util.Optional;
 
 /** For how long one replica has led, and whether it should go on. Owned by the loop. */
-final class Tenure {
+final class LeaderPlacement {
   private static final long MILLI = 1_000_000;
 
   /** Ticks between two looks at who else could lead. */
@@ -25,7 +25,7 @@ final class Tenure {
    * @param own of this node's log
    * @param links know that of others
    */
-  Tenure(int home, WriteDelay own, PeerLinks links, long tickNanos) {
+  LeaderPlacement(int home, WriteDelay own, PeerLinks links, long tickNanos) {
     this.home = home;
     this.own = own;
     this.links = links;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A shard being driven: one chain of steps for each, however often it is woken. By the loop. */
-final class Chain {
+final class ShardExport {
   final Place place;
   Optional<Timeout> timer = Optional.empty();
   int waits;
@@ -24,7 +24,7 @@ final class Chain {
 
   boolean isTrimming;
 
-  Chain(Place place) {
+  ShardExport(Place place) {
     this.place = place;
   }
 

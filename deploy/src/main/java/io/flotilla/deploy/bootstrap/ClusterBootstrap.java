@@ -1,9 +1,9 @@
-package io.flotilla.deploy.birth;
+package io.flotilla.deploy.bootstrap;
 
 import com.google.common.hash.Hashing;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.deploy.birth.Question.Answer;
+import io.flotilla.deploy.bootstrap.Question.Answer;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.internal.v1.HelloRequest;
@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  * shard count, replicas. An {@code init} that was cut off is continued by asking again with the
  * same words, and anything else that meets a node with an identity is refused. One thread.
  */
-public final class ClusterBirth {
+public final class ClusterBootstrap {
   private static final String HELLO = "flotilla.internal.v1.Node/Hello";
   private static final String INIT = "flotilla.internal.v1.Node/Init";
   private static final int SUFFIX_BITS = 24;
@@ -42,7 +42,7 @@ public final class ClusterBirth {
   private final Question question;
   private final RandomGenerator random;
 
-  public ClusterBirth(Rpc rpc, RandomGenerator random, long timeoutNanos) {
+  public ClusterBootstrap(Rpc rpc, RandomGenerator random, long timeoutNanos) {
     this.question = new Question(rpc, timeoutNanos);
     this.random = random;
   }

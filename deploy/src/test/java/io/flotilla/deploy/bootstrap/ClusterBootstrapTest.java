@@ -1,4 +1,4 @@
-package io.flotilla.deploy.birth;
+package io.flotilla.deploy.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The name that {@code init} gives a cluster. */
-final class ClusterBirthTest {
+final class ClusterBootstrapTest {
   private final List<String> initialized = new ArrayList<>();
   private String existing = "";
 
@@ -50,8 +50,8 @@ final class ClusterBirthTest {
     for (int id = 1; id <= configured.length; id++) {
       controllers.put(id, Integer.toString(id));
     }
-    return new ClusterBirth(new Nodes(configured), new SplittableRandom(1), 1)
-        .carryOut(new ClusterBirth.Plan(option, controllers, 16, 1));
+    return new ClusterBootstrap(new Nodes(configured), new SplittableRandom(1), 1)
+        .carryOut(new ClusterBootstrap.Plan(option, controllers, 16, 1));
   }
 
   /** Controllers whose addresses are their ids. */

@@ -4,7 +4,7 @@ package io.flotilla.raft.core;
  * Whether a peer that the membership leaves out has learnt so: until then it is still sent the log,
  * for a bounded time, because a replica that does not know would campaign.
  */
-final class Farewell {
+final class RemovedPeer {
   private static final long STAYS = 0;
 
   private long leavesAt = STAYS;

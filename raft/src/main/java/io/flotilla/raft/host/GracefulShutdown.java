@@ -7,13 +7,13 @@ import java.util.List;
  * have to apply again. A group whose leader goes without a word waits for an election timeout; one
  * that is handed over misses a few round trips. Owned by the loop.
  */
-final class Resignation {
+final class GracefulShutdown {
   private final Runnable then;
 
   /** Steps without an end, and one more until all have begun: some end at once. */
   private int open = 1;
 
-  private Resignation(Runnable then) {
+  private GracefulShutdown(Runnable then) {
     this.then = then;
   }
 
@@ -23,7 +23,7 @@ final class Resignation {
   }
 
   private static void handOver(List<GroupRunner<?>> replicas, Runnable then) {
-    Resignation transfers = new Resignation(then);
+    GracefulShutdown transfers = new GracefulShutdown(then);
     for (GroupRunner<?> replica : replicas) {
       List<Integer> successors = replica.successors();
       if (!successors.isEmpty()) {
@@ -37,7 +37,7 @@ final class Resignation {
   }
 
   private static void writeOut(List<GroupRunner<?>> replicas, Runnable then) {
-    Resignation checkpoints = new Resignation(then);
+    GracefulShutdown checkpoints = new GracefulShutdown(then);
     for (GroupRunner<?> replica : replicas) {
       checkpoints.open++;
       replica.writeOut(checkpoints::ended);

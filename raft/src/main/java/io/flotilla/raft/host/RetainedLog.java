@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * <p>What all replicas of a node keep is bounded by their {@link LogBudget}. Beyond that the log
  * goes, and the follower begins again. Owned by the loop.
  */
-final class KeptLog {
+final class RetainedLog {
   private final GroupId group;
   private final RaftCore core;
   private final Applier<?> applier;
@@ -28,7 +28,7 @@ final class KeptLog {
   /** A follower needs what is behind {@code snapshot}; so much was applied when it was begun. */
   private record Need(LogPosition snapshot, long bytesApplied) {}
 
-  KeptLog(
+  RetainedLog(
       GroupId group,
       RaftCore core,
       Applier<?> applier,
@@ -95,7 +95,7 @@ final class KeptLog {
     if (after != keptAfter) {
       keptAfter = after;
       // SAFETY log-behind-snapshots-stays: without it a follower needs one after the other for ever
-      ports.keptLogs().accept(group, after);
+      ports.retainedLogs().accept(group, after);
     }
     core.compacted(from);
   }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * only an empty one. Those here that sleep in the care of a node wake when it is not heard for the
  * shortest election timeout, or lives another life; no others do.
  */
-final class Sleepers {
+final class QuiescentReplicas {
   private static final int TICKS_A_HEARTBEAT = 2;
 
   /** A second with the default heartbeat. */
@@ -25,7 +25,7 @@ final class Sleepers {
   private final PeerLinks links;
   private final int ticksOfSilence;
   private final TreeMap<GroupId, GroupRunner<?>> awake = new TreeMap<>();
-  private final TreeMap<GroupId, Sleeper> sleepers = new TreeMap<>();
+  private final TreeMap<GroupId, Sleeper> quiescent = new TreeMap<>();
   private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
   private int ticks;
 
@@ -56,14 +56,14 @@ final class Sleepers {
   /**
    * @param ticksOfSilence after which a node is taken for dead
    */
-  Sleepers(PeerLinks links, int ticksOfSilence) {
+  QuiescentReplicas(PeerLinks links, int ticksOfSilence) {
     this.links = links;
     this.ticksOfSilence = ticksOfSilence;
   }
 
   /** How many need not be shown the time. */
   int count() {
-    return sleepers.size() - (int) awake.keySet().stream().filter(sleepers::containsKey).count();
+    return quiescent.size() - (int) awake.keySet().stream().filter(quiescent::containsKey).count();
   }
 
   /** {@code runner} has had a turn; how it stands does not change before the next. */
@@ -89,7 +89,7 @@ final class Sleepers {
     boolean leads = runner.status().isLeader();
     List<Integer> ids = leads ? runner.followers() : List.of(runner.status().leader());
     List<Neighbour> nodes = ids.stream().map(this::neighbour).toList();
-    sleepers.put(runner.id(), new Sleeper(runner, leads, nodes));
+    quiescent.put(runner.id(), new Sleeper(runner, leads, nodes));
     for (Neighbour node : nodes) {
       if (leads) {
         node.followed++;
@@ -100,7 +100,7 @@ final class Sleepers {
   }
 
   private void remove(GroupId id) {
-    Sleeper sleeper = sleepers.remove(id);
+    Sleeper sleeper = quiescent.remove(id);
     if (sleeper == null) {
       return;
     }
@@ -134,7 +134,7 @@ final class Sleepers {
     // Memory gets short, and logs long, only where something happens.
     if (ticks % TICKS_A_LOOK == 0 && hasStirred) {
       hasStirred = false;
-      sleepers.values().forEach(sleeper -> sleeper.runner().relieve());
+      quiescent.values().forEach(sleeper -> sleeper.runner().relieve());
     }
     if (ticks % TICKS_A_HEARTBEAT == 0) {
       links.pulseForProbes();

@@ -19,7 +19,7 @@ import io.flotilla.raft.transport.PeerDirectory;
  * remember of each other may be out of date, and it takes a leader to write down anything newer.
  * Owned by the loop.
  */
-final class Introductions {
+final class PeerDiscovery {
   static final String HELLO = "flotilla.internal.v1.Node/Hello";
 
   private static final long ASK_NANOS = 1_000_000_000L;
@@ -33,7 +33,7 @@ final class Introductions {
   private final ByteString request;
   private boolean isStopped;
 
-  Introductions(Seams seams, String cluster, NodeAddress self, PeerDirectory directory) {
+  PeerDiscovery(Seams seams, String cluster, NodeAddress self, PeerDirectory directory) {
     this.seams = seams;
     this.cluster = cluster;
     this.self = self;

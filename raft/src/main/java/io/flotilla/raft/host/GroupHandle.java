@@ -18,13 +18,13 @@ import io.flotilla.raft.core.Ready;
  * Where one replica is asked for something: takes proposals, reads and changes, and sees to it that
  * whoever asks is answered once, whatever becomes of the replica. Owned by the loop.
  */
-final class FrontDesk<R> implements RaftGroup<R> {
+final class GroupHandle<R> implements RaftGroup<R> {
   private final GroupId id;
   private final RaftCore core;
   private final StateMachine<R> machine;
   private final Proposals<R> proposals;
   private final ReadDesk reads;
-  private final Handovers handovers;
+  private final ChangeRequests changes;
   private final Checkpoints checkpoints;
   private final LogBudget logBudget;
   private final Meter meter;
@@ -35,7 +35,7 @@ final class FrontDesk<R> implements RaftGroup<R> {
    * @param checkpoints of {@code machine}
    * @param wake sees to it that the replica has a turn
    */
-  FrontDesk(
+  GroupHandle(
       GroupId id,
       RaftCore core,
       StateMachine<R> machine,
@@ -49,7 +49,7 @@ final class FrontDesk<R> implements RaftGroup<R> {
     this.machine = machine;
     this.proposals = proposals;
     this.reads = reads;
-    this.handovers = new Handovers(core, ports.tenure(), ports.meter());
+    this.changes = new ChangeRequests(core, ports.placement(), ports.meter());
     this.checkpoints = checkpoints;
     this.logBudget = ports.budget();
     this.meter = ports.meter();
@@ -141,7 +141,7 @@ final class FrontDesk<R> implements RaftGroup<R> {
   public void changeMembers(Membership target, ChangeCallback callback) {
     if (isClosed) {
       callback.onResult(new ChangeResult.NotLeader(0));
-    } else if (handovers.begin(target, callback)) {
+    } else if (changes.begin(target, callback)) {
       wake.run();
     }
   }
@@ -150,7 +150,7 @@ final class FrontDesk<R> implements RaftGroup<R> {
   public void transferLeader(int node, TransferCallback callback) {
     if (isClosed) {
       callback.onResult(new TransferResult.NotLeader(0));
-    } else if (handovers.begin(node, callback)) {
+    } else if (changes.begin(node, callback)) {
       wake.run();
     }
   }
@@ -169,21 +169,21 @@ final class FrontDesk<R> implements RaftGroup<R> {
 
   /** Whether nobody waits for what may never come. */
   boolean isIdle() {
-    return reads.isIdle() && handovers.isIdle();
+    return reads.isIdle() && changes.isIdle();
   }
 
   /** Time has passed. */
   void tick() {
     reads.tick();
-    if (handovers.tick()) {
+    if (changes.tick()) {
       wake.run();
     }
   }
 
   /** Committed entries of the turn were applied before: what they answered is not lost. */
   void ended(Ready ready) {
-    ready.changeEnd().ifPresent(handovers::ended);
-    ready.transferEnd().ifPresent(handovers::ended);
+    ready.changeEnd().ifPresent(changes::ended);
+    ready.transferEnd().ifPresent(changes::ended);
     if (ready.statusChanged()) {
       GroupStatus status = core.status();
       if (!status.isLeader()) {
@@ -191,7 +191,7 @@ final class FrontDesk<R> implements RaftGroup<R> {
         proposals.lose();
       }
       reads.heard(status);
-      handovers.heard(status);
+      changes.heard(status);
     }
   }
 
@@ -204,6 +204,6 @@ final class FrontDesk<R> implements RaftGroup<R> {
     isClosed = true;
     proposals.lose();
     reads.close();
-    handovers.close();
+    changes.close();
   }
 }

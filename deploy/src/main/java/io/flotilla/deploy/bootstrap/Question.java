@@ -1,4 +1,4 @@
-package io.flotilla.deploy.birth;
+package io.flotilla.deploy.bootstrap;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

@@ -22,30 +22,35 @@ import java.util.function.Consumer;
  * ask the nodes they were configured with. So does a controller node, because it may have lost its
  * disk after {@code init}. None bootstraps itself. Owned by the loop.
  */
-final class Birth {
+final class Bootstrap {
   private static final String INIT = "flotilla.internal.v1.Node/Init";
   private static final String REGISTER = "flotilla.internal.v1.Node/Register";
   private static final long ASK_NANOS = 1_000_000_000L;
 
   private final Seams seams;
   private final NodeConfig config;
-  private final Identity unborn;
-  private final Cradle cradle;
+  private final Identity uninitialized;
+  private final IdentityWriter writer;
   private final NodeListener listener;
   private int asked;
   private boolean isOver;
 
   /** Where a new identity is written down. */
-  interface Cradle {
+  interface IdentityWriter {
     /** Makes {@code identity} durable, calls {@code written} on the loop, and starts the node. */
     void born(Identity identity, Runnable written);
   }
 
-  Birth(Seams seams, NodeConfig config, Identity unborn, Cradle cradle, NodeListener listener) {
+  Bootstrap(
+      Seams seams,
+      NodeConfig config,
+      Identity uninitialized,
+      IdentityWriter writer,
+      NodeListener listener) {
     this.seams = seams;
     this.config = config;
-    this.unborn = unborn;
-    this.cradle = cradle;
+    this.uninitialized = uninitialized;
+    this.writer = writer;
     this.listener = listener;
     seams.server().bind(INIT, (call, reply) -> seams.loop().execute(() -> init(call, reply)));
     ask();
@@ -81,8 +86,8 @@ final class Birth {
       }
       born(
           new Identity(
-              unborn.node(),
-              unborn.store(),
+              uninitialized.node(),
+              uninitialized.store(),
               request.getCluster(),
               request.getControllersList().stream().map(IdentityFile::address).toList(),
               request.getShards(),
@@ -113,10 +118,13 @@ final class Birth {
     }
     boolean isNamed =
         controllers.stream()
-            .anyMatch(each -> each.getNode() == unborn.node() && each.getStore() == unborn.store());
+            .anyMatch(
+                each ->
+                    each.getNode() == uninitialized.node()
+                        && each.getStore() == uninitialized.store());
     return isNamed
         ? ClusterName.mismatch(config.clusterName(), request.getCluster()).orElse("")
-        : "node " + unborn.node() + " is not among the controllers named";
+        : "node " + uninitialized.node() + " is not among the controllers named";
   }
 
   /** Asks one configured controller after the other whether this node may join its cluster. */
@@ -128,7 +136,7 @@ final class Birth {
     if (config.clusterName().isEmpty()) {
       register(address);
     } else {
-      call(address, Introductions.HELLO, ByteString.EMPTY, hello -> compareName(address, hello));
+      call(address, PeerDiscovery.HELLO, ByteString.EMPTY, hello -> compareName(address, hello));
     }
   }
 
@@ -161,8 +169,8 @@ final class Birth {
         RegisterRequest.newBuilder()
             .setNode(
                 Voter.newBuilder()
-                    .setNode(unborn.node())
-                    .setStore(unborn.store())
+                    .setNode(uninitialized.node())
+                    .setStore(uninitialized.store())
                     .setClient(config.clientAddress())
                     .setPeer(config.peerAddress()))
             .setFeatureLevel(config.featureLevel())
@@ -207,8 +215,8 @@ final class Birth {
       } else if (!isOver) {
         born(
             new Identity(
-                unborn.node(),
-                unborn.store(),
+                uninitialized.node(),
+                uninitialized.store(),
                 found.getCluster(),
                 found.getControllersList().stream().map(IdentityFile::address).toList(),
                 found.getShards(),
@@ -224,7 +232,7 @@ final class Birth {
 
   private void born(Identity identity, Runnable written) {
     isOver = true;
-    cradle.born(identity, written);
+    writer.born(identity, written);
   }
 
   private static RpcFailure refused(String why) {

@@ -10,13 +10,13 @@ package io.flotilla.raft.wal;
  * @param highestTerm the highest term in any record so far, this batch included
  * @param records how many records there were so far, this batch included
  */
-record Claims(
+record LogWatermarks(
     long syncedThrough, long firstSegment, long lastSegment, long highestTerm, long records) {
-  static final Claims NONE = new Claims(0, 0, 0, 0, 0);
+  static final LogWatermarks NONE = new LogWatermarks(0, 0, 0, 0, 0);
 
   /** None of these ever goes back, so the highest of each is the newest. */
-  Claims and(Claims other) {
-    return new Claims(
+  LogWatermarks and(LogWatermarks other) {
+    return new LogWatermarks(
         Math.max(syncedThrough, other.syncedThrough),
         Math.max(firstSegment, other.firstSegment),
         Math.max(lastSegment, other.lastSegment),
@@ -25,23 +25,24 @@ record Claims(
   }
 
   /** The same once {@code batch} is durable, with {@code segment} the first one needed by then. */
-  Claims synced(long batch, long segment) {
-    return new Claims(batch, Math.max(firstSegment, segment), lastSegment, highestTerm, records);
+  LogWatermarks synced(long batch, long segment) {
+    return new LogWatermarks(
+        batch, Math.max(firstSegment, segment), lastSegment, highestTerm, records);
   }
 
   /** The same in a log that ends with {@code segment}. */
-  Claims endingWith(long segment) {
-    return new Claims(syncedThrough, firstSegment, segment, highestTerm, records);
+  LogWatermarks endingWith(long segment) {
+    return new LogWatermarks(syncedThrough, firstSegment, segment, highestTerm, records);
   }
 
   /** The same with {@code more} records, of which the highest term is {@code term}. */
-  Claims with(int more, long term) {
-    return new Claims(
+  LogWatermarks with(int more, long term) {
+    return new LogWatermarks(
         syncedThrough, firstSegment, lastSegment, Math.max(highestTerm, term), records + more);
   }
 
   /** What could be said before batch {@code number}, when there were {@code count} records. */
-  Claims before(long number, long count) {
-    return new Claims(number - 1, firstSegment, lastSegment, highestTerm, count);
+  LogWatermarks before(long number, long count) {
+    return new LogWatermarks(number - 1, firstSegment, lastSegment, highestTerm, count);
   }
 }

@@ -1,2 +1,2 @@
 /** The birth of a cluster: its controllers learn, once, who they are. */
-package io.flotilla.deploy.birth;
+package io.flotilla.deploy.bootstrap;

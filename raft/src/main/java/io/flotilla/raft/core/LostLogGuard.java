@@ -9,7 +9,7 @@ import java.util.Optional;
  * back it has no vote: with it a leader could be elected that lacks a committed entry, because the
  * quorum that committed it may have nobody else in common with the one that votes (5.4.1).
  */
-final class Amnesia {
+final class LostLogGuard {
   private Optional<LogPosition> lost = Optional.empty();
 
   /** Whom to ask for the leader: who the members are went with the log. */

@@ -13,11 +13,11 @@ import java.util.List;
  * when their turn comes. So may the reset of a broken log: a leader has sent what takes its place.
  * Log loop only.
  */
-final class Relief {
+final class FullDiskCompaction {
   private final WalCleaner cleaner;
   private final Batch batch;
 
-  Relief(WalConfig config, WalCleaner cleaner) {
+  FullDiskCompaction(WalConfig config, WalCleaner cleaner) {
     this.cleaner = cleaner;
     this.batch = new Batch(config.carryBytes());
   }

@@ -15,21 +15,21 @@ import java.util.Optional;
  * Begins changes of who votes in one group and of who leads it, asked or not, and knows who waits
  * for their end: at most one each. Owned by the loop.
  */
-final class Handovers {
+final class ChangeRequests {
   /** Ticks of half a heartbeat to wait for news of who leads, once this replica does not. */
   private static final int TICKS_WITHOUT_LEADER = 100;
 
   private final RaftCore core;
-  private final Tenure tenure;
+  private final LeaderPlacement placement;
   private final Meter meter;
   private Optional<ChangeCallback> change = Optional.empty();
   private Optional<TransferCallback> transfer = Optional.empty();
   private long termOfTransfer;
   private int ticksWithoutLeader;
 
-  Handovers(RaftCore core, Tenure tenure, Meter meter) {
+  ChangeRequests(RaftCore core, LeaderPlacement placement, Meter meter) {
     this.core = core;
-    this.tenure = tenure;
+    this.placement = placement;
     this.meter = meter;
   }
 
@@ -52,7 +52,7 @@ final class Handovers {
     Optional<TransferResult> end = core.transferTo(node);
     if (end.isPresent()) {
       if (end.get() instanceof TransferResult.Done) {
-        tenure.stay(core.status().term());
+        placement.stay(core.status().term());
       }
       callback.onResult(end.get());
       return false;
@@ -102,7 +102,7 @@ final class Handovers {
     if (transfer.isPresent() && !isLeader && ++ticksWithoutLeader >= TICKS_WITHOUT_LEADER) {
       ended(new TransferResult.Unknown());
     }
-    return tenure.tick(core).filter(node -> begin(node, result -> {})).isPresent();
+    return placement.tick(core).filter(node -> begin(node, result -> {})).isPresent();
   }
 
   /** The replica is closed. */

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Makes waiting nodes a cluster, as {@code flotilla init} does. */
-public final class SimBirth {
+public final class SimBootstrap {
   private static final long SECOND = 1_000_000_000L;
 
-  private SimBirth() {}
+  private SimBootstrap() {}
 
   /** Asks each who it is, names all of them as voters, and waits until they have started. */
   public static void bear(Simulation simulation, List<SimRaftNode> nodes) {
