@@ -1,6 +1,7 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.v1.DownLink;
 import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
@@ -18,7 +19,7 @@ public final class StatusJson {
     json.writeStringField("cluster", status.getCluster());
     json.writeNumberField("controller_leader", status.getControllerLeader());
     json.writeNumberField("map_version", status.getMapVersion());
-    json.writeNumberField("feature_level", status.getFeatureLevel());
+    json.writeNumberField("feature_level", FeatureLevel.of(status.getFeatureLevel()));
     json.writeNumberField("live_moves", status.getLiveMoves());
     writeNodes(json, "controllers", status.getControllersList());
     json.writeArrayFieldStart("groups");

@@ -94,12 +94,12 @@ public final class ControllerRebuild {
     return fence(planned)
         .thenCompose(
             fenced -> {
-              progress.accept(fenced.size() + " nodes refuse the lost controller");
+              progress.accept("the lost controller is fenced");
               return survey.settle();
             })
         .thenCompose(
             settled -> {
-              progress.accept(settled.groups().size() + " groups are surveyed");
+              progress.accept("all groups are surveyed");
               GroupMembers seats = planned.seats().members();
               RebuildPlan plan = RebuildPlan.of(settled, seats.incarnation(), seats.nodeIds());
               return install(plan.state()).thenApply(installed -> plan);
