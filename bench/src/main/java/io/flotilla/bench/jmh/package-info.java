@@ -2,5 +2,32 @@
  * What the pieces of the write path cost one by one, measured by JMH: {@code java -jar
  * bench/target/benchmarks.jar}. Figures are for the pieces alone; what a cluster does is measured
  * by {@link io.flotilla.bench.load}.
+ *
+ * <pre>
+ * (consensus)
+ * ├ CoreBenchmark, MemoryGroup           proposal to commit in three cores
+ * ├ CodecBenchmark, FrameBenchmark       encoding of commands and frames
+ * └ SleepBenchmark, FootprintBenchmark   time and memory of quiescent groups
+ *   └ IdleNodes, IdleGroups              their simulated nodes and groups
+ * WalBenchmark, RecoveryBenchmark        writing and replaying the log
+ * └ RealLog                              a log on the real disk
+ * MachineBenchmark, ServingMachine       applying a put
+ * (store)
+ * ├ StoreBenchmark, BuildBenchmark       reading rows; writing a sorted file
+ * ├ CheckpointBenchmark, SpaceBenchmark  puts during a checkpoint; disk use
+ * └ FiledStore, LargeStore               stores on the real disk
+ * RebalanceBenchmark                     the controller's plan
+ * ClusterBenchmark                       puts and gets from call to answer
+ * ├ RealCluster, RealNode                three nodes in this process
+ * └ Doors, FirstVoters, Unharmed         their handlers, bootstrap and failure listener
+ * ExchangeBenchmark                      only the messages and syncs of a put
+ * └ BareServer, BareQuorum               its leader and followers, on sockets
+ * WiredExchangeBenchmark                 the same over gRPC
+ * └ WiredServer, WiredClient             its servers and client
+ * (shared)
+ * ├ InlineLoop, PolledLoop               loops on the benchmark's thread
+ * ├ Payloads, Scratch                    keys and values; a temporary directory
+ * └ ProcessorTime                        profiler for the CPU time of all threads
+ * </pre>
  */
 package io.flotilla.bench.jmh;

@@ -1,4 +1,20 @@
 /**
  * Drives a cluster with a chosen mix of operations and says how many were answered, and how soon.
+ *
+ * <pre>
+ * LoadRun, LoadConfig               preload, warm up, measure; the options
+ * ├ Preload                         writes every key once
+ * ├ Slots, Pace                     outstanding operations; when each starts
+ * │ └ Caller, Recording             one client; the history of all
+ * ├ Workload, Step                  the mix of operations; one operation
+ * │ ├ KeyChooser, Zipfian, Inserts  choose the next key
+ * │ └ KeyNames, Values              make keys and values
+ * ├ Target, Protocol                the system under load and the way to it
+ * │ ├ ClientTarget, Crowd           by the client library; many clients
+ * │ └ UnaryTarget, EtcdTarget       Flotilla or etcd by plain gRPC
+ * │   └ UnaryCalls                  sends those calls
+ * └ Tally, ProcessorTime, Progress  outcomes, CPU time, progress reports
+ * LoadReport, LoadPage              the results; the same as HTML
+ * </pre>
  */
 package io.flotilla.bench.load;

@@ -1,5 +1,31 @@
 /**
  * The client: routes each call to the leader of its shard's group, retries under one operation id
  * until there is an answer or the deadline has passed, and tells "did not happen" from "unknown".
+ *
+ * <pre>
+ * FlotillaClient                          reads and writes keys
+ * ├ ClientConfig, ClientSeams             settings; loop, network and randomness
+ * ├ ReadLevel                             linearizable or stale
+ * ├ VersionedValue, PutResult, ScanPage   results
+ * ├ FlotillaException                     why a call failed
+ * ├ Requests                              checks arguments and builds requests
+ * ├ Room, Inbox                           bound pending calls; pass them to the loop
+ * ├ Calls                                 sends and retries until the deadline
+ * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way
+ * │ ├ DueHeap, Backoff                    timeouts; delays between tries
+ * │ ├ Lane                                tells queued attempts from lost ones
+ * │ ├ Sessions, Session, Sequence         give each write its operation id
+ * │ ├ ShardRouter                         the group and node for a shard
+ * │ └ NodeStreams, NodeStream, FramePace  one batched stream a node; when it sends
+ * ├ Scan, ScanRows                        ask all owners for a page; merge their rows
+ * ├ MapWatch, ShardMaps                   keep the shard map current; convert it
+ * └ Endpoints, Reachability               the nodes to ask; the addresses that work
+ * AdminClient                             calls the controller
+ * ReplicaClient                           calls the replicas of a group
+ * ├ LeaderCalls                           repeats a call until the leader answers
+ * ├ ReplicaState                          the status of one replica
+ * ├ Verification, ReplicaDigest           compare the data of replicas
+ * └ GroupBackup, BackupPage               a group's backup and its rows
+ * </pre>
  */
 package io.flotilla.client;

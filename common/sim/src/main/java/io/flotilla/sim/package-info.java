@@ -13,5 +13,24 @@
  * node.restart(() -> boot(node));
  * simulation.runUntil(() -> hasLeader(), 5_000_000_000L);
  * }</pre>
+ *
+ * <pre>
+ * Simulation                           runs events in virtual time
+ * ├ EventQueue, Event                  the scheduled events
+ * ├ FaultPlan                          rates of random faults
+ * ├ Trace, SimulationFailure           hash and last events; a failure with its seed
+ * ├ SimNode                            a machine with one process
+ * │ ├ Life, SimCrash                   one run of the process; its death within a task
+ * │ ├ SimClock, SimEventLoop           its clock and loops
+ * │ └ SimDisk, DiskImage               its disk; a copy of all files
+ * │   ├ SimNames, SimFile, SimInode    names, open files, synced and unsynced bytes
+ * │   └ DiskCalls, DiskTiming, IoKind  duration and failures of disk calls
+ * └ SimNetwork                         delays, drops, doubles and reorders
+ *   ├ SimLinks, NetworkTiming          partitions and delays
+ *   ├ SimWire                          frames between nodes
+ *   └ SimRpc, SimRpcServer             the calling and the listening side
+ *     └ SimQuestion, SimStream         one call; one stream
+ * SimMeter                             metrics for assertions
+ * </pre>
  */
 package io.flotilla.sim;

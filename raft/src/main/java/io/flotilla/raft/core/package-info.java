@@ -3,22 +3,35 @@
  * {@link io.flotilla.raft.core.Ready} comes out saying what must now happen.
  *
  * <pre>
- *  RaftCore                                  the door: what a host may call
- *  ├ Admission                               which messages count: terms (5.1)
- *  ├ Replica                                 term, vote, log; from role to role (figure 4)
- *  │  ├ VoteRules, ElectionTimer, LostLogGuard    who votes for whom, and when (5.2, 5.4)
- *  │  └ RaftLog, MembershipHistory           what is durable, committed, in force
- *  ├ Role                                    what a replica is in its term
- *  │  ├ Follower                             takes the log from a leader (5.3)
- *  │  ├ PreCandidate, Candidate              campaign (5.2; thesis 9.6)
- *  │  └ Leader
- *  │     ├ Commitment                        what is committed (5.4.2)
- *  │     ├ Replicator, PeerSet, Progress     what is sent to whom (5.3)
- *  │     ├ Heartbeats, ReadQueue             that it still leads (5.2; thesis 6.4)
- *  │     ├ LeaderChanges                        who comes after it (section 6; thesis 3.10)
- *  │     │  └ Reconfiguration, LeadershipTransfer
- *  │     └ Quiescence                           when there is nothing to do
- *  └ HostView, ReadyBuilder                  what the host is told next
+ * RaftCore                            the entry point for the host
+ * ├ CoreConfig, CoreStart             settings; the state found on disk
+ * ├ ProposeOutcome                    whether a proposal was appended
+ * ├ Admission                         checks the term of each message (5.1)
+ * ├ Replica                           term, vote, log; role changes (figure 4)
+ * │ ├ VoteRules                       grants or refuses a vote (5.2, 5.4)
+ * │ ├ LostLogGuard                    no vote until lost entries are back
+ * │ ├ ElectionTimer, VoteSync         election timeout; the wait for slow fsyncs
+ * │ ├ ReplicaClock                    time, without quiescent periods
+ * │ ├ RaftLog                         what is durable, committed and applied
+ * │ │ └ LogWindow, KeptTail           entries in memory; those for late followers
+ * │ └ MembershipHistory               the memberships in the log (section 6)
+ * ├ Role                              the rules of the present role
+ * │ ├ Follower                        takes entries from the leader (5.3)
+ * │ ├ PreCandidate, Candidate, Tally  campaign and count votes (5.2; thesis 9.6)
+ * │ └ Leader                          appends, replicates and commits
+ * │   ├ Commitment                    advances the commit index (5.4.2)
+ * │   ├ Replicator, PeerSet           send entries to the peers (5.3)
+ * │   │ ├ Progress, Inflights         a peer's position; unacknowledged messages
+ * │   │ └ RemovedPeer                 whether a peer knows of its removal
+ * │   ├ Heartbeats, ReadQueue         confirm leadership and reads (5.2; thesis 6.4)
+ * │   ├ LeaderChanges                 allows one of these two at a time
+ * │   │ ├ Reconfiguration             changes the members (section 6)
+ * │   │ └ LeadershipTransfer          makes another replica lead (thesis 3.10)
+ * │   └ Quiescence                    stops the heartbeats of an idle group
+ * └ HostView, ReadyBuilder            collect what is new for the host
+ *   └ Ready                           what the host must do now
+ *     ├ Outbound, ReadGrant           a message to send; a read to serve
+ *     └ FetchRequest, ReceivedChunk   entries to load; snapshot bytes to store
  * </pre>
  *
  * <p>Section numbers are those of the paper; those of Ongaro's thesis say so.
