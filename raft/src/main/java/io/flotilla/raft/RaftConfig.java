@@ -66,7 +66,7 @@ public record RaftConfig(
         4L << 20,
         16L << 20,
         256L << 10,
-        64L << 20,
+        64L << 20, // Checkpoints at 32 MiB halve the replay, but slow a node under full load.
         65_536,
         false);
   }

@@ -25,6 +25,7 @@ final class ProcessServers implements Servers {
   /** For what has to end, however busy the machine is. */
   private static final long PEACE_SECONDS_MAX = 120;
 
+  // The serial collector: G1 takes half as much memory again, with no better p99 during moves.
   private static final List<String> JVM =
       List.of("-Xms64m", "-Xmx1g", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
   private static final List<String> INHERITED =

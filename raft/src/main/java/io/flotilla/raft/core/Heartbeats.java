@@ -45,6 +45,7 @@ final class Heartbeats {
   void emit(long readRound) {
     if (isWanted) {
       isWanted = false;
+      // Asking only a quorum is slower under load, and one stalled follower would delay reads.
       peers.all().forEach(peer -> send(peer, readRound));
     }
   }

@@ -36,6 +36,7 @@ public final class Wal {
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final WalConfig config;
+  // Not the node's loop: there, reads would wait for every fsync and throughput would fall.
   private final EventLoop logLoop;
   private final Meter meter;
   private final WalListener listener;

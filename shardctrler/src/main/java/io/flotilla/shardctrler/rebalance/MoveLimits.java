@@ -11,7 +11,7 @@ import io.flotilla.base.check.Check;
  *     that a dead group stops nobody else
  */
 public record MoveLimits(int moves, int perGroup, int stalled) {
-  /** 8 moves, one for each group, 64 stalled ones besides. */
+  /** One move a group: two at once finish sooner, but about double the clients' p99 latency. */
   public static final MoveLimits DEFAULT = new MoveLimits(8, 1, 64);
 
   public MoveLimits {
