@@ -43,7 +43,8 @@ class GarbageOperationsTest {
   private static final int[] LENGTHS = {0, 1, 3, 4_096, 4_097, 1 << 20, (1 << 20) + 1};
 
   private final RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(29);
-  private final SimEventLoop loop = new Simulation(29).node("node").loop("main");
+  private final Simulation simulation = new Simulation(29);
+  private final SimEventLoop loop = simulation.node("node").loop("main");
   private final Operations operations = new Operations(loop);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final List<Outcome> outcomes = new ArrayList<>();
@@ -61,6 +62,7 @@ class GarbageOperationsTest {
       group.commit();
       group.grantReads();
     }
+    simulation.runFor(1_000_000_000L); // Large pages are paced.
     assertThat(outcomes).hasSize(CALLS);
     assertThat(outcomes.stream().filter(each -> !each.hasRefusal()).count())
         .isGreaterThan(CALLS / 50);
