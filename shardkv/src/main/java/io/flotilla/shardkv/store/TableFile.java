@@ -202,22 +202,10 @@ final class TableFile {
       }
       ByteBuffer piece = ByteBuffer.allocate((int) Math.min(length, PIECE_BYTES));
       for (long position = 0; position < length; position += PIECE_BYTES) {
-        read(path, file, position, piece.clear());
+        BadSectors.read(path, file, position, piece);
         checksum.accept(piece.flip());
       }
       return file.map();
-    }
-  }
-
-  /**
-   * A failure here is rot as disks report it; one that has failed altogether refuses writes too.
-   */
-  private static void read(String path, DiskFile file, long position, ByteBuffer piece)
-      throws StoreDamage {
-    try {
-      file.read(position, piece);
-    } catch (DiskException unreadable) {
-      throw new StoreDamage(path, "unreadable", unreadable);
     }
   }
 }

@@ -49,15 +49,12 @@ final class CheckpointDamageTest {
     life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
   }
 
-  @Test
-  void whatCannotBeReadAtOpenIsReportedLikeRot() throws Exception {
+  @Test // the replica would be discarded, and its group may have no other majority
+  void oneFailedReadAtOpenIsNoDamage() throws Exception {
     ScriptedLife life = new ScriptedLife(world);
     life.run();
     int manifest = 1;
     world.disk().fail(IoKind.READ, manifest + 1);
-    assertThatThrownBy(() -> ScriptedLife.open(world, ScriptedLife.PATH))
-        .isInstanceOf(StoreDamage.class)
-        .hasMessageContaining("unreadable");
     life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
   }
 
