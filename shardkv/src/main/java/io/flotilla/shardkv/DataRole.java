@@ -17,12 +17,12 @@ public final class DataRole implements NodeRole {
   private final StoreSizes store;
   private Optional<DataNode> node = Optional.empty();
 
-  /** A role with so much memory for tables, in bytes. */
+  /** A role with {@code memoryBytes} of memory for tables. */
   public DataRole(long memoryBytes) {
     this(MoveSizes.DEFAULT, StoreSizes.of(memoryBytes));
   }
 
-  /** A role of other sizes; those of moves are the same for every node of a cluster. */
+  /** A role with custom sizes. All nodes of a cluster must use the same move sizes. */
   public DataRole(MoveSizes moves, StoreSizes store) {
     this.moves = moves;
     this.store = store;
@@ -43,7 +43,7 @@ public final class DataRole implements NodeRole {
     node.ifPresent(DataNode::stop);
   }
 
-  /** What is running, once started; for invariants and status. */
+  /** The running node, once started; for invariants and status. */
   public Optional<DataNode> node() {
     return node;
   }

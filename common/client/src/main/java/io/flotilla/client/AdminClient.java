@@ -37,9 +37,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The controller's operations. Thread-safe; futures are completed on the client's loop.
  *
- * <p>Questions are repeated at other nodes until the deadline, also while one is silent. A change
- * is repeated only while nobody can have received it; each change is idempotent in itself, so a
- * caller who hears UNKNOWN_OUTCOME may ask for it again.
+ * <p>Read-only requests are retried on other nodes until the deadline, also when a node does not
+ * respond. A change is retried only if no node can have received it. Every change is idempotent, so
+ * the caller may repeat it after UNKNOWN_OUTCOME.
  */
 public final class AdminClient {
   private static final String SERVICE = "flotilla.v1.Controller/";
@@ -60,7 +60,7 @@ public final class AdminClient {
     this.inbox = new Inbox<>(seams.loop(), Attempt::start, Attempt::refuse);
   }
 
-  /** Learns of nodes that can be asked. */
+  /** Adds the map's nodes to the endpoints. */
   void learn(ShardMap map) {
     endpoints.learn(map);
   }
@@ -70,12 +70,12 @@ public final class AdminClient {
     inbox.close();
   }
 
-  /** Fails what is pending. */
+  /** Fails all pending operations. */
   void close() {
     List.copyOf(pending.keySet()).forEach(Attempt::close);
   }
 
-  /** Makes groups members of the cluster; shards move to them unless told to hold. */
+  /** Adds groups to the cluster. Shards move to them unless the request sets {@code hold}. */
   public CompletableFuture<ChangeResponse> join(JoinRequest request) {
     return change("Join", request, ChangeResponse::parseFrom);
   }
@@ -86,8 +86,8 @@ public final class AdminClient {
   }
 
   /**
-   * Gives up a group that has lost its majority for good, with all data it owns; {@code reason}
-   * stays in the controller's log.
+   * Abandons a group that has permanently lost its majority, and with it all data that it owns.
+   * {@code reason} is recorded in the controller's log.
    */
   public CompletableFuture<ChangeResponse> abandon(int gid, String reason) {
     return change(
@@ -104,15 +104,12 @@ public final class AdminClient {
         ChangeResponse::parseFrom);
   }
 
-  /** Spreads the shards evenly, or says what would be moved. */
+  /** Spreads the shards evenly. A dry run only returns the planned moves. */
   public CompletableFuture<RebalanceResponse> rebalance(boolean dryRun) {
     return rebalance(RebalanceRequest.newBuilder().setDryRun(dryRun).build());
   }
 
-  /**
-   * Moves shards away from groups that clients ask for more than for others, or says which it would
-   * be.
-   */
+  /** Moves shards from busy groups to less busy ones. A dry run only returns the planned moves. */
   public CompletableFuture<RebalanceResponse> rebalanceByLoad(boolean dryRun) {
     return rebalance(RebalanceRequest.newBuilder().setDryRun(dryRun).setByLoad(true).build());
   }
@@ -123,13 +120,13 @@ public final class AdminClient {
         : change("Rebalance", request, RebalanceResponse::parseFrom);
   }
 
-  /** Gives up a move that is not committed. */
+  /** Aborts a move that is not yet committed. */
   public CompletableFuture<ChangeResponse> cancel(long move) {
     return change(
         "Cancel", CancelRequest.newBuilder().setMove(move).build(), ChangeResponse::parseFrom);
   }
 
-  /** Keeps a shard where it is whatever is rebalanced. */
+  /** Excludes a shard from rebalancing. */
   public CompletableFuture<ChangeResponse> pin(int shard) {
     return change(
         "Pin", PinRequest.newBuilder().setShard(shard).build(), ChangeResponse::parseFrom);
@@ -142,8 +139,8 @@ public final class AdminClient {
   }
 
   /**
-   * Lets the replica of group {@code gid} on node {@code from} give way to a new one on node {@code
-   * to}. {@link #moves} tells how far it is; it can be cancelled like a move.
+   * Replaces the replica of group {@code gid} on node {@code from} with a new one on node {@code
+   * to}. {@link #moves} shows the progress. A replacement can be cancelled like a move.
    */
   public CompletableFuture<ChangeResponse> replace(int gid, int from, int to) {
     return change(
@@ -152,12 +149,14 @@ public final class AdminClient {
         ChangeResponse::parseFrom);
   }
 
-  /** Lets all replicas of {@code node} go to other nodes and keeps new ones off it. */
+  /** Moves all replicas of {@code node} to other nodes and keeps new ones off it. */
   public CompletableFuture<ChangeResponse> drain(int node) {
     return drain(node, false);
   }
 
-  /** Lets a drained node hold replicas again; none comes back by itself. */
+  /**
+   * Lets a drained node hold replicas again. Its former replicas do not move back automatically.
+   */
   public CompletableFuture<ChangeResponse> undrain(int node) {
     return drain(node, true);
   }
@@ -170,8 +169,8 @@ public final class AdminClient {
   }
 
   /**
-   * Makes {@code node} lead group {@code gid}; 0 is the controller's own. The answer names who
-   * leads; that may be another node if an election came between.
+   * Transfers the leadership of group {@code gid} to {@code node}; group 0 is the controller. The
+   * response names the current leader, which may be another node if an election intervened.
    */
   public CompletableFuture<TransferLeaderResponse> transferLeader(int gid, int node) {
     return change(
@@ -180,7 +179,10 @@ public final class AdminClient {
         TransferLeaderResponse::parseFrom);
   }
 
-  /** One version of the map; -1 or too high: the latest; 0: the empty map. */
+  /**
+   * Returns one version of the map. Version -1, or one above the latest, selects the latest;
+   * version 0 is the empty map.
+   */
   public CompletableFuture<ShardMap> query(long version) {
     return question(
         "Query",
@@ -188,7 +190,7 @@ public final class AdminClient {
         answer -> ShardMaps.decode(QueryResponse.parseFrom(answer).getMap()));
   }
 
-  /** Moves under way, and the newest finished ones if asked for. */
+  /** Returns the moves in progress and, if {@code finished} is set, the latest finished ones. */
   public CompletableFuture<MovesResponse> moves(boolean finished) {
     return question(
         "Moves", MovesRequest.newBuilder().setFinished(finished).build(), MovesResponse::parseFrom);
@@ -225,12 +227,12 @@ public final class AdminClient {
     return attempt.future;
   }
 
-  /** What the bytes of an answer mean. */
+  /** Parses a response. */
   private interface Answer<T> {
     T parse(ByteString answer) throws InvalidProtocolBufferException;
   }
 
-  /** One operation at one node after the other. Owned by the loop. */
+  /** One operation, tried on one node after another. Owned by the loop. */
   private final class Attempt<T> implements RpcReply {
     private final String method;
     private final ByteString request;
@@ -239,7 +241,7 @@ public final class AdminClient {
     private final long deadline;
     private final CompletableFuture<T> future = seams.loop().newFuture();
 
-    /** Why the last node that said anything could not serve; what nobody said tells nothing. */
+    /** The last explicit refusal by a node. It explains more than a timeout does. */
     private Optional<RpcFailure> refusal = Optional.empty();
 
     private int failures;
@@ -259,7 +261,7 @@ public final class AdminClient {
       send();
     }
 
-    /** It never starts: nothing was sent. */
+    /** Fails the operation before anything is sent. */
     void refuse() {
       future.completeExceptionally(Calls.closed());
     }
@@ -325,7 +327,7 @@ public final class AdminClient {
           if (isQuestion) {
             retry();
           } else {
-            // Whoever said nothing may be off for long: the next change asks somebody else.
+            // The node may stay down, so the next change must start with another one.
             endpoints.next();
             fail(Code.UNKNOWN_OUTCOME, failure.message());
           }

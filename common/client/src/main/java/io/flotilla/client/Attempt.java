@@ -4,15 +4,15 @@ import io.flotilla.client.ShardRouter.Route;
 import io.flotilla.v1.Operation;
 
 /**
- * One try of a call at one node. Falls due when it is time to ask whether its answer is still to be
- * waited for; one that comes later counts too, if the call has not ended. Owned by the loop.
+ * One try of a call on one node. When it falls due, the client decides whether to keep waiting for
+ * it. A late response still counts while the call is pending. Owned by the loop.
  */
 final class Attempt extends DueHeap.Entry {
-  /** How far it got. */
+  /** The progress of an attempt. */
   enum State {
-    /** Waits for its stream: nothing of it has left. */
+    /** Waiting for its stream; nothing was sent. */
     QUEUED,
-    /** Taken back while queued: it never leaves. */
+    /** Withdrawn while queued; it will never be sent. */
     WITHDRAWN,
     /** Given to the stream; only its answer can tell whether it was executed. */
     SENT
@@ -36,7 +36,7 @@ final class Attempt extends DueHeap.Entry {
     this.lane = stream.lane(route.gid(), call);
   }
 
-  /** Whether it goes to its node by way of another. */
+  /** Whether another node forwards this attempt. */
   boolean isForwarded() {
     return !stream.address.equals(route.node().client());
   }
@@ -49,12 +49,12 @@ final class Attempt extends DueHeap.Entry {
     return state == State.SENT;
   }
 
-  /** Its node has done what it asks for. */
+  /** Records that the node has executed this attempt. */
   void done(long nowNanos) {
     lane.answered(sentNanos, nowNanos);
   }
 
-  /** Whether its node only has much to do, and will come to it in its turn. */
+  /** Whether the node is merely busy and is expected to reach this attempt. */
   boolean isOnItsWay(long nowNanos) {
     return stream.isHeard(nowNanos)
         && (isQueued() ? lane.isMoving(nowNanos) : lane.isComingTo(sentNanos, nowNanos));
@@ -64,7 +64,10 @@ final class Attempt extends DueHeap.Entry {
     state = State.WITHDRAWN;
   }
 
-  /** On its way now: the message, with the time that is left and the newest mark of the session. */
+  /**
+   * Marks the attempt as sent. Returns its message, with the remaining time and the session's
+   * current {@code firstIncomplete}.
+   */
   Operation sent(long nowNanos) {
     state = State.SENT;
     sentNanos = nowNanos;

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Attempts by their number, without boxing: open addressing with linear probing. Owned by the loop.
+ * Attempts by id, without boxing: open addressing with linear probing. Owned by the loop.
  *
- * <p>Numbers grow by one, so the number itself is as good as a hash: what is under way at one time
- * lies side by side.
+ * <p>Ids are consecutive, so the id serves as the hash and concurrent attempts get adjacent slots.
  */
 final class AttemptTable {
   private static final int SLOTS_MIN = 64;
@@ -32,7 +31,7 @@ final class AttemptTable {
     size++;
   }
 
-  /** Takes out the attempt of this number, if it is in. */
+  /** Removes the attempt with this id, if present. */
   Optional<Attempt> remove(long id) {
     int at = find(id);
     Attempt found = slots[at];
@@ -44,7 +43,7 @@ final class AttemptTable {
     return Optional.of(found);
   }
 
-  /** Takes out all, by ascending number. */
+  /** Removes all attempts and returns them by ascending id. */
   List<Attempt> removeAll() {
     List<Attempt> all = new ArrayList<>(size);
     for (Attempt attempt : slots) {
@@ -67,7 +66,7 @@ final class AttemptTable {
     return at;
   }
 
-  /** Frees a slot, moving up those that were pushed past it: no marker of the removed stays. */
+  /** Frees a slot and shifts displaced entries back, so no tombstone is needed. */
   private void close(int freed) {
     int gap = freed;
     int at = gap;

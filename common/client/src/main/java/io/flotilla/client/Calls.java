@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Every call between submission and final answer: sends attempts, reads refusals, tries again until
- * the deadline. Owned by the loop.
+ * Tracks every call from submission to completion: sends attempts, interprets refusals and retries
+ * until the deadline. Owned by the loop.
  *
- * <p>A call waits for at most one attempt. One that takes too long is given up, not cancelled: the
- * next carries the same operation id, so both together have one effect, and whichever is answered
- * first answers the call. A node that has much to do is left to do it: asked again, it would have
- * more, and soon do nothing but what nobody waits for.
+ * <p>A call waits for at most one attempt. An attempt that times out is given up but not cancelled.
+ * The next one carries the same operation id, so they take effect once, and the first response
+ * completes the call. Attempts on a node that is merely busy are not retried: retries would
+ * multiply the load just when it is too high.
  */
 final class Calls {
   private static final long SWEEP_NANOS = 20_000_000;
   private static final long ATTEMPT_NANOS = 1_000_000_000;
 
-  /** Between two looks at whether an attempt that takes long is on its way. */
+  /** Interval between checks of a slow attempt. */
   private static final long LOOK_NANOS = 250_000_000;
 
   private final EventLoop loop;
@@ -55,7 +55,7 @@ final class Calls {
     sessions.onOpened(this::resume);
   }
 
-  /** Works by a newer map from now on. */
+  /** Switches to a newer map. */
   void take(ShardMap map) {
     router.update(map);
     sessions.learn(map);
@@ -63,7 +63,7 @@ final class Calls {
     resume();
   }
 
-  /** Another cluster is at our addresses: what was learned of the last one means nothing now. */
+  /** Discards all cached state, because a different cluster now answers at the endpoints. */
   void forgetCluster() {
     router.forget();
     sessions.forget();
@@ -72,7 +72,8 @@ final class Calls {
         fail(call, call.given("another cluster has taken the place of the one that was asked"));
       } else {
         call.forgetName();
-        // It was addressed to the last cluster, and would leave without a name.
+        // A queued attempt would be sent without an operation id, so a retry could execute it
+        // twice.
         call.queued().ifPresent(this::giveUp);
       }
     }
@@ -88,14 +89,14 @@ final class Calls {
     }
   }
 
-  /** Nobody waits for {@code call} any more, and it hears nothing. */
+  /** Drops {@code call} without completing it. */
   void cancel(PendingCall call) {
     if (!call.isDone()) {
       finish(call);
     }
   }
 
-  /** What a call hears that comes after the client was closed. */
+  /** The failure of a call made after the client was closed. */
   static FlotillaException closed() {
     return new FlotillaException(Code.UNAVAILABLE, "the client is closed; nothing was changed");
   }
@@ -130,8 +131,8 @@ final class Calls {
     Optional<Route> route =
         call.isForAnybody() ? router.anywhere(call.shard()) : router.route(call.shard());
     if (route.isEmpty()) {
-      // The next map resumes it, or the sweep; its own timer would never back off, for a call that
-      // is never sent counts no attempts.
+      // The next map or sweep resumes the call. A retry timer would never back off, because an
+      // unsent call counts no attempts.
       watch.refresh();
       waiting.add(call);
     } else {
@@ -139,7 +140,7 @@ final class Calls {
     }
   }
 
-  /** Whether the mutation has a name, giving it one if a session is open. */
+  /** Whether the mutation has an operation id. Assigns one if a session is open. */
   private boolean isNamed(PendingCall call, long now) {
     if (call.name().isPresent()) {
       return true;
@@ -170,7 +171,7 @@ final class Calls {
     if (call.isDone()) {
       return;
     }
-    // Request and result of one kind have the same number.
+    // A request and its result have the same field number.
     if (outcome.getResultCase().getNumber() == call.request.getRequestCase().getNumber()) {
       if (!attempt.isGivenUp() && !call.isForAnybody()) {
         router.leads(attempt.route.gid(), attempt.route.node().node());
@@ -183,20 +184,20 @@ final class Calls {
   }
 
   /**
-   * All but "unknown" promise that this attempt had no effect. Who has been given up only adds to
-   * what is known of the call: another attempt is on its way already.
+   * Every refusal except UNKNOWN guarantees that this attempt had no effect. The refusal of a
+   * given-up attempt causes no retry, because another attempt is already in flight.
    */
   private void refused(Attempt attempt, Refusal refusal) {
     PendingCall call = attempt.call;
     switch (refusal.getCode()) {
       case UNKNOWN, CODE_UNSPECIFIED, UNRECOGNIZED -> call.unanswered();
       case STALE -> {
-        // Only said to calls that have ended, so who hears it cannot know what became of this one.
+        // STALE means that the operation's record may be pruned, so its outcome is unknown.
         call.unanswered();
         fail(call, call.given("the cluster has closed the book on it"));
       }
       case INVALID_ARGUMENT ->
-          // Decided from the operation alone, or recorded under its id: it holds for every attempt.
+          // This depends only on the operation, or is recorded under its id, so retries get it too.
           fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));
       default -> {}
     }
@@ -212,7 +213,7 @@ final class Calls {
         int gid = attempt.route.gid();
         boolean isHinted = router.notLeader(gid, attempt.route.node().node(), refusal.getLeader());
         if (!isHinted) {
-          // A node without the group says so too: the group may be gone, and our map old.
+          // A node without the group responds the same way, so the map may be out of date.
           watch.refresh();
         }
         retry(call, isHinted);
@@ -230,6 +231,7 @@ final class Calls {
         retryLater(call);
       }
       case UNAVAILABLE -> {
+        // The node may have no map yet, while the other replicas can serve.
         router.unreachable(attempt.route.gid(), attempt.route.node().node());
         retryLater(call);
       }
@@ -238,8 +240,8 @@ final class Calls {
   }
 
   /**
-   * If every attempt was refused, the call has not happened and gets a new name. Otherwise one may
-   * have been executed before its session's rows went, and nobody can tell any more.
+   * If every attempt was refused, the call had no effect and gets a new operation id. Otherwise an
+   * attempt may have been executed before the session expired, and the outcome is unknown.
    */
   private void sessionExpired(PendingCall call) {
     call.name().ifPresent(name -> sessions.expired(name.session()));
@@ -316,7 +318,7 @@ final class Calls {
     }
   }
 
-  /** Ends calls whose time is up and gives up attempts that nobody answers. */
+  /** Fails calls past their deadline and gives up attempts that timed out. */
   private void sweep() {
     isSweeping = false;
     long now = loop.nanoTime();
@@ -336,11 +338,11 @@ final class Calls {
     sweepLater();
   }
 
-  /** Took too long. If it is still queued it never leaves; else its answer may still come. */
+  /** Gives up an attempt. A queued one is never sent; a sent one may still get a response. */
   private void giveUp(Attempt attempt) {
     awaited.remove(attempt);
     if (attempt.call.isScan() && attempt.call.isRepetition(attempt)) {
-      // The first scan at a node goes on, or a slow page would never arrive. Copies only add load.
+      // Keep a node's first scan, or a slow page would never arrive. Duplicates only add load.
       attempt.stream.forget(attempt);
       attempt.call.over(attempt);
     } else if (attempt.stream.withdraw(attempt)) {
@@ -366,7 +368,7 @@ final class Calls {
     retry(attempt.call, attempt.call.attempts() == 1);
   }
 
-  /** What the streams tell. Attempts of calls that have ended are in none of them. */
+  /** Handles stream events. Streams hold no attempts of completed calls. */
   private final class StreamEvents implements NodeStream.Listener {
     @Override
     public void onOutcome(Attempt attempt, Outcome outcome) {

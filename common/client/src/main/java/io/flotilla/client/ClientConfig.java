@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a client behaves; defaults in one place.
+ * The settings of a client.
  *
  * @param endpoints client addresses, {@code host:port}, of any nodes of the cluster
- * @param deadline how long a call may take in all, retries included: above 0, at most 1 h
- * @param maxPending calls without an answer at one time; beyond it a call fails with BUSY at once
+ * @param deadline the total time a call may take, including retries: above 0, at most 1 h
+ * @param maxPending the maximum number of calls in flight; further calls fail immediately with BUSY
  */
 public record ClientConfig(List<String> endpoints, Duration deadline, int maxPending) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
@@ -29,12 +29,12 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     }
   }
 
-  /** The defaults. */
+  /** The default settings: a deadline of 10 s and 65,536 pending calls. */
   public static ClientConfig of(List<String> endpoints) {
     return new ClientConfig(endpoints, DEADLINE_DEFAULT, PENDING_DEFAULT);
   }
 
-  /** The same with another deadline. */
+  /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
     return new ClientConfig(endpoints, changed, maxPending);
   }

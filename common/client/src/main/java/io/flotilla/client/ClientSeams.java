@@ -5,10 +5,10 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.random.RandomGenerator;
 
 /**
- * The world as one client sees it.
+ * The loop, network and randomness that a client uses.
  *
- * @param loop owns everything mutable of the client
+ * @param loop owns all mutable state of the client
  * @param rpc reaches the nodes
- * @param random spreads retries
+ * @param random adds jitter to retries
  */
 public record ClientSeams(EventLoop loop, Rpc rpc, RandomGenerator random) {}

@@ -5,17 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What falls due, earliest first. An entry knows its place, so one that is over early leaves at
- * once and nothing of it is kept until its time. Owned by the loop.
+ * A min-heap by due time. Each entry knows its position, so it can be removed and freed before it
+ * is due. Owned by the loop.
  *
- * <p>Logarithmic at worst; adding in order of time, which is how calls come, is one step.
+ * <p>Operations take logarithmic time at worst. Adding in time order, as calls do, takes constant
+ * time.
  */
 final class DueHeap<T extends DueHeap.Entry> {
   private static final int ABSENT = -1;
 
   private final ArrayList<T> heap = new ArrayList<>();
 
-  /** Something with a time; in one heap at most. */
+  /** An item with a due time; in at most one heap. */
   abstract static class Entry {
     private long dueNanos;
     private int at = ABSENT;
@@ -28,7 +29,7 @@ final class DueHeap<T extends DueHeap.Entry> {
       return dueNanos;
     }
 
-    /** Whether its time has come; by difference, because the clock's origin is arbitrary. */
+    /** Compares by difference, because the clock's origin is arbitrary. */
     final boolean isDue(long nowNanos) {
       return dueNanos - nowNanos <= 0;
     }
@@ -58,7 +59,7 @@ final class DueHeap<T extends DueHeap.Entry> {
     rise(entry, heap.size() - 1);
   }
 
-  /** Gives {@code entry}, which must be in, another time. */
+  /** Changes the due time of {@code entry}, which must be in the heap. */
   void postpone(T entry, long dueNanos) {
     Check.that(place(entry) != ABSENT, "postponed what is not in");
     remove(entry);
@@ -66,7 +67,7 @@ final class DueHeap<T extends DueHeap.Entry> {
     add(entry);
   }
 
-  /** Takes {@code entry} out if it is in. */
+  /** Removes {@code entry} if present. */
   void remove(T entry) {
     int gap = place(entry);
     if (gap == ABSENT) {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The nodes to ask about anything that any node can answer: those configured first, then those the
- * map names. Owned by the loop.
+ * The nodes to try for requests that any node can serve: first the configured ones, then those in
+ * the map. Owned by the loop.
  */
 final class Endpoints {
   private static final int TIMEOUT_FACTOR_MAX = 4;
@@ -23,7 +23,7 @@ final class Endpoints {
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
 
-  /** Begins anywhere: else every client of a cluster would ask the node that is named first. */
+  /** Starts at a random node, so that not all clients use the first one listed. */
   Endpoints(List<String> configured, RandomGenerator random) {
     this.configured = configured;
     this.all = configured;
@@ -38,7 +38,7 @@ final class Endpoints {
     return all.size();
   }
 
-  /** The current one did not answer: the next one's turn. */
+  /** Advances to the next node. */
   void next() {
     current = Math.floorMod(current + 1, all.size());
   }
@@ -48,7 +48,7 @@ final class Endpoints {
     if (reason.code() == RpcFailure.Code.NO_ANSWER) {
       timeoutFactor = Math.min(TIMEOUT_FACTOR_MAX, timeoutFactor + 1);
     }
-    // A node's own refusal explains more than the silence of another.
+    // An explicit refusal explains more than another node's timeout.
     if (isRefusal(reason) || failure.filter(Endpoints::isRefusal).isEmpty()) {
       failure = Optional.of(reason);
     }
@@ -65,7 +65,7 @@ final class Endpoints {
     return timeoutFactor * usualNanos;
   }
 
-  /** Why there is no answer yet, for people. */
+  /** Why there is no response yet, for error messages. */
   String cause() {
     return failure
         .filter(last -> last.code() != RpcFailure.Code.NO_ANSWER)

@@ -23,14 +23,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A client of one cluster: linearizable reads and writes, each write at most once however often it
- * is retried.
+ * A client of one cluster. Reads and writes are linearizable, and each write takes effect at most
+ * once however often the client retries it.
  *
- * <p>Thread-safe; any number of calls in flight, bounded by {@link ClientConfig#maxPending} and by
- * 256 MiB of keys and values; a call beyond the bound fails with BUSY before it returns. Futures
- * are completed on the client's own loop: continuations must not block, and one that waits for
- * another call gets an {@link IllegalStateException}. A call that has no answer completes with a
- * {@link FlotillaException} that says what may be concluded.
+ * <p>Thread-safe. Calls in flight are limited by {@link ClientConfig#maxPending} and to 256 MiB of
+ * keys and values; beyond that, a call returns a future that has already failed with BUSY. Futures
+ * are completed on the client's own thread, so continuations must not block. A continuation that
+ * waits for another call gets an {@link IllegalStateException}. A failed call completes with a
+ * {@link FlotillaException}, whose code says whether the call may have taken effect.
  */
 public final class FlotillaClient implements AutoCloseable {
   private static final long PENDING_BYTES_MAX = 256L << 20;
@@ -74,12 +74,12 @@ public final class FlotillaClient implements AutoCloseable {
     seams.loop().execute(watch::start);
   }
 
-  /** Connects to the cluster that has these nodes, {@code host:port} of their client ports. */
+  /** Connects to a cluster, given the client addresses ({@code host:port}) of some of its nodes. */
   public static FlotillaClient connect(String... endpoints) {
     return connect(ClientConfig.of(List.of(endpoints)));
   }
 
-  /** Connects with a configuration; returns at once, calls wait for the cluster. */
+  /** Connects with the given settings. Returns immediately; calls wait for the cluster. */
   public static FlotillaClient connect(ClientConfig config) {
     AtomicReference<Runnable> onBroken = new AtomicReference<>();
     NetworkLoop loop =
@@ -106,17 +106,17 @@ public final class FlotillaClient implements AutoCloseable {
     return client;
   }
 
-  /** A client over given seams, as the simulator runs it; the seams stay the caller's. */
+  /** Creates a client on the given seams, as the simulator does. The caller still owns them. */
   public static FlotillaClient over(ClientSeams seams, ClientConfig config) {
     return new FlotillaClient(seams, config, () -> {});
   }
 
-  /** The value of {@code key}, linearizable. */
+  /** Reads {@code key} linearizably. The result is empty if the key is absent. */
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
     return get(key, ReadLevel.LINEARIZABLE);
   }
 
-  /** The value of {@code key}, as new as {@code level} asks for. */
+  /** Reads {@code key} at the given consistency level. */
   public CompletableFuture<Optional<ByteString>> get(ByteString key, ReadLevel level) {
     return call(
         () -> Requests.get(key, level),
@@ -142,17 +142,20 @@ public final class FlotillaClient implements AutoCloseable {
     return call(() -> Requests.put(key, value), key, value.size(), done -> null);
   }
 
-  /** Adds {@code value} at the end of the present value; an absent key counts as empty. */
+  /** Appends {@code value} to the current value. An absent key counts as empty. */
   public CompletableFuture<Void> append(ByteString key, ByteString value) {
     return call(() -> Requests.append(key, value), key, value.size(), done -> null);
   }
 
-  /** Removes {@code key}; whether it was there. */
+  /** Removes {@code key}. The result says whether it existed. */
   public CompletableFuture<Boolean> delete(ByteString key) {
     return call(() -> Requests.delete(key), key, 0, outcome -> outcome.getDelete().getExisted());
   }
 
-  /** Sets {@code key} if its value is {@code expected} (empty: absent); whether it was. */
+  /**
+   * Sets {@code key} if its value is {@code expected}; an empty optional means that the key must be
+   * absent. The result says whether the key was set.
+   */
   public CompletableFuture<Boolean> compareAndSet(
       ByteString key, Optional<ByteString> expected, ByteString value) {
     return call(
@@ -172,13 +175,14 @@ public final class FlotillaClient implements AutoCloseable {
   }
 
   /**
-   * The keys that start with {@code prefix}, in order of unsigned bytes over all shards.
+   * Reads a page of the keys that start with {@code prefix}, in unsigned byte order across all
+   * shards.
    *
-   * <p>Each shard is read linearizably; there is no snapshot over shards. Shards may move between
-   * pages. Cancelling the future ends the scan on the servers too.
+   * <p>Each shard is read linearizably, but there is no snapshot across shards. Shards may move
+   * between pages. Cancelling the future also stops the scan on the servers.
    *
-   * @param limit rows of a page, 1 to 10,000
-   * @param token {@link ScanPage#next} of the page before; empty for the first
+   * @param limit the maximum number of rows, 1 to 10,000
+   * @param token {@link ScanPage#next} of the previous page; empty for the first page
    */
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
@@ -232,12 +236,12 @@ public final class FlotillaClient implements AutoCloseable {
     return admin;
   }
 
-  /** What can be asked of the replicas of groups themselves. */
+  /** Maintenance calls that go directly to the replicas of a group. */
   public ReplicaClient replicas() {
     return replicas;
   }
 
-  /** Fails what is pending, and every call from now on, and disconnects. Twice is harmless. */
+  /** Fails all pending and future calls, and disconnects. Idempotent. */
   @Override
   public void close() {
     refuse();
@@ -266,7 +270,7 @@ public final class FlotillaClient implements AutoCloseable {
     onClosed.run();
   }
 
-  /** The loop has ended by itself: nobody may wait for what it can no longer do. */
+  /** Fails all calls after the loop has died, so that no caller waits forever. */
   private void abandon() {
     refuse();
     disconnect();
@@ -328,7 +332,7 @@ public final class FlotillaClient implements AutoCloseable {
         "a continuation blocks the client's thread; the call may still take effect");
   }
 
-  /** A broken invariant of the client's own: pending calls fail, the message says why. */
+  /** Logs a broken invariant that has stopped the client. */
   private static void broken(Throwable failure) {
     System.getLogger(FlotillaClient.class.getName())
         .log(System.Logger.Level.ERROR, "the client has stopped", failure);
@@ -344,7 +348,7 @@ public final class FlotillaClient implements AutoCloseable {
     return new PutResult(response.getStored(), response.getVersion());
   }
 
-  /** Completes a future with what an outcome means to the caller. */
+  /** Converts an outcome to the caller's result and completes the future. */
   private record FutureCompletion<T>(
       CompletableFuture<T> future, Function<Outcome, T> result, Room room, int bytes)
       implements PendingCall.Completion {

@@ -1,32 +1,32 @@
 package io.flotilla.client;
 
-/** Why a call has no answer. Immutable; any thread. */
+/** The failure of a call. Immutable and thread-safe. */
 public final class FlotillaException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** What the caller may conclude. */
+  /** Why a call failed, and whether it may have taken effect. */
   public enum Code {
     /** The arguments are outside the limits; nothing happened. */
     INVALID_ARGUMENT,
-    /** Not reached within the deadline; it never took effect and never will. */
+    /** The call was not served before its deadline. It has not taken effect and never will. */
     UNAVAILABLE,
-    /** Sent, and not answered within the deadline: it may or may not have taken effect. */
+    /** The call was sent but not answered before its deadline. It may or may not take effect. */
     UNKNOWN_OUTCOME,
-    /** The client was away for longer than its session lives; it never took effect. */
+    /** The client's session has expired. The call did not take effect. */
     SESSION_EXPIRED,
-    /** Over a bound of the cluster or of this client, also after retries; it never took effect. */
+    /** A limit of the cluster or of this client was reached. The call did not take effect. */
     BUSY
   }
 
   private final Code code;
 
-  /** For clients of other kinds, and for fakes of this one in tests. */
+  /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
     super(message);
     this.code = code;
   }
 
-  /** What the caller may conclude. */
+  /** Why the call failed, and whether it may have taken effect. */
   public Code code() {
     return code;
   }

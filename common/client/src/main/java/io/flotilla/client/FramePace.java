@@ -1,17 +1,17 @@
 package io.flotilla.client;
 
 /**
- * Tells when what has gathered for a node is worth a frame: once the node has begun to answer the
- * last one, or as much has gathered as left with it. Owned by the loop.
+ * Decides when to send a node's queued operations as a frame: once the node has started to answer
+ * the previous frame, or the queue is as large as that frame. Owned by the loop.
  *
- * <p>Without this the answers of one node start operations on all, in frames that get smaller and
- * smaller, until the servers spend more on frames than on what is in them. It is Nagle's algorithm
- * (RFC 896) for operations: who has one under way at a time never waits.
+ * <p>Without pacing, one node's responses trigger operations on all nodes, in ever smaller frames,
+ * until servers spend more time on frames than on operations. This is Nagle's algorithm (RFC 896)
+ * for operations. A caller with one operation in flight never waits.
  */
 final class FramePace {
   /**
-   * A shard on its way to another group answers late, and so does a group without a leader: if all
-   * of a frame is for such, others do not wait for it.
+   * The longest wait. A frame may hold only operations for a moving shard or a leaderless group,
+   * which answer late and must not block others.
    */
   static final long WAIT_NANOS = 5_000_000;
 
@@ -20,14 +20,14 @@ final class FramePace {
   private int operations;
   private boolean isAnswered = true;
 
-  /** How long {@code gathered} operations still wait unless something happens; 0 if no longer. */
+  /** How much longer {@code gathered} operations wait at most; 0 to send them now. */
   long waitNanos(int gathered, long nowNanos) {
     return isAnswered || gathered >= operations
         ? 0
         : Math.max(0, lastNanos + WAIT_NANOS - nowNanos);
   }
 
-  /** A frame leaves, with so many operations from this attempt on. */
+  /** Records a frame of {@code count} operations that starts with {@code attempt}. */
   void sent(long attempt, int count, long nowNanos) {
     lastNanos = nowNanos;
     firstAttempt = attempt;

@@ -4,14 +4,13 @@ import io.flotilla.base.shard.NodeAddress;
 import java.util.SortedMap;
 
 /**
- * What a group holds at one position of its log, kept by one of its nodes for as long as it is
- * read.
+ * A group's data at one log position. One of its nodes keeps the data while it is being read.
  *
- * @param id names it
- * @param keeper the node
- * @param term of the last entry it contains
- * @param index of that entry
- * @param rows how many rows each shard has that the group served then
+ * @param id identifies the backup
+ * @param keeper the node that keeps it
+ * @param term the term of the last entry included
+ * @param index the index of that entry
+ * @param rows the row count of each shard that the group served at that position
  */
 public record GroupBackup(
     long id, NodeAddress keeper, long term, long index, SortedMap<Integer, Long> rows) {}

@@ -6,15 +6,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * What other threads hand to the loop. Each item is either begun there or refused, never both and
- * never neither, also if the client is closed or its loop breaks meanwhile: whoever takes the item
- * out decides, and whoever adds one looks whether it is closed after that.
+ * Passes items from other threads to the loop. Each item is either started or refused, exactly
+ * once, even if the client is closed or its loop dies concurrently: the thread that dequeues an
+ * item decides, and a producer checks for closing after it has enqueued.
  *
- * <p>Any thread may add and close; items are begun on the loop. Its length is bounded by those who
- * add.
+ * <p>Any thread may add and close; items start on the loop. Producers bound the queue's length.
  */
 final class Inbox<T> {
-  /** Items begun in one turn of the loop: whoever submits without end must not own it. */
+  /** Items started per loop turn, so that a fast producer cannot monopolize the loop. */
   private static final int TURN_MAX = 1_024;
 
   private final EventLoop loop;
@@ -30,7 +29,7 @@ final class Inbox<T> {
     this.refuse = refuse;
   }
 
-  /** One hand-over to the loop takes everything that was added meanwhile. */
+  /** Adds an item. One loop task drains all items added before it runs. */
   void add(T item) {
     items.add(item);
     drainLater();
@@ -40,7 +39,7 @@ final class Inbox<T> {
     }
   }
 
-  /** Whatever is not begun by now never will be. */
+  /** Refuses all items that have not started. */
   void close() {
     isClosed = true;
     refuseAll();

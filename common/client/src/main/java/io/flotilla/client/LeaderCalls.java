@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Questions to the leader of a group, whoever that is, asked until one is answered or patience
- * ends. Only for what may be heard twice. Owned by the loop.
+ * Retries a request until a group's leader responds or the timeout expires. Only for idempotent
+ * requests. Owned by the loop.
  */
 final class LeaderCalls {
   private final ClientSeams seams;
@@ -30,7 +30,10 @@ final class LeaderCalls {
     this.patienceNanos = patienceNanos;
   }
 
-  /** {@code then} hears the answer, unless {@code whole} is over by then; no answer ends it. */
+  /**
+   * Passes the response to {@code then}, unless {@code whole} is done. A timeout fails {@code
+   * whole}.
+   */
   <T> void ask(
       CompletableFuture<?> whole,
       GroupMembers group,
@@ -50,7 +53,7 @@ final class LeaderCalls {
     private final Consumer<T> then;
     private final long endNanos = seams.loop().nanoTime() + patienceNanos;
 
-    /** Of the present round through the members, as the end of a message. */
+    /** The failures in the current round through the members, as a message suffix. */
     private final StringBuilder causes = new StringBuilder();
 
     private int failures;

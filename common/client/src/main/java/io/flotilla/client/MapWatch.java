@@ -11,19 +11,20 @@ import io.flotilla.v1.WatchRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Keeps the map current by one long poll after the other, at one node at a time. Owned by the loop.
- */
+/** Keeps the map current by long-polling one node at a time. Owned by the loop. */
 public final class MapWatch {
   private static final String QUERY = "flotilla.v1.Controller/Query";
   private static final String WATCH = "flotilla.v1.Controller/WatchAfter";
 
-  /** Nodes hold a poll for 5 s at most; waiting much longer only helps an answer that got lost. */
+  /**
+   * Nodes hold a poll for at most 5 s. With a much longer timeout, a lost response would leave the
+   * map stale for that long.
+   */
   private static final long POLL_NANOS = 7_000_000_000L;
 
   private static final long QUERY_NANOS = 1_000_000_000L;
 
-  /** Between two refreshes: a thousand refusals at once are one question. */
+  /** Minimum interval between refreshes, so that a burst of refusals causes one request. */
   private static final long PAUSE_NANOS = 10_000_000;
 
   private final ClientSeams seams;
@@ -50,17 +51,17 @@ public final class MapWatch {
     this.backoff = new Backoff(seams.random());
   }
 
-  /** A watch of its own, for a node of {@code cluster} that follows the map of no other. */
+  /** Creates a standalone watch for a node. It accepts only maps of {@code cluster}. */
   public static MapWatch at(ClientSeams seams, ClientConfig config, String cluster) {
     return new MapWatch(seams, new Endpoints(config.endpoints(), seams.random()), cluster);
   }
 
-  /** Sets who hears of each newer map, on the loop. */
+  /** Sets the listener for newer maps. It runs on the loop. */
   public void onMap(Consumer<ShardMap> listener) {
     onMap = listener;
   }
 
-  /** Sets who hears that another cluster answers now, before its first map. */
+  /** Sets the listener that runs when a different cluster responds, before its first map. */
   void onSuccessor(Runnable listener) {
     onSuccessor = listener;
   }
@@ -75,7 +76,7 @@ public final class MapWatch {
     isClosed = true;
   }
 
-  /** Something looked out of date: asks for the latest map now, beside the long poll. */
+  /** Requests the latest map now, in addition to the long poll. */
   public void refresh() {
     if (!isQuerying && !isClosed) {
       isQuerying = true;
@@ -84,7 +85,7 @@ public final class MapWatch {
     }
   }
 
-  /** Why there is no map yet, for people. */
+  /** Why there is no map yet, for error messages. */
   String cause() {
     return endpoints.cause();
   }
@@ -104,8 +105,8 @@ public final class MapWatch {
       ByteString latest = QueryRequest.newBuilder().setVersion(-1).build().toByteString();
       ask(QUERY, latest, endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     } else {
-      // Only the controller's leader knows the latest map. If there is none, any map will do:
-      // data is served all the same, and whoever serves it corrects what is old.
+      // Only the controller's leader knows the latest map. Without a leader any node's map will do:
+      // groups still serve data, and their refusals correct stale entries.
       ask(WATCH, after(0), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     }
   }
@@ -134,7 +135,7 @@ public final class MapWatch {
       Optional<ShardMap> map =
           response.hasMap()
               ? Optional.of(ShardMaps.decode(response.getMap()))
-              : Optional.empty(); // the poll waited in vain
+              : Optional.empty(); // the poll timed out
       if (!isOfOurCluster(response.getCluster())) {
         endpoints.next();
         return;

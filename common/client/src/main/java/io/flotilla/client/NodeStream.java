@@ -16,22 +16,22 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The batched stream to one node. What gathers leaves as one frame when the stream is ready and
- * {@link FramePace} says that it is time. Owned by the loop.
+ * The batched stream to one node. Queued attempts are sent as one frame when the stream is ready
+ * and {@link FramePace} allows it. Owned by the loop.
  */
 final class NodeStream {
   private static final String BATCH = "flotilla.v1.Kv/Batch";
   private static final int FRAME_BYTES = 1 << 20;
 
-  /** Between two frames of a node that has much to answer. */
+  /** The longest expected gap between two frames from a busy node. */
   private static final long SILENCE_NANOS_MAX = 500_000_000;
 
-  /** What a stream tells its owner, on the loop. */
+  /** Receives stream events, on the loop. */
   interface Listener {
     /** The node answered an attempt, which is forgotten here. */
     void onOutcome(Attempt attempt, Outcome outcome);
 
-    /** The stream is over: attempts that were sent and not answered, and those that never left. */
+    /** The stream has ended, leaving unanswered and unsent attempts. */
     void onOver(List<Attempt> unanswered, List<Attempt> unsent);
   }
 
@@ -92,36 +92,36 @@ final class NodeStream {
     return isOver;
   }
 
-  /** Whether nothing waits to leave or for an answer. */
+  /** Whether no attempt is queued or in flight. */
   boolean isIdle() {
     return queue.isEmpty() && sent.size() == 0;
   }
 
-  /** Whether the node has said anything a short while ago. */
+  /** Whether a frame was received recently. */
   boolean isHeard(long nowNanos) {
     return nowNanos - heardNanos < SILENCE_NANOS_MAX;
   }
 
-  /** What this node is asked for one group: its mutations, its scans, or all else. */
+  /** The lane of a call. Each group has one for mutations, one for scans and one for gets. */
   Lane lane(int gid, PendingCall call) {
     int kind = call.isMutation ? 1 : call.isScan() ? 2 : 0;
     return lanes.computeIfAbsent(3 * gid + kind, ignored -> new Lane(loop.nanoTime()));
   }
 
-  /** Queues an attempt; it leaves at the end of the present turn if it is time for a frame. */
+  /** Queues an attempt. It is sent at the end of this turn if a frame is due. */
   void send(Attempt attempt) {
     queue.add(attempt);
     flushSoon();
   }
 
-  /** Takes {@code attempt} back. Returns whether it had not left and now never will. */
+  /** Withdraws {@code attempt}. Returns true if it was still queued and will never be sent. */
   boolean withdraw(Attempt attempt) {
     if (!attempt.isQueued()) {
       return false;
     }
     attempt.withdrawn();
     withdrawn++;
-    // A node that never takes anything must not gather what was meant for it.
+    // Keeps the queue bounded when a node never accepts frames.
     if (2 * withdrawn > queue.size()) {
       queue.removeIf(queued -> !queued.isQueued());
       withdrawn = 0;
@@ -129,7 +129,7 @@ final class NodeStream {
     return true;
   }
 
-  /** Nobody waits for {@code attempt} any more: it does not leave, or its answer is dropped. */
+  /** Drops {@code attempt}: it is not sent, or its response is ignored. */
   void forget(Attempt attempt) {
     if (!withdraw(attempt) && sent.remove(attempt.id).isPresent() && attempt.call.isScan()) {
       cancelled.add(attempt.id);
@@ -137,7 +137,7 @@ final class NodeStream {
     }
   }
 
-  /** Ends the stream; nothing is told of attempts still in it. */
+  /** Closes the stream without reporting its remaining attempts. */
   void close() {
     isOver = true;
     stream.close();
@@ -148,7 +148,7 @@ final class NodeStream {
     flush();
   }
 
-  /** A node ends a stream as UNAVAILABLE only instead of accepting it. */
+  /** UNAVAILABLE means that the node never accepted the stream. */
   private void closed(RpcFailure reason) {
     boolean isUnsent = reason.code() == RpcFailure.Code.UNSENT;
     if (isUnsent) {
@@ -157,7 +157,7 @@ final class NodeStream {
     over(!isUnsent && reason.code() != RpcFailure.Code.UNAVAILABLE);
   }
 
-  /** What the present turn still adds leaves with the rest. */
+  /** Defers the flush, so that attempts added later in this turn share the frame. */
   private void flushSoon() {
     if (!isFlushQueued) {
       isFlushQueued = true;
@@ -220,7 +220,7 @@ final class NodeStream {
         flushSoon();
       }
     } catch (InvalidProtocolBufferException malformed) {
-      // Who closes hears nothing more, so the end has to be told from here.
+      // A local close triggers no callback, so report the end here.
       stream.close();
       over(true);
     }
@@ -234,7 +234,7 @@ final class NodeStream {
   }
 
   /**
-   * @param mayHaveArrived whether what was given to the stream can have reached the node
+   * @param mayHaveArrived whether sent attempts may have reached the node
    */
   private void over(boolean mayHaveArrived) {
     if (isOver) {

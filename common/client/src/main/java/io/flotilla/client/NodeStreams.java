@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** One stream a node, opened when first needed. Owned by the loop. */
+/** One stream per node, opened on demand. Owned by the loop. */
 final class NodeStreams {
   private final ClientSeams seams;
   private final NodeStream.Listener listener;
@@ -44,7 +44,7 @@ final class NodeStreams {
     }
   }
 
-  /** The failed connections to members of {@code group}, as the end of a message. */
+  /** The failed connections to members of {@code group}, as a message suffix. */
   String failuresOf(GroupMembers group) {
     return group.nodes().stream()
         .flatMap(node -> reachability.failureOf(node.client()).stream())
@@ -52,7 +52,7 @@ final class NodeStreams {
         .collect(Collectors.joining());
   }
 
-  /** The stream to {@code address}, a new one if the last is over. */
+  /** The stream to {@code address}, reopened if it has ended. */
   private NodeStream direct(String address) {
     NodeStream known = streams.get(address);
     if (known != null && !known.isOver()) {
@@ -63,7 +63,7 @@ final class NodeStreams {
     return opened;
   }
 
-  /** Closes what leads to nodes that serve no group any more, once nothing is awaited of them. */
+  /** Closes idle streams to nodes that no longer serve any group. */
   void keepOnly(ShardMap map) {
     TreeSet<String> serving = new TreeSet<>();
     for (GroupMembers group : map.groups().values()) {

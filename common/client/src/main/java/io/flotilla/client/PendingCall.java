@@ -10,12 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One call until its final answer: the request, its name, and what is known of its attempts. Owned
- * by the loop once submitted.
- */
+/** An incomplete call: its request, operation id and attempts. Owned by the loop once submitted. */
 final class PendingCall extends DueHeap.Entry {
-  /** Attempts whose late answers are still listened for; of older ones nothing is ever known. */
+  /** Attempts whose late responses are still accepted. The outcome of older ones stays unknown. */
   static final int OPEN_MAX = 4;
 
   private static final int UNPLACED = -1;
@@ -25,14 +22,14 @@ final class PendingCall extends DueHeap.Entry {
     /** The cluster answered. */
     void answered(Outcome outcome);
 
-    /** There is no answer. */
+    /** The call failed. */
     void failed(FlotillaException failure);
   }
 
-  /** The name of a mutation: which session, which number. */
+  /** The operation id of a mutation: its session and sequence number. */
   record Name(Session session, long seq) {}
 
-  /** The request proper; an attempt fills in the rest when it leaves. */
+  /** The request. Each attempt fills in the routing fields when it is sent. */
   final Operation.Builder request;
 
   final boolean isMutation;
@@ -65,12 +62,12 @@ final class PendingCall extends DueHeap.Entry {
     return request.getGet().getLevel() == GetRequest.Level.STALE;
   }
 
-  /** Whether it may be much to do, so that nobody should do it in vain. */
+  /** Scans can be expensive, so unneeded attempts are cancelled on the server. */
   boolean isScan() {
     return request.hasScan();
   }
 
-  /** The number of shards, which never changes, has become known. */
+  /** Computes the call's shard from the shard count, which never changes. */
   void place(int count) {
     shardCount = count;
     shard = slot / (KeySlot.SLOTS / count);
@@ -94,7 +91,7 @@ final class PendingCall extends DueHeap.Entry {
     name = Optional.of(given);
   }
 
-  /** The operation id of earlier attempts is void; only allowed while all were refused. */
+  /** Discards the operation id. Allowed only if no attempt can have taken effect. */
   void forgetName() {
     Check.that(!mayHaveHappened(), "an operation that may have happened gets a second name");
     endName();
@@ -109,14 +106,14 @@ final class PendingCall extends DueHeap.Entry {
     return isDone;
   }
 
-  /** The final answer is there. Returns the attempts that nobody needs to listen for any more. */
+  /** Marks the call as complete. Returns its open attempts, to be dropped. */
   List<Attempt> done() {
     isDone = true;
     endName();
     return open;
   }
 
-  /** Another attempt begins. Returns those that are too old to be listened for any longer. */
+  /** Adds an attempt. Returns old attempts beyond the limit, to be dropped. */
   List<Attempt> attempted(Attempt attempt) {
     attempts++;
     lastRefusal = Code.UNAVAILABLE;
@@ -133,12 +130,12 @@ final class PendingCall extends DueHeap.Entry {
     return open.stream().anyMatch(other -> other.stream == attempt.stream && other.id < attempt.id);
   }
 
-  /** The attempt of which nothing has left yet, if there is one. */
+  /** The attempt that is still queued, if any. */
   Optional<Attempt> queued() {
     return open.stream().filter(Attempt::isQueued).findFirst();
   }
 
-  /** The attempt was answered, or never left, or its stream broke: no more is to come from it. */
+  /** Removes an attempt that was answered, withdrawn or lost with its stream. */
   void over(Attempt attempt) {
     open.remove(attempt);
   }
@@ -148,7 +145,7 @@ final class PendingCall extends DueHeap.Entry {
     isUnanswered |= isMutation;
   }
 
-  /** What the latest refusal means to the caller if nothing better comes. */
+  /** Sets the code to report if no later attempt does better. */
   void refused(Code code) {
     lastRefusal = code;
   }
@@ -169,16 +166,16 @@ final class PendingCall extends DueHeap.Entry {
   }
 
   /**
-   * What its caller hears when there will be no more attempts. One attempt without an answer makes
-   * the outcome unknown whatever later attempts said.
+   * The failure to report when there will be no more attempts. One unanswered attempt makes the
+   * outcome unknown, regardless of later refusals.
    *
-   * @param why what put an end to it
+   * @param why what ended the call
    */
   FlotillaException given(String why) {
     return given(why, "");
   }
 
-  /** The same, with the {@code cause} that kept it from being served; empty if unknown. */
+  /** Also names the {@code cause} that kept the call from being served; empty if unknown. */
   FlotillaException given(String why, String cause) {
     if (mayHaveHappened()) {
       return new FlotillaException(

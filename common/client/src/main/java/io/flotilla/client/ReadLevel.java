@@ -1,13 +1,12 @@
 package io.flotilla.client;
 
-/** How new the answer to a read must be. */
+/** The consistency level of a read. */
 public enum ReadLevel {
-  /** As new as anything that was written or read before, by anybody. */
+  /** Reflects every write and read that completed before this read began, on any client. */
   LINEARIZABLE,
   /**
-   * What any replica of the key's group holds, without asking the others: once true, but maybe long
-   * ago. Reads spread over all replicas, and go on while a group has no leader; two in a row may go
-   * back in time.
+   * Reads from any one replica, so the value may be arbitrarily old. Such reads spread over all
+   * replicas and work while a group has no leader. A later read may return an older value.
    */
   STALE
 }

@@ -21,24 +21,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What can be asked of the replicas of a group themselves, for those who look after a cluster; the
- * controller is not needed. Thread-safe; futures are completed on the client's loop.
+ * Maintenance calls that go directly to the replicas of a group and need no controller.
+ * Thread-safe; futures are completed on the client's loop.
  */
 public final class ReplicaClient {
   private static final String BACKUP = "flotilla.internal.v1.Backup/";
   private static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
   private static final long STEP_NANOS = 2_000_000_000L;
 
-  /** Writing out a large group takes its time; a node that is gone is noticed without waiting. */
+  /** Checkpointing a large group is slow. A dead node is detected without this timeout. */
   private static final long OPEN_NANOS = 600_000_000_000L;
 
-  /** Hears, on the client's loop, how far a reading is. */
+  /** Receives the progress of a verification, on the client's loop. */
   public interface Progress {
-    /** So many rows were read; all shards below {@code shard} are over. */
+    /** Reports the rows read so far. All shards below {@code shard} are complete. */
     void at(long rows, int shard);
   }
 
-  /** Something that takes several questions. */
+  /** An operation that may take several requests. */
   private record Task(CompletableFuture<?> whole, Runnable start) {}
 
   private final ClientSeams seams;
@@ -62,8 +62,8 @@ public final class ReplicaClient {
   }
 
   /**
-   * Has every replica of {@code group} read all it holds, while it serves; what each has come to,
-   * by node. Takes as long as it takes.
+   * Makes every replica of {@code group} digest all its data while it keeps serving. Returns the
+   * digests in node order. There is no overall deadline.
    */
   public CompletableFuture<List<ReplicaDigest>> verify(GroupMembers group, Progress progress) {
     Verification reading = new Verification(seams, steps, group, progress);
@@ -72,8 +72,8 @@ public final class ReplicaClient {
   }
 
   /**
-   * Has {@code group} write out all it holds now, for reading it page by page. Whatever was
-   * acknowledged before this call is in it.
+   * Makes {@code group} write a checkpoint that can be read page by page. It includes every write
+   * acknowledged before this call.
    */
   public CompletableFuture<GroupBackup> openBackup(GroupMembers group) {
     ByteString request =
@@ -94,8 +94,8 @@ public final class ReplicaClient {
   }
 
   /**
-   * Has one replica of a group without a leader keep all it has, for reading it page by page: also
-   * what was in its log and may not have been acknowledged.
+   * Opens a backup on one replica of a group that has no leader. It includes the replica's whole
+   * log, even entries that may never have been acknowledged.
    */
   public CompletableFuture<GroupBackup> salvage(GroupMembers group, NodeAddress survivor) {
     BackupOpenRequest request =
@@ -115,7 +115,7 @@ public final class ReplicaClient {
                 answer -> salvaged(group, BackupOpenResponse.parseFrom(answer))));
   }
 
-  /** How the replicas of a node stand; fails if the node does not answer soon. */
+  /** Returns the states of a node's replicas. Fails if the node does not respond within 2 s. */
   public CompletableFuture<List<ReplicaState>> replicas(NodeAddress node) {
     return begin(
         whole ->
@@ -141,7 +141,7 @@ public final class ReplicaClient {
                 ReplicaClient::readPage));
   }
 
-  /** Lets it go; one that is forgotten is let go by its node after a minute. */
+  /** Releases a backup. Its node also releases it after a minute without reads. */
   public CompletableFuture<Boolean> closeBackup(GroupBackup backup) {
     BackupCloseRequest request = BackupCloseRequest.newBuilder().setBackup(backup.id()).build();
     return begin(
@@ -155,12 +155,12 @@ public final class ReplicaClient {
                 answer -> true));
   }
 
-  /** From now on every question fails. Any thread, before {@link #close} is queued. */
+  /** Fails all future requests. Any thread, before {@link #close} is queued. */
   void refuse() {
     inbox.close();
   }
 
-  /** Fails what is under way. */
+  /** Fails all pending operations. */
   void close() {
     underWay.forEach(task -> task.whole.completeExceptionally(Calls.closed()));
   }

@@ -3,13 +3,13 @@ package io.flotilla.client;
 import java.util.List;
 
 /**
- * What one replica of a group has read of all it holds.
+ * The digest of all data on one replica.
  *
- * @param node where it is
- * @param isKnown whether it was reached and took part from beginning to end; nothing else is set if
- *     not
- * @param index of the log at which the reading ended
- * @param shards what each shard came to
+ * @param node the replica's node
+ * @param isKnown whether the replica was reached and took part in every step; if not, the remaining
+ *     fields are unset
+ * @param index the log index of the last step
+ * @param shards the digest of each shard
  */
 public record ReplicaDigest(int node, boolean isKnown, long index, List<Shard> shards) {
   public ReplicaDigest {
@@ -17,14 +17,14 @@ public record ReplicaDigest(int node, boolean isKnown, long index, List<Shard> s
   }
 
   /**
-   * One shard. Two replicas that hold the same have the same numbers here.
+   * The digest of one shard. Replicas with equal data have equal digests.
    *
-   * @param shard which
-   * @param rows digest over its rows, their versions and tombstones
-   * @param sessions digest over what it remembers of sessions
-   * @param counters digest over its standing, epochs and counters
-   * @param rowCount how many rows
-   * @param sessionCount how many session rows
+   * @param shard the shard number
+   * @param rows digest of its rows, their versions and tombstones
+   * @param sessions digest of its session rows
+   * @param counters digest of its phase, epochs and counters
+   * @param rowCount the number of rows
+   * @param sessionCount the number of session rows
    */
   public record Shard(
       int shard, long rows, long sessions, long counters, long rowCount, long sessionCount) {}

@@ -3,19 +3,20 @@ package io.flotilla.client;
 import java.util.List;
 
 /**
- * One replica of a group, as its node says.
+ * The state of one replica, as reported by its node.
  *
- * @param gid which group
- * @param incarnation in which life
- * @param isLeader whether it leads, for all it knows
+ * @param gid the group
+ * @param incarnation the group's incarnation
+ * @param isLeader whether it considers itself the leader
  * @param term its current term
  * @param lastTerm term of the last entry of its log, committed or not
  * @param lastIndex index of that entry
  * @param applied index of the last entry it has applied
- * @param replica its number in the group: a node that has lost its disk has another one
- * @param voters numbers of those that vote by the last membership in its log; none if it is empty
- * @param outgoing voters too, while the membership changes: then a majority of each is needed
- * @param isDamaged whether it has lost entries, and cannot vote until a leader heals it
+ * @param replica its replica number, which changes when a node loses its disk
+ * @param voters the voters' replica numbers in the last membership of its log; none if the replica
+ *     is empty
+ * @param outgoing the old voters during joint consensus, when both sets need a majority
+ * @param isDamaged whether it has lost entries, and cannot vote until a leader repairs it
  */
 public record ReplicaState(
     int gid,

@@ -12,10 +12,7 @@ import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ScanRequest;
 import java.util.Optional;
 
-/**
- * Arguments to requests, to be completed by each attempt; refuses what is outside the limits before
- * anything is sent. Pure.
- */
+/** Checks arguments against the limits and builds requests, which each attempt completes. Pure. */
 final class Requests {
   static final int KEY_BYTES_MAX = 4 << 10;
   static final int VALUE_BYTES_MAX = 1 << 20;

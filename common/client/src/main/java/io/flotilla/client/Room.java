@@ -4,10 +4,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many calls may be pending at once, and with how many bytes. Any thread.
+ * Limits the number and total size of pending calls. Thread-safe.
  *
- * <p>Asked before a call is queued: a bound that only the loop knew would let a caller who never
- * waits fill the memory faster than the loop can refuse.
+ * <p>Checked before a call is queued. If only the loop checked, a caller that never waits could
+ * fill the heap faster than the loop can refuse calls.
  */
 final class Room {
   private final int callsMax;
@@ -20,7 +20,7 @@ final class Room {
     this.bytesMax = bytesMax;
   }
 
-  /** Takes room for one call of this size. Returns whether there was any; if not, none is held. */
+  /** Reserves capacity for one call. Returns false, reserving nothing, if it does not fit. */
   boolean take(int size) {
     int callsNow = calls.incrementAndGet();
     long bytesNow = bytes.addAndGet(size);
@@ -31,7 +31,7 @@ final class Room {
     return fits;
   }
 
-  /** The call is over. */
+  /** Releases the capacity of a completed call. */
   void give(int size) {
     bytes.addAndGet(-size);
     calls.decrementAndGet();

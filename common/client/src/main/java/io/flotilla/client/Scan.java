@@ -15,25 +15,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One page of a scan: asks every owner for its shards, asks again for shards that moved away
- * meanwhile, and merges. Owned by the loop.
+ * Fetches one page of a scan: queries each owner for its shards, retries shards that have moved,
+ * and merges the rows. Owned by the loop.
  *
- * <p>Of several owners each has only a few rows of the page, so together they send no more values
- * than a page has room for. If the first row is larger than an owner's part, the page is found by
- * the keys, and its shards are read again up to its end, now with all values: so what a page says
- * of one shard is always of one moment.
+ * <p>Each owner contributes only part of the page, so the owners share one page's budget for
+ * values. If the first row exceeds its owner's share, the keys determine the page's end, and the
+ * affected shards are read again up to there with all values. The rows of one shard thus always
+ * come from a single read.
  */
 final class Scan {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** What is asked for. */
+  /** The scan's arguments and deadline. */
   record Request(ScanRequest scan, long deadlineNanos) {
     boolean isForKeys() {
       return scan.hasValueBytes() && scan.getValueBytes() == 0;
     }
   }
 
-  /** What a scan works with. */
+  /** The parts of the client that a scan uses. */
   record Surroundings(ClientSeams seams, ShardRouter router, MapWatch watch, Calls calls) {}
 
   private final Request request;
@@ -52,7 +52,7 @@ final class Scan {
 
   /**
    * @param onRows completes {@code page}
-   * @param onOver hears once that the page is complete or has failed
+   * @param onOver called once, when the page is complete or has failed
    */
   Scan(
       Request request,
@@ -93,7 +93,7 @@ final class Scan {
     }
   }
 
-  /** Its caller does not wait any more. */
+  /** Called when the caller has cancelled the future. */
   void cancel() {
     fail(new FlotillaException(FlotillaException.Code.UNAVAILABLE, "cancelled"));
   }
@@ -102,7 +102,7 @@ final class Scan {
     return isOver;
   }
 
-  /** The scan never begins. Any thread. */
+  /** Fails the scan before it starts. Any thread. */
   void refuse() {
     page.completeExceptionally(Calls.closed());
   }
@@ -181,7 +181,7 @@ final class Scan {
       rows.remove(key -> missing.contains(KeySlot.shard(key, shardCount())));
       askOwners();
     } else if (rows.isEmpty() && rows.end().isPresent()) {
-      start(); // What the page was to have was deleted before its values were read.
+      start(); // The page's rows were deleted before their values were read.
     } else {
       finish();
     }

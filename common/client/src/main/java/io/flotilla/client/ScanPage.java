@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Some of the keys with a prefix, ascending by unsigned bytes.
+ * One page of a scan, in ascending unsigned byte order.
  *
  * @param rows keys with their values
- * @param next passed to the next call to go on; empty after the last page
+ * @param next the token for the next page; empty after the last page
  */
 public record ScanPage(List<Row> rows, Optional<ByteString> next) {
   public ScanPage {

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What the owners of shards have said of one page, merged. An owner that had more rows than it sent
- * is only known up to its last row, so the page ends at the lowest such row. Confined to its user.
+ * Merges the owners' responses into one page. A truncated response says nothing about keys after
+ * its last row, so the page ends at the lowest such row. Not thread-safe.
  */
 final class ScanRows {
   /** Bytes of the rows of one page; a single row may be larger. */
@@ -32,7 +32,7 @@ final class ScanRows {
     this.request = request;
   }
 
-  /** The last key that the page says something about; empty if it says something about all. */
+  /** The last key that the page covers; empty if it covers all remaining keys. */
   Optional<ByteString> end() {
     return end;
   }
@@ -41,7 +41,7 @@ final class ScanRows {
     return rows.isEmpty();
   }
 
-  /** Adds what one owner holds. */
+  /** Adds one owner's response. */
   void add(ScanResponse response) {
     boolean hasMore = response.getMore();
     for (KeyValue row : response.getRowsList()) {
@@ -59,14 +59,14 @@ final class ScanRows {
     }
   }
 
-  /** Forgets the rows whose keys are such. */
+  /** Removes the rows whose keys match. */
   void remove(Predicate<ByteString> keys) {
     rows.keySet().removeIf(keys);
   }
 
   /**
-   * Ends the page before the first row whose value was left out. If that is the very first row, the
-   * page becomes as long as one may be, and the keys are returned whose values must be asked for.
+   * Ends the page before the first row whose value was omitted. If that is the very first row,
+   * fills the page to its size limit instead and returns the keys whose values must be fetched.
    */
   List<ByteString> endWithValues() {
     boolean isFirstMissing = !rows.isEmpty() && isMissing(rows.firstEntry().getValue());
@@ -101,7 +101,10 @@ final class ScanRows {
     return new ScanPage(page, end);
   }
 
-  /** The page as one message, with the values that the request has room for. */
+  /**
+   * The page as one message, with the values that fit the request's budget. It is cut at {@link
+   * #BYTES_MAX}, because the merged rows of many groups could exceed the message size limit.
+   */
   ScanResponse response(int shardCount) {
     ScanResponse.Builder response = ScanResponse.newBuilder().setMore(end.isPresent());
     IntStream.range(0, shardCount).forEach(response::addCovered);
@@ -123,7 +126,7 @@ final class ScanRows {
     return response.build();
   }
 
-  /** Nothing is known of what lies beyond {@code key}, or it is for another page. */
+  /** Ends the page at {@code key} or earlier. */
   private void endAt(ByteString key) {
     if (end.isEmpty() || ORDER.compare(key, end.get()) < 0) {
       end = Optional.of(key);
@@ -131,7 +134,7 @@ final class ScanRows {
     rows.tailMap(end.get(), false).clear();
   }
 
-  /** The key of the row number {@code count} from the first. */
+  /** The key of row number {@code count}, counting from 1. */
   private ByteString keyAt(int count) {
     int beyond = rows.size() - count;
     Iterator<ByteString> descending = rows.descendingKeySet().iterator();

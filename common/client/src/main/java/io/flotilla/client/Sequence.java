@@ -2,10 +2,7 @@ package io.flotilla.client;
 
 import io.flotilla.base.check.Check;
 
-/**
- * The operations of one session in one shard: which of the newest have no final answer yet. Owned
- * by the loop.
- */
+/** Tracks the incomplete operations of one session in one shard. Owned by the loop. */
 final class Sequence {
   /** One bit for each number from the first incomplete to the last, at the number modulo 64. */
   private long incomplete;
@@ -13,7 +10,7 @@ final class Sequence {
   private long first = 1;
   private long last;
 
-  /** How far the newest number is from the first incomplete one, both counted. */
+  /** The count of numbers from the first incomplete one to the newest, inclusive. */
   int outstanding() {
     return (int) (last - first + 1);
   }
@@ -30,7 +27,7 @@ final class Sequence {
     return last;
   }
 
-  /** Final: the mark moves over everything that is complete. */
+  /** Completes {@code seq} and advances the first incomplete number. */
   void end(long seq) {
     Check.that(seq <= last, "%d was not begun", seq);
     if (seq < first) {

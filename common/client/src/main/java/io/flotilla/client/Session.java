@@ -4,15 +4,15 @@ import io.flotilla.v1.OpId;
 import java.util.TreeMap;
 
 /**
- * One session: names operations so that retries are recognised. Owned by the loop.
+ * Assigns operation ids, so that servers recognise retries. Owned by the loop.
  *
- * <p>One sequence for each shard, so that a shard that is stuck holds back nobody else. {@code
- * firstIncomplete} lets the servers forget answers this client will never ask for again.
+ * <p>Each shard has its own sequence, so a stalled shard does not block others. {@code
+ * firstIncomplete} lets the servers prune results that this client will never ask for again.
  */
 final class Session {
   /**
-   * From the lowest operation of a shard without a final answer to the newest, at most. Servers
-   * would take 4,096, but with each operation the shard writes anew what it remembers of all these.
+   * The largest window from a shard's first incomplete operation to its newest. Servers allow
+   * 4,096, but every operation rewrites the session row with all results in the window.
    */
   static final int OUTSTANDING_MAX = 32;
 
@@ -22,8 +22,8 @@ final class Session {
   private final TreeMap<Integer, Sequence> sequences = new TreeMap<>();
 
   /**
-   * @param renewAtNanos from then on the client should get a new session
-   * @param retireAtNanos from then on no new call may take its name from this one
+   * @param renewAtNanos when the client should open a new session
+   * @param retireAtNanos when new calls must stop using this session
    */
   Session(long id, long renewAtNanos, long retireAtNanos) {
     this.id = id;
@@ -44,7 +44,7 @@ final class Session {
     return sequence == null || sequence.outstanding() < OUTSTANDING_MAX;
   }
 
-  /** The next sequence number for {@code shard}; there must be room. */
+  /** The next sequence number for {@code shard}, whose window must not be full. */
   long begin(int shard) {
     return sequences.computeIfAbsent(shard, ignored -> new Sequence()).begin();
   }
@@ -54,7 +54,7 @@ final class Session {
     sequence(shard).end(seq);
   }
 
-  /** How the operation is named on the wire, with the newest mark of what is complete. */
+  /** The operation id for the wire, with the current {@code firstIncomplete}. */
   OpId opId(int shard, long seq) {
     long first = sequence(shard).firstIncomplete();
     return OpId.newBuilder().setSession(id).setSeq(seq).setFirstIncomplete(first).build();

@@ -12,25 +12,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Opens sessions. Owned by the loop.
+ * Opens and renews sessions. Owned by the loop.
  *
- * <p>One serves all calls while it has room for them; a client that has much outstanding in one
- * shard gets more.
+ * <p>One session serves all calls until its window for a shard is full; then more are opened.
  *
- * <p>When half of its span is over a fresh one is asked for, beside the calls; should that fail,
- * the old one goes on serving until three quarters are over, so that a controller without quorum is
- * not felt at once.
+ * <p>A session is renewed in the background at half of its lifetime. If that fails, it stays in use
+ * until three quarters, so a controller outage has no immediate effect.
  *
- * <p>The span is counted from before the question was sent, on this client's monotonic clock, so
- * that it can only end early here, never late (a session used after the cluster has forgotten it is
- * refused, not re-created).
+ * <p>The lifetime is counted on the client's monotonic clock from before the request was sent, so
+ * it can end early here but never late. (The cluster refuses an expired session and does not
+ * re-create it.)
  */
 final class Sessions {
   private static final String OPEN = "flotilla.v1.Kv/OpenSession";
   private static final long OPEN_NANOS = 1_000_000_000L;
   private static final long SPAN_NANOS_MAX = 24 * 3_600_000_000_000L;
 
-  /** With these, 4,096 operations in one shard. */
+  /** Allows 4,096 outstanding operations in one shard. */
   static final int SESSIONS_MAX = 128;
 
   private final ClientSeams seams;
@@ -57,7 +55,7 @@ final class Sessions {
     isClosed = true;
   }
 
-  /** Learns of nodes that can be asked. */
+  /** Adds the map's nodes to the endpoints. */
   void learn(ShardMap map) {
     endpoints.learn(map);
   }
@@ -82,15 +80,14 @@ final class Sessions {
     return Optional.empty();
   }
 
-  /** Whether there are as many as may be: calls that find no room in them have to wait. */
+  /** Whether the session limit is reached. Calls that fit no session then have to wait. */
   boolean isFull() {
     return sessions.size() == SESSIONS_MAX;
   }
 
   /**
-   * The cluster has forgotten {@code session}: the next call needs another, and from another node.
-   * The clock of a machine that was suspended stood still: all that it issues may be over, and if
-   * it was this one, all sessions are.
+   * Drops all sessions and switches to another node. The clock of a suspended machine stands still:
+   * such a node may issue only expired sessions, and such a client holds only expired ones.
    */
   void expired(Session session) {
     if (sessions.contains(session)) {
@@ -99,13 +96,15 @@ final class Sessions {
     }
   }
 
-  /** Another cluster has never heard of the session. One being opened may be of either. */
+  /**
+   * Drops the old cluster's sessions, and any being opened, which could belong to either cluster.
+   */
   void forget() {
     sessions.clear();
     life++;
   }
 
-  /** Why there is no session yet, for people. */
+  /** Why there is no session yet, for error messages. */
   String cause() {
     return "no session could be opened: " + endpoints.cause();
   }

@@ -13,11 +13,11 @@ import io.flotilla.v1.ShardMapMessage;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The shard map as it travels. Pure; any thread. */
+/** Converts shard maps to and from protobuf messages. Pure and thread-safe. */
 public final class ShardMaps {
   private ShardMaps() {}
 
-  /** To the wire. */
+  /** Encodes a map. */
   public static ShardMapMessage encode(ShardMap map) {
     ShardMapMessage.Builder message = ShardMapMessage.newBuilder().setVersion(map.version());
     for (ShardEntry entry : map.shards()) {
@@ -33,7 +33,7 @@ public final class ShardMaps {
     return message.build();
   }
 
-  /** From the wire; refuses what is not a map. */
+  /** Decodes a map; throws if it is invalid. */
   public static ShardMap decode(ShardMapMessage message) throws InvalidProtocolBufferException {
     if (!KeySlot.isValidShardCount(message.getShardsCount())) {
       throw new InvalidProtocolBufferException("shard count " + message.getShardsCount());
@@ -49,7 +49,7 @@ public final class ShardMaps {
     return new ShardMap(message.getVersion(), shards, groups);
   }
 
-  /** A group to the wire. */
+  /** Encodes a group. */
   public static GroupMessage encode(GroupMembers group) {
     return GroupMessage.newBuilder()
         .setGid(group.gid())
@@ -60,7 +60,7 @@ public final class ShardMaps {
         .build();
   }
 
-  /** A group from the wire; refuses what is none. */
+  /** Decodes a group; throws if it is invalid. */
   public static GroupMembers decode(GroupMessage group) throws InvalidProtocolBufferException {
     if (group.getGid() < 1 || group.getNodesCount() != group.getReplicasCount()) {
       throw new InvalidProtocolBufferException("group " + group.getGid());
@@ -73,7 +73,7 @@ public final class ShardMaps {
         group.getFoundersList());
   }
 
-  /** A node to the wire. */
+  /** Encodes a node. */
   public static NodeMessage encode(NodeAddress node) {
     return NodeMessage.newBuilder()
         .setNode(node.node())
@@ -83,7 +83,7 @@ public final class ShardMaps {
         .build();
   }
 
-  /** A node from the wire. */
+  /** Decodes a node. */
   public static NodeAddress decode(NodeMessage node) {
     return new NodeAddress(node.getNode(), node.getStore(), node.getClient(), node.getPeer());
   }

@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * Where a shard's calls go: the cached map, corrected by what refusals have told since. Owned by
- * the loop.
- */
+/** Routes a shard's calls by the cached map and by hints from later refusals. Owned by the loop. */
 final class ShardRouter {
   /**
    * One hop: the group and the address of the replica to try.
@@ -36,7 +33,7 @@ final class ShardRouter {
     return map;
   }
 
-  /** The next map is of another cluster. */
+  /** Clears all state, because the next map belongs to a different cluster. */
   void forget() {
     map = Optional.empty();
     owners.clear();
@@ -44,7 +41,7 @@ final class ShardRouter {
     turns.clear();
   }
 
-  /** Takes a newer map; hints that it has overtaken go. */
+  /** Adopts a newer map and drops the hints that it supersedes. */
   void update(ShardMap newer) {
     if (map.isPresent() && map.get().version() >= newer.version()) {
       return;
@@ -53,12 +50,12 @@ final class ShardRouter {
     owners
         .entrySet()
         .removeIf(hint -> hint.getValue().epoch() <= newer.shard(hint.getKey()).epoch());
-    // One who has left would stand for ever between the others and their turn.
+    // A cached leader that has left its group would stop the rotation through the members.
     leaders.entrySet().removeIf(known -> !isMember(known.getKey(), known.getValue()));
     turns.keySet().removeIf(gid -> !newer.groups().containsKey(gid));
   }
 
-  /** The gid that owns {@code shard} as far as known, 0 if nobody. */
+  /** The gid that owns {@code shard} as far as known; 0 if none. */
   int ownerOf(int shard) {
     OwnerHint hint = owners.get(shard);
     return hint != null ? hint.gid() : map.map(known -> known.shard(shard).owner()).orElse(0);
@@ -103,8 +100,8 @@ final class ShardRouter {
   }
 
   /**
-   * A replica of {@code gid} is of no use now: the next one's turn, unless it has come already. A
-   * broken stream tells this once for each call it carried.
+   * Moves on to the next replica of {@code gid}, unless that has already happened. A broken stream
+   * reports its failure once for each call that it carried.
    */
   void unreachable(int gid, int node) {
     if (leaders.getOrDefault(gid, 0) == node) {
@@ -123,9 +120,9 @@ final class ShardRouter {
   }
 
   /**
-   * Group {@code refusedBy} does not own the shard; as far as it knows {@code owner} does, at
-   * {@code epoch}. Of several such words, and the map, the one with the highest epoch counts.
-   * Returns whether there is another group to try.
+   * Handles a hint by group {@code refusedBy} that {@code owner} has the shard at {@code epoch}.
+   * Among the hints and the map, the highest epoch wins. Returns whether there is another group to
+   * try.
    */
   boolean wrongOwner(int shard, int refusedBy, int owner, long epoch) {
     OwnerHint hint = owners.get(shard);

@@ -19,14 +19,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has all replicas of one group read all they hold, a step at a time through the group's log, and
- * then asks each what it came to. A replica that missed a step is given another chance by reading
- * everything again. Owned by the loop.
+ * Makes all replicas of a group digest their data, step by step through the group's log, and
+ * collects the digests. Starts over if a replica missed a step. Owned by the loop.
  */
 final class Verification {
   private static final String SERVICE = "flotilla.internal.v1.Audit/";
 
-  /** Readings of a group before a replica that always misses something is called unknown. */
+  /** Runs before a replica that keeps missing steps is reported as unknown. */
   private static final int READINGS_MAX = 3;
 
   /** How long a follower may lag behind the last step. */
@@ -39,7 +38,7 @@ final class Verification {
   private final LeaderCalls leaders;
   private final GroupMembers group;
 
-  /** One of each id: a node whose lost disk is filled again is named twice, with two stores. */
+  /** By node id: the map lists a node twice, with two stores, while its lost disk is refilled. */
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
 
   private final ReplicaClient.Progress progress;

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** What an operator is told when nothing came of a change. */
+/** The error that an operator gets when a change fails. */
 final class AdminClientTest {
   private static final String REASON = "no leader of group 3 answers";
 
-  /** One node says why not, the other has ended: what was said counts. */
+  /** One node refuses with a reason and the other is down. The reason is reported. */
   @Test
-  void theReasonThatANodeGaveIsTold() {
+  void failureReportsTheNodesReason() {
     FakeCluster cluster = new FakeCluster(1, 1);
     ClientSeams real = cluster.seams();
     AdminClient admin =

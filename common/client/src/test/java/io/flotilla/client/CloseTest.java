@@ -27,7 +27,7 @@ final class CloseTest {
   }
 
   @Test
-  void whatWasSentIsUnknownAndWhatWasNotHasNotHappened() {
+  void closeFailsSentWritesAsUnknownAndUnsentOnesAsUnavailable() {
     FakeCluster cluster = new FakeCluster(1, 1);
     cluster.script = (node, operation) -> Optional.empty();
     FlotillaClient client = cluster.client();
@@ -49,7 +49,7 @@ final class CloseTest {
   }
 
   @Test
-  void aScanAndAnAdministratorWaitingForAClusterAreTold() throws Exception {
+  void closeFailsScansAndAdminCallsWaitingForACluster() throws Exception {
     FlotillaClient client = FlotillaClient.connect("127.0.0.1:1");
     List<CompletableFuture<?>> waiting =
         List.of(
@@ -94,7 +94,7 @@ final class CloseTest {
   }
 
   @Test
-  void nobodyWaitsForALoopThatRunsNothingMore() {
+  void closeFailsCallsEvenIfTheLoopIsDead() {
     ClientSeams real = new FakeCluster(1, 1).seams();
     ClientSeams dead =
         new ClientSeams(new Loop(real.loop(), task -> {}), real.rpc(), real.random());
@@ -110,7 +110,7 @@ final class CloseTest {
     assertThat(codeOf(client.scan(KEY, 10, Optional.empty()))).isEqualTo(Code.UNAVAILABLE);
   }
 
-  /** A loop that does with a task what the test says. */
+  /** A loop that hands each task to the test. */
   private record Loop(EventLoop real, Consumer<Runnable> execute) implements EventLoop {
     @Override
     public long nanoTime() {

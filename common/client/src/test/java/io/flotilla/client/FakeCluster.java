@@ -41,8 +41,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Groups of servers that obey the protocol, by one shared map of keys in place of replication, and
- * a client. A test's script may answer any operation in its own way.
+ * A client and groups of fake servers that follow the protocol. One shared map of keys replaces
+ * replication. A test's script can override the response to any operation.
  */
 final class FakeCluster {
   private static final Comparator<ByteString> ORDER =
@@ -54,7 +54,7 @@ final class FakeCluster {
 
   /** What a node does with an operation. */
   interface Script {
-    /** Returns the outcome; empty for silence. */
+    /** Returns the outcome; empty for no response. */
     Optional<Outcome> take(int node, Operation operation);
   }
 
@@ -79,19 +79,19 @@ final class FakeCluster {
   int sessions;
   int executions;
 
-  /** Between an operation and its answer. */
+  /** The delay of each response. */
   long delayNanos;
 
-  /** Calls that clients do not wait for any more. */
+  /** Calls that clients have cancelled. */
   final List<Long> cancelled = new ArrayList<>();
 
-  /** Whether scans know what came after release 0.1.0. */
+  /** Whether scans support the options added after release 0.1.0. */
   boolean isNew = true;
 
-  /** In answers to scans. */
+  /** Value bytes in scan responses. */
   long valueBytesSent;
 
-  /** Of operations, from all clients to all nodes. */
+  /** Request frames from all clients to all nodes. */
   int frames;
 
   private final TreeMap<String, Outcome> recorded = new TreeMap<>();
@@ -176,7 +176,7 @@ final class FakeCluster {
     now.forEach(reply -> reply.answer(mapAnswer()));
   }
 
-  /** Another cluster, whose history is younger, takes this one's place at the same addresses. */
+  /** Replaces this cluster with one that has a lower map version, at the same addresses. */
   void succeed() {
     name = "second";
     map = newMap(1);
@@ -209,7 +209,7 @@ final class FakeCluster {
     return received.stream().map(Received::operation).toList();
   }
 
-  /** What a server that obeys the protocol says. */
+  /** The response of a correct server. */
   Optional<Outcome> serve(int node, Operation operation) {
     if (leaders.getOrDefault(operation.getGroup(), 0) != node) {
       return Optional.of(notLeader(leaders.getOrDefault(operation.getGroup(), 0)));

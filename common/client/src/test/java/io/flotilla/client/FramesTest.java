@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which operations leave together, and how long they wait for each other. */
+/** How operations are batched into frames, and how long they wait. */
 final class FramesTest {
   private static final ByteString STUCK = ByteString.copyFromUtf8("stuck");
   private static final int STUCK_SHARD = KeySlot.shard(STUCK, FakeCluster.SHARDS);
@@ -33,12 +33,12 @@ final class FramesTest {
   }
 
   @Test
-  void whatComesWhileANodeHasMoreToAnswerLeavesTogether() {
+  void operationsQueuedBehindAnUnansweredFrameAreSentTogether() {
     awaitAll(gets(1));
     int before = cluster.frames;
     List<CompletableFuture<?>> calls = new ArrayList<>(gets(10));
     for (int i = 0; i < 9; i++) {
-      // Less than a message takes, so the first ten are not answered yet.
+      // Shorter than the network delay, so the first ten are still unanswered.
       cluster.simulation.runFor(1_000);
       calls.addAll(gets(1));
     }

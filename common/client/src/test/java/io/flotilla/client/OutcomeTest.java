@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a caller may conclude: never "no effect" if there may have been, never two effects. */
+/**
+ * A failure never claims "no effect" if there may have been one, and no call takes effect twice.
+ */
 final class OutcomeTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString VALUE = ByteString.copyFromUtf8("v");
@@ -47,7 +49,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aCallThatOnlyHeardRefusalsNeverTookEffect() {
+  void callWithOnlyRefusalsNeverTookEffect() {
     for (Refusal.Code code :
         new Refusal.Code[] {
           Refusal.Code.NOT_LEADER, Refusal.Code.WRONG_OWNER, Refusal.Code.UNAVAILABLE
@@ -73,7 +75,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aRefusalOfAKindNobodyKnowsPromisesNothing() {
+  void unrecognizedRefusalMeansUnknownOutcome() {
     refuse(Refusal.Code.CODE_UNSPECIFIED);
     assertThat(codeOf(append())).isEqualTo(Code.UNKNOWN_OUTCOME);
     cluster.script = (node, operation) -> Optional.of(Outcome.getDefaultInstance());
@@ -89,7 +91,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aReadWithoutAnswerNeverMattered() {
+  void unansweredReadFailsAsUnavailable() {
     cluster.script = (node, operation) -> Optional.empty();
     assertThat(codeOf(cluster.await(client.get(KEY)))).isEqualTo(Code.UNAVAILABLE);
   }
@@ -143,7 +145,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aCallWhoseSessionExpiredUnseenGetsAnotherName() {
+  void callRefusedForAnExpiredSessionGetsANewOperationId() {
     cluster.script =
         (node, operation) ->
             operation.getOp().getSession() == 1
@@ -154,8 +156,8 @@ final class OutcomeTest {
     assertThat(cluster.executions).isEqualTo(1);
   }
 
-  @Test // its machine was suspended for hours, and it takes its old block of ids for a new one
-  void aNodeWhoseNewSessionsAreOverAlreadyIsNotAskedForAnother() {
+  @Test // its machine was suspended for hours, so it thinks its old block of ids is fresh
+  void nodeThatIssuesExpiredSessionsIsNotAskedAgain() {
     cluster.script =
         (node, operation) -> {
           int issuer = cluster.issuers.get(operation.getOp().getSession());
@@ -167,7 +169,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aCallThatMayHaveHappenedNeverGetsAnotherName() {
+  void callThatMayHaveTakenEffectNeverGetsANewOperationId() {
     cluster.script =
         (node, operation) -> {
           if (operation.getOp().getSession() != 1) {
@@ -184,7 +186,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void aCallToldThatItsNumberIsClosedIsUnknownAtOnce() {
+  void staleRefusalFailsTheCallAsUnknownAtOnce() {
     refuse(Refusal.Code.STALE);
     long start = cluster.simulation.now();
     assertThat(codeOf(append())).isEqualTo(Code.UNKNOWN_OUTCOME);
@@ -207,8 +209,8 @@ final class OutcomeTest {
     assertThat(last().getSeq()).isEqualTo(1);
   }
 
-  @Test // a shard writes anew what it remembers of a session with each operation
-  void whoHasMuchOutstandingInOneShardGetsMoreSessions() {
+  @Test // every operation rewrites the whole session row
+  void manyOutstandingCallsInOneShardOpenMoreSessions() {
     cluster.script = (node, operation) -> Optional.empty();
     submit(3 * Session.OUTSTANDING_MAX);
     cluster.simulation.runFor(SECOND / 2);
@@ -223,7 +225,7 @@ final class OutcomeTest {
   }
 
   @Test // else a call would be refused once for each of them
-  void whoseSessionHasExpiredTriesNoneOfTheOthers() {
+  void oneExpiredSessionDropsAllSessions() {
     cluster.script = (node, operation) -> Optional.empty();
     submit(3 * Session.OUTSTANDING_MAX);
     cluster.simulation.runFor(SECOND / 2);
@@ -240,7 +242,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void moreOutstandingThanSessionsHoldWaitForRoom() {
+  void callsWaitWhileAllSessionsAreFull() {
     int room = Sessions.SESSIONS_MAX * Session.OUTSTANDING_MAX;
     cluster.script = (node, operation) -> Optional.empty();
     submit(room + 10);
@@ -266,7 +268,7 @@ final class OutcomeTest {
   }
 
   @Test
-  void anHourIsWaitedIfAskedFor() {
+  void deadlineOfOneHourIsHonoured() {
     cluster.script = (node, operation) -> Optional.of(refusal(Refusal.Code.BUSY));
     FlotillaClient patient = cluster.client(Duration.ofHours(1), 10);
     CompletableFuture<Void> call = patient.append(KEY, VALUE);
@@ -283,7 +285,7 @@ final class OutcomeTest {
     CompletableFuture<Void> first = small.append(KEY, VALUE);
     CompletableFuture<Void> second = small.append(KEY, VALUE);
     CompletableFuture<Void> third = small.append(KEY, VALUE);
-    // Before the loop has run at all: a caller who never waits must hear it.
+    // The loop has not run yet: a caller that never waits must still get BUSY.
     assertThat(codeOf(third)).isEqualTo(Code.BUSY);
     assertThat(codeOf(small.scan(KEY, 1, Optional.empty()))).isEqualTo(Code.BUSY);
     cluster.simulation.runFor(SECOND / 10);

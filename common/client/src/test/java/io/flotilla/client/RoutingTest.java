@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Where calls go when the client's picture of the cluster is out of date. */
+/** Routing when the client's view of the cluster is out of date. */
 final class RoutingTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString VALUE = ByteString.copyFromUtf8("v");
@@ -55,7 +55,7 @@ final class RoutingTest {
     assertThat(lastNode()).isEqualTo(leader);
   }
 
-  @Test // and writes go on knowing who leads
+  @Test // and writes still use the cached leader
   void staleReadsGoToEveryReplicaInTurn() {
     put();
     cluster.script = (node, operation) -> Optional.of(FakeCluster.found(VALUE));
@@ -127,7 +127,7 @@ final class RoutingTest {
     cluster.received.clear();
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      calls.add(client.get(KEY)); // A put might wait for another session, and then knows better.
+      calls.add(client.get(KEY)); // A put might wait for a session and then use the hint.
     }
     cluster.simulation.runFor(SECOND / 10);
     assertThat(calls).allMatch(CompletableFuture::isDone);
@@ -214,7 +214,7 @@ final class RoutingTest {
   }
 
   @Test
-  void theSuccessorOfAClusterIsFollowedThoughItsMapIsOfALowerVersion() {
+  void newClusterIsFollowedDespiteItsLowerMapVersion() {
     put();
     for (int i = 0; i < 5; i++) {
       cluster.publish();
@@ -236,8 +236,8 @@ final class RoutingTest {
     assertThat(cluster.received.get(0).operation().getOp().getSession()).isGreaterThan(1_000_000);
   }
 
-  @Test // it would have two effects if it had to be sent again
-  void aCallThatHasNotLeftWhenTheClusterIsAnotherLeavesWithANewName() {
+  @Test // without an id, a retry would take effect twice
+  void queuedCallGetsANewOperationIdWhenTheClusterChanges() {
     put();
     cluster.simulation.runFor(SECOND);
     ByteString elsewhere = ByteString.copyFromUtf8("other");
@@ -249,7 +249,7 @@ final class RoutingTest {
   }
 
   @Test
-  void aNodeThatCanServeNobodyYetDoesNotKeepOthersFromBeingAsked() {
+  void unavailableNodeDoesNotKeepOthersFromBeingTried() {
     cluster.script =
         (node, operation) ->
             node == nodeOf(owner, 0)
@@ -271,7 +271,7 @@ final class RoutingTest {
   }
 
   @Test
-  void aChangeThatWasNotAnsweredIsNotFollowedByAnotherToTheSameSilentNode() {
+  void changeAfterAnUnansweredOneGoesToAnotherNode() {
     put();
     for (int node = 2; node <= 6; node++) {
       cluster.node(node).crash(true);

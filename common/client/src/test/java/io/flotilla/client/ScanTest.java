@@ -137,7 +137,7 @@ final class ScanTest {
   }
 
   @Test
-  void aPageWhoseRowsGoBeforeTheirValuesAreReadBeginsAnew() {
+  void pageRestartsIfItsRowsAreDeletedBeforeTheirValuesAreRead() {
     FakeCluster cluster = new FakeCluster(1, 3);
     for (int i = 0; i < 30; i++) {
       cluster.rows.put(text("k%02d".formatted(i)), ByteString.copyFrom(new byte[1 << 20]));
@@ -168,7 +168,7 @@ final class ScanTest {
   }
 
   @Test
-  void aShardThatNobodyServesFailsThePageAtTheDeadline() {
+  void unservedShardFailsThePageAtTheDeadline() {
     FakeCluster cluster = new FakeCluster(1, 3);
     cluster.simulation.runFor(SECOND);
     cluster.owners[3] = 0;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node that has much to do is not given more by asking it again; one that is silent is. */
+/** Operations are retried if a node is unresponsive, but not if it is merely busy. */
 final class SlowNodeTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString VALUE = ByteString.copyFromUtf8("v");
@@ -23,7 +23,7 @@ final class SlowNodeTest {
   private final FlotillaClient client = cluster.client();
 
   @Test
-  void whoAnswersLaterAndLaterIsAskedForEachOperationOnce() {
+  void slowingNodeReceivesEachOperationOnce() {
     List<CompletableFuture<Void>> calls = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       cluster.delayNanos += SECOND / 40;
@@ -35,8 +35,8 @@ final class SlowNodeTest {
     assertThat(cluster.received).hasSameSizeAs(calls);
   }
 
-  @Test // what is refused, or only read, waits for nobody: it says nothing of the others
-  void whoRefusesAndReadsAtOnceIsAskedForEachOperationOnceToo() {
+  @Test // refusals and reads skip the write queue, so they say nothing about it
+  void fastRefusalsAndReadsDoNotTriggerRetriesOfSlowWrites() {
     List<CompletableFuture<Void>> calls = new ArrayList<>();
     long[] writeNanos = new long[1];
     int[] puts = new int[1];
@@ -64,7 +64,7 @@ final class SlowNodeTest {
   }
 
   @Test
-  void whatIsNotAnsweredWhileLaterOperationsAreIsAskedAgain() {
+  void operationOvertakenByLaterOnesIsRetried() {
     assertThat(cluster.await(client.put(KEY, VALUE))).isCompleted();
     int shard = KeySlot.shard(KEY, FakeCluster.SHARDS);
     int[] asked = new int[1];

@@ -38,7 +38,7 @@ final class StructuresTest {
   }
 
   @Test
-  void aHeapYieldsTheEarliestOfWhatIsLeft() {
+  void heapYieldsTheEarliestRemainingEntry() {
     DueHeap<PendingCall> heap = new DueHeap<>();
     List<PendingCall> model = new ArrayList<>();
     long origin = Long.MAX_VALUE - STEPS;
@@ -136,7 +136,7 @@ final class StructuresTest {
   }
 
   @Test
-  void roomIsForAsManyCallsAndAsManyBytesAndNotMore() {
+  void pendingCallsAreLimitedByCountAndBytes() {
     Room room = new Room(3, 100);
     assertThat(room.take(60)).isTrue();
     assertThat(room.take(41)).isFalse();

@@ -7,17 +7,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the replicas of one group have said about what they hold, by place. Used for one round. */
+/** The chains that the replicas of one group reported in one round, by position. */
 final class ChainTable {
   private final TreeMap<Long, TreeMap<Integer, Long>> byPlace = new TreeMap<>();
 
   /**
-   * What a round has shown.
+   * The result of a round.
    *
-   * @param differing nodes whose replicas are not like the others: those outvoted, or everybody who
-   *     was heard if there is no majority
-   * @param outvoted those that a majority of all voters contradicts, and the place it did so at
-   * @param isUnanimous whether all voters were heard at one place and agree everywhere
+   * @param differing the outvoted nodes, or all nodes that responded if there is no majority
+   * @param outvoted the nodes that a majority of all voters contradicts, each with the position
+   * @param isUnanimous whether all voters reported one common position and agree at all positions
    */
   record Findings(List<Integer> differing, Map<Integer, Long> outvoted, boolean isUnanimous) {}
 
@@ -27,7 +26,7 @@ final class ChainTable {
     }
   }
 
-  /** Whether all of {@code voters} have said what they hold at {@code place}. */
+  /** Whether all {@code voters} have reported their chain at {@code place}. */
   boolean isComplete(long place, List<Integer> voters) {
     return byPlace.containsKey(place) && byPlace.get(place).keySet().containsAll(voters);
   }
@@ -48,7 +47,7 @@ final class ChainTable {
     return new Findings(new ArrayList<>(differing), outvoted, isComplete && differing.isEmpty());
   }
 
-  /** Who says something else than more than half of all voters; nobody without such a majority. */
+  /** The nodes that disagree with a majority of all voters; empty without such a majority. */
   private static List<Integer> minority(Map<Integer, Long> chains, List<Integer> voters) {
     for (long chain : new TreeSet<>(chains.values())) {
       List<Integer> agreeing = new ArrayList<>();

@@ -25,18 +25,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares the replicas of this node with those of its peers, now and then and for ever: one
- * question to each peer, for all groups in which something has happened since all agreed.
+ * Periodically compares this node's replicas with those of its peers. One request per peer covers
+ * all groups that have changed since they last agreed.
  *
- * <p>A difference is an alarm. A replica that a majority contradicts gives itself up, so that its
- * state comes anew from the others; each node decides that for its own replicas only. Without a
- * majority nobody knows who is right, and nothing is given up. Owned by the loop.
+ * <p>A difference raises an alarm. A replica that a majority contradicts discards its state and
+ * fetches it again; each node decides this only for its own replicas. Without a majority the
+ * correct state is unknown, and nothing is discarded. Owned by the loop.
  */
 public final class ChainWatch {
   private static final String METHOD = "flotilla.internal.v1.Audit/Chains";
   private static final long EVERY_NANOS = 5_000_000_000L;
 
-  /** Shorter than a round: what is late belongs to none. */
+  /** Shorter than a round, so that rounds do not overlap. */
   private static final long ANSWER_NANOS = 2_000_000_000L;
 
   private static final long NEVER = -1;
@@ -44,10 +44,10 @@ public final class ChainWatch {
   private final NodeAccess node;
   private final Operations operations;
 
-  /** Groups with an open alarm, and whom it is about. */
+  /** Groups with an open alarm, and the nodes that differ. */
   private final TreeMap<GroupId, List<Integer>> alarms = new TreeMap<>();
 
-  /** Index at which all voters were last found to agree: until it moves on, nothing is new. */
+  /** The index at which all voters last agreed. A group still at that index is skipped. */
   private final TreeMap<GroupId, Long> agreed = new TreeMap<>();
 
   private boolean isStopped;
@@ -62,12 +62,12 @@ public final class ChainWatch {
     new LoopServer(node.seams().loop(), server).bind(METHOD, this::answer);
   }
 
-  /** Compares from now on. */
+  /** Starts the comparisons. */
   public void start() {
     node.seams().loop().schedule(EVERY_NANOS, this::round);
   }
 
-  /** Ends it. */
+  /** Stops the comparisons. */
   public void stop() {
     isStopped = true;
   }
@@ -97,7 +97,7 @@ public final class ChainWatch {
     questions.forEach((peer, question) -> round.ask(node.find(peer).orElseThrow(), question));
   }
 
-  /** A replica that is not here any more is never judged again: its alarm would stay for ever. */
+  /** A removed replica is never compared again, so its alarm would never clear. */
   private void forgetThoseThatLeft() {
     Set<GroupId> here = new TreeSet<>();
     operations.groups().forEach(group -> here.add(group.raft().id()));
@@ -137,7 +137,7 @@ public final class ChainWatch {
     GroupId id = group.raft().id();
     Membership members = group.raft().status().membership();
     if (members.isJoint()) {
-      return; // Two majorities could say two things; the next round sees the end of it.
+      return; // The two majorities could disagree; wait for a later round.
     }
     List<Integer> voters = nodesOf(members.voters());
     ChainTable.Findings findings = table.judge(voters);
@@ -174,7 +174,7 @@ public final class ChainWatch {
         .damaged("group " + id + ": replicas on nodes " + findings.differing() + " " + verdict);
   }
 
-  /** The answers of all peers to one question, compared once the last has come or is given up. */
+  /** Collects the peers' responses, and compares them once all have arrived or timed out. */
   private final class Round {
     private final TreeMap<GroupId, ChainTable> tables = new TreeMap<>();
     private int open;
@@ -213,12 +213,12 @@ public final class ChainWatch {
               .ifPresent(group -> add(group, peer, replica));
         }
       } catch (InvalidProtocolBufferException malformed) {
-        // Like no answer: there is another round.
+        // Treated as a timeout; the next round tries again.
       }
       end();
     }
 
-    /** What is here is looked at now: in a busy group the same place is soon gone. */
+    /** Samples the local chain now, because a busy group soon drops the common position. */
     private void add(OpenGroup group, int peer, ReplicaChain replica) {
       node.seams().meter().count("flotilla_shard_replicas_compared_total", 1);
       ChainTable table = tables.computeIfAbsent(group.raft().id(), id -> new ChainTable());

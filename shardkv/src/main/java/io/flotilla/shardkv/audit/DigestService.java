@@ -24,7 +24,7 @@ import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.Optional;
 
-/** Has groups read all they hold when an operator asks, and tells what came of it here. */
+/** Runs digest steps at an operator's request, and reports the local replica's digest. */
 public final class DigestService {
   private static final String SERVICE = "flotilla.internal.v1.Audit/";
 
@@ -36,7 +36,7 @@ public final class DigestService {
     this.operations = operations;
   }
 
-  /** Binds what operators' tools call. */
+  /** Binds the methods that operator tools call. */
   public void bind(RpcServer server) {
     LoopServer calls = new LoopServer(loop, server);
     calls.bind(SERVICE + "Digest", this::step);

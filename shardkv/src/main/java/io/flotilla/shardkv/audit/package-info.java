@@ -1,5 +1,4 @@
 /**
- * Finds replicas that hold something else than the others: by their chains, all the time, and by
- * reading everything, when asked.
+ * Detects diverged replicas: continuously by their chains, and on request by a digest of all data.
  */
 package io.flotilla.shardkv.audit;

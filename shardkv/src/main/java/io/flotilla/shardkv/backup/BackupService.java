@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Lets operators' tools take away what groups led here hold. What is taken is a checkpoint written
- * for it, so that it is of one moment and reading it holds up nobody. Owned by the loop.
+ * Serves backups of the groups that this node leads. A backup is a fresh checkpoint, so it is
+ * consistent and reading it does not block the group. Owned by the loop.
  */
 public final class BackupService {
   private static final String SERVICE = "flotilla.internal.v1.Backup/";
@@ -47,10 +47,10 @@ public final class BackupService {
   /** Backups kept at once; each keeps the disk space of files that were replaced meanwhile. */
   private static final int OPEN_MAX = 8;
 
-  /** One that nobody has read from for so long is let go. */
+  /** A backup that is not read for this long is released. */
   private static final long IDLE_NANOS = 60_000_000_000L;
 
-  /** How often a replica that believes in a leader is asked again before it is believed. */
+  /** How often a salvage rechecks that the replica really has a leader before it is refused. */
   private static final int LEADER_DOUBTS = 10;
 
   private static final long DOUBT_NANOS = 500_000_000L;
@@ -74,7 +74,7 @@ public final class BackupService {
     this.operations = operations;
   }
 
-  /** Binds what operators' tools call. */
+  /** Binds the methods that operator tools call. */
   public void bind(RpcServer server) {
     LoopServer calls = new LoopServer(node.seams().loop(), server);
     calls.bind(SERVICE + "Open", this::open);
@@ -83,7 +83,9 @@ public final class BackupService {
     calls.bind(SERVICE + "Close", this::close);
   }
 
-  /** Whatever was acknowledged before the question is in it: first a read index, then the state. */
+  /**
+   * Gets a read index first, so the backup includes every write acknowledged before the request.
+   */
   private void open(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     BackupOpenRequest request = BackupOpenRequest.parseFrom(call.request());
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
@@ -102,9 +104,8 @@ public final class BackupService {
   }
 
   /**
-   * Of a group without a majority: all that this replica has, and what may or may not have been
-   * acknowledged counts as if it was. A leader that is only remembered is forgotten once it is
-   * needed.
+   * Backs up one replica of a group without a majority, treating its whole log as committed. A read
+   * makes the replica forget a leader that no longer exists.
    */
   private void salvage(OpenGroup group, int doubts, RpcReply reply) {
     GroupId id = group.raft().id();
@@ -147,7 +148,7 @@ public final class BackupService {
     }
   }
 
-  /** Writes out what is applied now, or more; {@code then} hears of it unless that fails. */
+  /** Checkpoints at least the applied state and, on success, passes it to {@code then}. */
   private static void written(OpenGroup group, RpcReply reply, Consumer<PinnedGroup> then) {
     long index = group.machine().applied().index();
     group

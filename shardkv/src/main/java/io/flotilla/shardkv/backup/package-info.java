@@ -1,2 +1,2 @@
-/** Keeps what a group holds at one position of its log for as long as somebody reads it. */
+/** Keeps a group's data at one log position while a backup tool reads it. */
 package io.flotilla.shardkv.backup;

@@ -12,7 +12,7 @@ public record Answer(Kind kind, long version) {
   public enum Kind {
     /** Put or append took effect. */
     WRITTEN(1),
-    /** Delete took a key away. */
+    /** Delete removed a key. */
     DELETED(2),
     /** Delete found nothing. */
     NOT_FOUND(3),
@@ -26,7 +26,7 @@ public record Answer(Kind kind, long version) {
     NOT_STORED(7),
     /** The key is empty or too long. */
     KEY_LIMIT(8),
-    /** The value, or what an append would make of it, is too long. */
+    /** The value, or the result of an append, is too long. */
     VALUE_LIMIT(9);
 
     private static final Kind[] BY_CODE = byCode();

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The chain at round positions not long ago. Replicas under load are never at the same index when
- * they are asked; but all pass the same marks. On the group's loop.
+ * The chain at recent multiples of a fixed interval. Replicas under load are never at the same
+ * index when compared, but all pass the same marks. On the group's loop.
  */
 final class ChainMarks {
   /** Entries between two marks. */
@@ -18,13 +18,13 @@ final class ChainMarks {
   private final ArrayDeque<ChainPoint> marks = new ArrayDeque<>();
   private long reached;
 
-  /** The state is another one, as of {@code index}: what it was before says nothing of it. */
+  /** Drops all marks, because the state was replaced as of {@code index}. */
   void restart(long index) {
     marks.clear();
     reached = index;
   }
 
-  /** All effects up to {@code index} have come to {@code chain}. */
+  /** Records the chain over all effects up to {@code index}. */
   void passed(long index, long chain) {
     long mark = index - index % EVERY;
     if (mark > reached) {
@@ -36,7 +36,7 @@ final class ChainMarks {
     reached = Math.max(reached, index);
   }
 
-  /** All marks, and where the replica is now. */
+  /** All marks, and the replica's current position. */
   List<ChainPoint> and(long index, long chain) {
     List<ChainPoint> points = new ArrayList<>(marks);
     if (marks.isEmpty() || marks.getLast().place() != index) {

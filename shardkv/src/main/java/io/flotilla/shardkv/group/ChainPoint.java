@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.group;
 
 /**
- * What a group comes to at one place; the same on every sound replica.
+ * A group's hash at one position; equal on all healthy replicas.
  *
- * @param place index of the last entry that counts; negative for a {@link DigestRun}
- * @param chain over all effects up to it, or over all that was read
+ * @param place index of the last entry included; negative for a {@link DigestRun}
+ * @param chain hash of all effects up to that entry, or of all digested data
  */
 public record ChainPoint(long place, long chain) {}

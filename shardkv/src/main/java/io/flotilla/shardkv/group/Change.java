@@ -3,7 +3,7 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 
-/** What a client wants done to one key. Immutable. */
+/** A client's change to one key. Immutable. */
 public sealed interface Change {
   /** Sets the value. */
   record Put(ByteString value) implements Change {}
@@ -11,10 +11,10 @@ public sealed interface Change {
   /** Adds to the end of the value; an absent key counts as empty. */
   record Append(ByteString value) implements Change {}
 
-  /** Takes the key away. */
+  /** Removes the key. */
   record Delete() implements Change {}
 
-  /** Sets the value if it is what is expected; nothing expected means the key must be absent. */
+  /** Sets the value if it equals {@code expected}; empty means that the key must be absent. */
   record CompareAndSet(Optional<ByteString> expected, ByteString value) implements Change {}
 
   /** Sets the value if the key's version is the given one; 0 means the key must be absent. */

@@ -10,8 +10,8 @@ import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 
 /**
- * What a change does to the row of its key. Limits are decided here, on every replica alike, and
- * their answer is recorded like any other. Pure over rows.
+ * Applies a change to its key's row. Limits are checked here, identically on every replica, and a
+ * violation is recorded like any other answer. Pure over rows.
  */
 final class ChangeRules {
   private final ShardRows rows;
@@ -21,7 +21,7 @@ final class ChangeRules {
   }
 
   /**
-   * What a change came to.
+   * The result of a change.
    *
    * @param answer for the client
    * @param tally of the shard afterwards
@@ -53,7 +53,7 @@ final class ChangeRules {
     }
   }
 
-  /** A key as it was found. */
+  /** A key and its row before the change. */
   private record Place(
       Namespace namespace, ShardState.Tally tally, ByteString key, Optional<Row> row) {
     long version() {

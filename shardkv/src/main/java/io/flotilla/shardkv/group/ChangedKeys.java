@@ -13,13 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which keys of a shard on its way out have changed, in the order in which they did: one row a
- * change, by the counter of the change, so that it is checkpointed and dropped with the shard. No
- * counter is missing above the trim point, which is what lets a destination continue from any
- * counter it has come to. Bounded; pure over rows.
+ * The change log of an exporting shard. Each change is a row keyed by its modification counter, so
+ * the log is checkpointed and dropped with the shard. It has no gaps above the trim point, so a
+ * destination can resume from any counter that it has reached. Bounded; pure over rows.
  */
 final class ChangedKeys {
-  /** What a change costs besides its key. */
+  /** The overhead of a change, in addition to its key. */
   private static final int CHANGE_BYTES = 48;
 
   private final ShardRows rows;
@@ -30,7 +29,7 @@ final class ChangedKeys {
     this.bytesMax = bytesMax;
   }
 
-  /** Remembers that {@code key} has just changed; a change too many is the end of the move. */
+  /** Records that {@code key} has changed. An overflow makes the move fail. */
   ShardState record(int shard, ShardState state, ByteString key) {
     ShardState.Transit transit = state.transit();
     if (state.phase() != Phase.EXPORTING || transit.isStuck()) {
@@ -45,7 +44,7 @@ final class ChangedKeys {
     return state.with(transit.with(new Changes(transit.changes().trimmed(), bytes)));
   }
 
-  /** Forgets what the destination holds already. */
+  /** Removes the changes that the destination already has. */
   ShardState trim(int shard, ShardState state, long upTo) throws StoreDamage {
     Changes changes = state.transit().changes();
     long to = Math.min(upTo, state.tally().counter());
@@ -56,7 +55,7 @@ final class ChangedKeys {
     return state.with(state.transit().with(new Changes(to, changes.bytes() - freed)));
   }
 
-  /** Forgets all. */
+  /** Removes all changes. */
   void clear(int shard, ShardState state) throws StoreDamage {
     remove(state.namespace(shard), state.transit().changes().trimmed(), Long.MAX_VALUE);
   }

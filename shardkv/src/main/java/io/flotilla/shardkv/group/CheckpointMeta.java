@@ -14,12 +14,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * What a checkpoint must hold besides rows, as bytes: losing any item of a shard's state loses data
- * (a fence lets a dead move begin, a cursor doubles rows, a watermark runs an expired session).
+ * Encodes the state that a checkpoint holds besides rows. Every field is needed for safety: without
+ * the fence an aborted move could begin, without the cursor rows would be duplicated, and without
+ * the watermark an expired session could run.
  *
- * <p>Format: version byte, gid, incarnation, chain, expireBefore, number of shards, then for each
- * its number and its state in the order of the record's fields. Its bytes are guarded by the
- * manifest's checksum: what can't be read here was never written here.
+ * <p>Format: version byte, gid, incarnation, chain, expireBefore, number of shards, then each
+ * shard's number and state in the order of the record's fields. The manifest's checksum covers
+ * these bytes, so a parse error is a bug and not corruption.
  */
 final class CheckpointMeta {
   private static final byte VERSION = 2;
@@ -53,7 +54,7 @@ final class CheckpointMeta {
     return bytes.toByteString();
   }
 
-  /** Puts what {@code meta} holds into {@code states}, which must know nothing yet. */
+  /** Loads {@code meta} into {@code states}, which must be empty. Returns the chain. */
   static long decode(ByteString meta, ShardStates states) {
     if (meta.isEmpty()) {
       return 0;

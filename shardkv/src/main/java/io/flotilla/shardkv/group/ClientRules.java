@@ -6,12 +6,12 @@ import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 
 /**
- * What applying a client's operation does: at most once for ever, wherever the shard goes.
+ * Applies a client's operation at most once, even across shard moves. Retries are recognised here.
  *
- * <p>The order of the checks is the protocol. Ownership comes first: a group that does not own the
- * shard knows nothing of its sessions, and "expired" or "stale" from it would be final although the
- * owner may still execute. The session's watermark comes before its row, because the row of an
- * expired session is gone and a missing row must not mean "new". Pure over states and rows.
+ * <p>The order of the checks is part of the protocol. Ownership comes first: a group that does not
+ * own the shard lacks its sessions, and its "expired" or "stale" would be final although the owner
+ * may still execute the operation. The expiry watermark comes before the session row, because an
+ * expired session has no row and must not look new. Pure over states and rows.
  */
 final class ClientRules {
   private final ShardStates states;
@@ -68,11 +68,11 @@ final class ClientRules {
     Namespace namespace = state.namespace(operation.shard());
     Optional<SessionRow> found = sessions.get(namespace, id.session());
     SessionRow row = found.orElse(SessionRow.NEW);
-    // SAFETY first-incomplete-grows: a late attempt brings nothing back
+    // SAFETY first-incomplete-grows: a late attempt must not lower it
     long firstIncomplete = Math.max(row.firstIncomplete(), id.firstIncomplete());
     // SAFETY stale-is-never-executed: its record may be pruned
     if (id.seq() < firstIncomplete) {
-      // Its record may be pruned, so nobody can say any more whether it was executed.
+      // Without the record it is unknown whether the operation was executed.
       return new KvResult.Refused(Reason.STALE);
     }
     Optional<Answer> known = row.answer(id.seq());

@@ -5,15 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Commands on their way from {@link Prefetch} to being applied, so that each is decoded once. Holds
- * what was fetched together, at most; on the group's loop.
+ * Holds commands between {@link Prefetch} and apply, so that each is decoded once. At most one
+ * prefetched batch; on the group's loop.
  */
 final class CommandQueue {
   private final ArrayDeque<Decoded> waiting = new ArrayDeque<>(0);
 
   private record Decoded(long index, Optional<KvCommand> command) {}
 
-  /** Decodes the command of an entry that will be applied later; empty if it is none. */
+  /** Decodes the command of an entry that will be applied later; empty if it is malformed. */
   Optional<KvCommand> add(Entry entry) {
     Optional<KvCommand> command = KvCommandCodec.decode(entry.data());
     waiting.add(new Decoded(entry.index(), command));
@@ -31,7 +31,7 @@ final class CommandQueue {
     return KvCommandCodec.decode(entry.data());
   }
 
-  /** What was added will never be applied. */
+  /** Drops commands that will never be applied. */
   void clear() {
     waiting.clear();
   }

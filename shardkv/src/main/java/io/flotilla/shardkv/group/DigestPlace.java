@@ -6,26 +6,26 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 
 /**
- * How far the reading of a whole group has come. Encoded, places sort as the rows they name do: a
- * step that comes late or twice is recognised by its bytes.
+ * The position of a digest run. Encoded positions sort in row order, so a late or duplicate step is
+ * recognised by its bytes.
  *
- * @param shard being read
- * @param kind of the rows being read: data, then sessions
- * @param after key of the last row read; empty if none of that kind is
+ * @param shard the shard being read
+ * @param kind the kind of rows being read: data, then sessions
+ * @param after the key of the last row read; empty at the start of that kind
  */
 record DigestPlace(int shard, RowKind kind, ByteString after) {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-  /** Behind everything. */
+  /** Sorts after all positions. */
   static final ByteString END = ByteString.copyFrom(new byte[] {-1});
 
   private static final DigestPlace START = new DigestPlace(0, RowKind.DATA, ByteString.EMPTY);
   private static final int HEAD_BYTES = Integer.BYTES + 1;
 
-  /** The longest there is. */
+  /** The maximum encoded length. */
   static final int BYTES_MAX = HEAD_BYTES + Limits.KEY_BYTES_MAX;
 
-  /** The beginning of what is read after all rows of this kind. */
+  /** The position that follows all rows of this kind. */
   DigestPlace nextTable() {
     return kind == RowKind.DATA
         ? new DigestPlace(shard, RowKind.SESSION, ByteString.EMPTY)
@@ -37,7 +37,7 @@ record DigestPlace(int shard, RowKind kind, ByteString after) {
     return ByteString.copyFrom(head).concat(after);
   }
 
-  /** Any bytes are some place; too few are the start. */
+  /** Accepts any bytes. Input that is too short means the start. */
   static DigestPlace decode(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES) {
       return START;

@@ -9,20 +9,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One reading of a whole group, step by step through its log, as one replica takes part in it:
- * every replica reads the same rows at the same index, so what comes out different is different.
+ * One replica's digest of a whole group, computed in steps that go through the log. Every replica
+ * reads the same rows at the same index, so different digests mean different data.
  *
- * <p>No part of the replicated state: a replica that was restarted or sent a snapshot meanwhile has
- * missed something and says so. On the group's loop.
+ * <p>Not part of the replicated state: a replica that restarted or installed a snapshot during the
+ * run reports that it missed steps. On the group's loop.
  */
 public final class DigestRun {
-  /** What one step may cost, in bytes; it holds up the loop for so long. */
+  /** The budget of one step, in bytes. A step blocks the loop. */
   static final int STEP_COST = 1 << 20;
 
-  /** What a row costs besides its bytes. */
+  /** The cost of a row, in addition to its bytes. */
   private static final int ROW_COST = 256;
 
-  /** What it costs to look for the rows of one kind of a shard. */
+  /** The cost of opening a cursor. */
   private static final int TABLE_COST = 4096;
 
   private final long id;
@@ -36,7 +36,7 @@ public final class DigestRun {
     this.id = id;
   }
 
-  /** Drawn by whoever asked for it. */
+  /** A random id chosen by the requester. */
   public long id() {
     return id;
   }
@@ -57,9 +57,9 @@ public final class DigestRun {
   }
 
   /**
-   * What everything has come to, once it was read. Its place is negative, as no index is, and is
-   * shared only by replicas that have ended at the same index: one that is restarted may take an
-   * old step that came twice for the beginning.
+   * The final digest. Its position is negative, unlike any index. Only replicas that finished at
+   * the same index share it, because a restarted replica may mistake a duplicate of an old step for
+   * the start.
    */
   ChainPoint point() {
     EffectChain place = new EffectChain(id);
@@ -73,12 +73,12 @@ public final class DigestRun {
     return new ChainPoint(place.value() | Long.MIN_VALUE, total.value());
   }
 
-  /** What each shard has come to. */
+  /** The digest of each shard. */
   public SortedMap<Integer, ShardSum> sums() {
     return Collections.unmodifiableSortedMap(sums);
   }
 
-  /** Reads on from {@code from}; a step that was done before is only answered again. */
+  /** Continues at {@code from}. A repeated step only returns the current progress. */
   KvResult.Digested step(ShardStates states, RowSource group, ByteString from, long at)
       throws StoreDamage {
     int order = DigestPlace.ORDER.compare(from, next);

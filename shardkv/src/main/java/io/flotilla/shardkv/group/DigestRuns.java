@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 
-/** The newest readings of a group that this replica takes part in. On the group's loop. */
+/** This replica's most recent digest runs. On the group's loop. */
 final class DigestRuns {
-  /** Readings remembered; one more makes the oldest start anew. */
+  /** Runs kept. A further run evicts the oldest. */
   private static final int RUNS_MAX = 4;
 
   private final ArrayDeque<DigestRun> runs = new ArrayDeque<>();
@@ -23,7 +23,7 @@ final class DigestRuns {
         .step(states, rows, step.from(), index);
   }
 
-  /** What the readings that are over have come to, for comparing them with those of others. */
+  /** The digests of complete runs, for comparison with other replicas. */
   List<ChainPoint> points() {
     return runs.stream()
         .filter(run -> run.isDone() && run.isWhole())
@@ -31,7 +31,7 @@ final class DigestRuns {
         .toList();
   }
 
-  /** The state is another one: what was read of the old says nothing of it. */
+  /** Drops all runs, because the state was replaced. */
   void forget() {
     runs.clear();
   }

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * One number over everything applied so far, in order: replicas that disagree at the same log
- * position have diverged. On the group's loop.
+ * A running hash of all applied effects. Replicas whose hashes differ at the same log position have
+ * diverged. On the group's loop.
  */
 final class EffectChain {
   private final Checksum checksum = new Checksum();
@@ -25,7 +25,7 @@ final class EffectChain {
   }
 
   void mix(long word) {
-    // The finalizer of SplitMix64, so that every bit of what came before moves every bit after.
+    // The SplitMix64 finalizer: every input bit affects every output bit.
     long x = (value ^ word) + 0x9e3779b97f4a7c15L;
     x = (x ^ (x >>> 30)) * 0xbf58476d1ce4e5b9L;
     x = (x ^ (x >>> 27)) * 0x94d049bb133111ebL;
@@ -33,14 +33,14 @@ final class EffectChain {
   }
 
   /**
-   * Of the bytes as they are now, not by the hash code: a byte string remembers that from better
-   * days, and needs a multiplication for every byte.
+   * Uses a CRC of the current bytes. {@code hashCode} is cached, so it would miss later corruption,
+   * and it costs a multiplication per byte.
    */
   void mix(ByteString bytes) {
     mix((long) bytes.size() << 32 | checksum.of(bytes));
   }
 
-  /** Sees the bytes of a byte string without a copy. */
+  /** Reads a byte string without copying it. */
   private static final class Checksum extends ByteOutput {
     private final CRC32C crc = new CRC32C();
 

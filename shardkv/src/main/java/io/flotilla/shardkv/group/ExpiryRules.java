@@ -3,10 +3,9 @@ package io.flotilla.shardkv.group;
 import io.flotilla.shardkv.store.StoreDamage;
 
 /**
- * When sessions end. The controller's word reaches every group in any order and any number of
- * times; a shard's watermark only grows, and it rests while the shard is in transit: a source that
- * forgot sessions after its freeze would send two different versions of its last rows. Pure over
- * states and rows.
+ * Expires sessions. The controller's commands may arrive in any order and repeatedly. A shard's
+ * watermark only grows, and is held while the shard is in transit: a source that removed sessions
+ * after its freeze would send two different versions of its last rows. Pure over states and rows.
  */
 final class ExpiryRules {
   private final ShardStates states;
@@ -18,8 +17,8 @@ final class ExpiryRules {
   }
 
   /**
-   * The group was told that sessions of lower blocks are over. True if it has forgotten them all;
-   * else the same command goes on.
+   * Expires the sessions of lower blocks. Returns false if rows may remain. The controller then
+   * repeats the command, or expired sessions would pile up to the row limit.
    */
   boolean expire(KvCommand.ExpireBefore command) throws StoreDamage {
     states.raiseExpireBefore(command.block());
@@ -36,7 +35,7 @@ final class ExpiryRules {
     return left > 0;
   }
 
-  /** A shard that is served (again) catches up with what the group has heard meanwhile. */
+  /** Applies the group's watermark to a shard that starts or resumes serving. */
   ShardState caughtUp(int shard, ShardState state) throws StoreDamage {
     return caughtUp(shard, state, Limits.SWEEP_ROWS_MAX);
   }

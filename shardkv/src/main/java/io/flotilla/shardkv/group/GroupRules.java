@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What applying a command to a group of shards does: hands each command to its rules. Deterministic
- * and pure over states and rows; on the group's loop.
+ * Dispatches each command to its rules. Deterministic and pure over states and rows; on the group's
+ * loop.
  */
 public final class GroupRules {
   private final ClientRules client;

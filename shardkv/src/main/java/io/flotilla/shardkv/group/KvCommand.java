@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the log of a data group carries. Immutable. {@link Mutate} comes from clients; {@link
+ * A command in the log of a data group. Immutable. {@link Mutate} comes from clients; {@link
  * Freeze}, {@link Trim} and {@link Piece} from the leader of a move's source; {@link Digest} from
- * an operator; everything else from the controller.
+ * an operator; all others from the controller.
  */
 public sealed interface KvCommand {
   /** Changes one key of a shard, once. */
   record Mutate(int shard, OpId id, ByteString key, Change change) implements KvCommand {}
 
   /**
-   * Prepares to take shards in.
+   * Prepares to import shards.
    *
-   * @param from gid they come from; 0 if they are new and empty
+   * @param from the source gid; 0 if the shards are new and empty
    */
   record BeginImport(List<Stamp> stamps, int from) implements KvCommand {
     public BeginImport {
@@ -24,10 +24,10 @@ public sealed interface KvCommand {
     }
   }
 
-  /** Prepares to give a shard away, to group {@code to} in its life {@code toIncarnation}. */
+  /** Prepares to export a shard to incarnation {@code toIncarnation} of group {@code to}. */
   record BeginExport(Stamp stamp, int to, long toIncarnation) implements KvCommand {}
 
-  /** Stops all effects on a shard that is being given away. */
+  /** Stops all changes to an exporting shard. */
   record Freeze(Stamp stamp) implements KvCommand {}
 
   /** Forgets changes up to counter {@code upTo}: the destination holds them durably. */
@@ -36,9 +36,10 @@ public sealed interface KvCommand {
   /**
    * Some rows of a shard, for its destination.
    *
-   * @param from cursor before them; the piece counts only if that is where the destination stands
-   * @param to cursor after them
-   * @param last what the whole must come to; only with the last piece
+   * @param from the cursor before the rows; the piece applies only if the destination is at this
+   *     cursor
+   * @param to the cursor after the rows
+   * @param last the expected totals; present only in the last piece
    */
   record Piece(
       Stamp stamp, ByteString from, ByteString to, List<MovedRow> rows, Optional<FinalCounts> last)
@@ -48,8 +49,9 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Whether the shard may stand still until this has come. It does so only when all its rows are
-     * over, and then for what has changed since and for its sessions, which may take many pieces.
+     * Whether a frozen shard may be waiting for this piece. A shard freezes after all its rows are
+     * copied. The remaining changes and the sessions can take many pieces, and all of them are
+     * urgent.
      */
     boolean isAwaited() {
       return rows.isEmpty()
@@ -67,39 +69,39 @@ public sealed interface KvCommand {
     }
   }
 
-  /** Lets go of a shard that group {@code to} owns now. */
+  /** Drops a shard that group {@code to} now owns. */
   record Release(Stamp stamp, int to) implements KvCommand {}
 
   /** Serves a shard again whose move was aborted, under the epoch of the stamp. */
   record End(Stamp stamp) implements KvCommand {}
 
-  /** Forgets what has come in of a shard whose move was aborted. */
+  /** Drops the imported rows of a shard whose move was aborted. */
   record Drop(Stamp stamp) implements KvCommand {}
 
-  /** Sessions of blocks below {@code block} are over. */
+  /** Expires the sessions of blocks below {@code block}. */
   record ExpireBefore(long block) implements KvCommand {}
 
   /**
-   * Reads on from a place on every replica, for comparing them; changes nothing.
+   * Digests the next rows on every replica, for comparison; changes nothing.
    *
-   * @param run which reading of the whole group this is a step of
-   * @param from what the step before has answered; empty at first
+   * @param run the digest run that this step belongs to
+   * @param from the position that the previous step returned; empty for the first step
    */
   record Digest(long run, ByteString from) implements KvCommand {}
 
-  /** A row on its way. */
+  /** A row in a piece. */
   record MovedRow(Kind kind, ByteString key, ByteString value, long counter) {
-    /** What it is a row of. */
+    /** The kind of a moved row. */
     public enum Kind {
       /** A key and its value. */
       DATA,
       /** A session. */
       SESSION,
-      /** A key that is gone. */
+      /** A deleted key. */
       DELETED
     }
   }
 
-  /** What the rows of a shard come to, and the counters that travel with it. */
+  /** A shard's totals, and the counters that move with it. */
   record FinalCounts(long rows, long bytes, long sessions, long counter, long expireBefore) {}
 }

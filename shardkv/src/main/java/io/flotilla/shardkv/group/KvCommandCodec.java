@@ -16,12 +16,12 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * Commands as bytes of the log. A version byte, a tag byte, then for a client's operation the shard
- * as varint, the session as eight bytes (0 for none, then without the next two), seq and
- * firstIncomplete as varints, the key, and what the change needs, strings led by their length as
- * varint; for everything else a message of the wire.
+ * Encodes commands for the log. Each starts with a version byte and a tag byte. A client operation
+ * continues with the shard (varint), the session (eight bytes), seq and firstIncomplete (varints,
+ * omitted for session 0), the key and the change's arguments. Byte strings have a varint length
+ * prefix. All other commands continue with a protobuf message.
  *
- * <p>Decoding takes any bytes and never throws. Stateless; any thread.
+ * <p>Decoding accepts any bytes and never throws. Stateless; any thread.
  */
 public final class KvCommandCodec {
   private static final byte VERSION = 1;
@@ -79,7 +79,7 @@ public final class KvCommandCodec {
     return bytes.byteAt(0) == VERSION && (isOperation || isOfGroup);
   }
 
-  /** The command that {@code bytes} are; empty if they are none. */
+  /** Decodes a command; empty if the bytes are malformed. */
   public static Optional<KvCommand> decode(ByteString bytes) {
     if (bytes.size() < 2 || bytes.byteAt(0) != VERSION) {
       return Optional.empty();
@@ -108,8 +108,8 @@ public final class KvCommandCodec {
   }
 
   /**
-   * Whether clients may wait for what a command does to a shard: anything but their own operations,
-   * and the pieces of a shard that is still served elsewhere.
+   * Whether parked calls may be waiting for this command. That holds for all commands except client
+   * operations and the pieces of a shard that its source still serves.
    */
   static boolean isUrgent(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES || bytes.byteAt(1) < CONTROL) {
@@ -155,7 +155,7 @@ public final class KvCommandCodec {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** To the byte: a command stays in the log's memory for long. */
+  /** The exact size, because the log keeps the buffer in memory for a long time. */
   private static int encodedBytes(KvCommand.Mutate operation, Body body) {
     OpId id = operation.id();
     int bytes =
@@ -178,7 +178,7 @@ public final class KvCommandCodec {
         : bytes + CodedOutputStream.computeBytesSizeNoTag(body.value());
   }
 
-  /** What of a change goes into the log. */
+  /** The logged fields of a change. */
   private record Body(byte tag, ByteString value, ByteString expected, long version) {}
 
   private static Body body(Change change) {
@@ -209,7 +209,7 @@ public final class KvCommandCodec {
   }
 
   private static Optional<Change> change(byte tag, CodedInputStream in) throws IOException {
-    // No copy of a value: its entry is hardly larger, but for one that also has what is expected.
+    // Values alias their entry, which is barely larger, unless it also holds an expected value.
     in.enableAliasing(tag != SWAP_PRESENT);
     return switch (tag) {
       case PUT -> Optional.of(new Change.Put(in.readBytes()));

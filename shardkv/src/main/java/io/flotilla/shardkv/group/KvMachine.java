@@ -23,13 +23,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The state machine of one group of shards: feeds committed commands to the rules, keeps rows and
- * shard states in one store so that a checkpoint has both as of the same log position, and lets the
- * rooms above read.
+ * The state machine of a data group. It passes committed commands to the rules and offers reads to
+ * the packages above. Rows and shard states share one store, so a checkpoint has both at the same
+ * log position.
  *
- * <p>On the group's loop. Reads show what was applied last; whether that may be told to a client is
- * for the caller to know, who asks for the shard's phase in the same step of the loop. Damage of
- * the store met while applying stops the group; met by a read, it comes out as {@link StoreDamage}.
+ * <p>On the group's loop. Reads show the last applied state. The caller decides whether a client
+ * may see it, and checks the shard's phase in the same loop step. Store corruption found during
+ * apply stops the group; a read throws it as {@link StoreDamage}.
  */
 public final class KvMachine implements StateMachine<KvResult> {
   private final GroupId group;
@@ -50,7 +50,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private boolean isWhole;
   private boolean isClosed;
 
-  /** Goes on from what {@code store} was opened with. */
+  /** Resumes from the checkpoint that {@code store} was opened with. */
   public KvMachine(GroupId group, KvStore store, MoveSizes sizes) {
     this.group = group;
     this.store = store;
@@ -73,8 +73,8 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   /**
-   * Who hears, once, that the store is damaged. From then on nothing is applied or answered here:
-   * this machine is to be closed, and opened again over a store that has given up what it held.
+   * Sets the listener that is called once if the store is damaged. After that this machine applies
+   * and answers nothing. It must be closed, and reopened on a store that has discarded its data.
    */
   public void onDamage(Consumer<StoreDamage> listener) {
     soundness.listen(listener);
@@ -124,7 +124,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private KvResult apply(Entry entry) throws StoreDamage {
     Optional<KvCommand> command = queue.take(entry);
     if (command.isEmpty()) {
-      // SAFETY unknown-command-stops: to pass over it is to hold another state than the others
+      // SAFETY unknown-command-stops: skipping it would make this replica diverge
       Check.that(
           KvCommandCodec.isKnown(entry.data()),
           "the log has a command that this release does not know: install a newer one");
@@ -223,7 +223,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     return !isClosed;
   }
 
-  /** Which group, in which life. */
+  /** The group and its incarnation. */
   public GroupId group() {
     return group;
   }
@@ -233,17 +233,15 @@ public final class KvMachine implements StateMachine<KvResult> {
     return applied;
   }
 
-  /**
-   * A number over all effects up to {@link #applied}: equal on all replicas that have not erred.
-   */
+  /** A hash of all effects up to {@link #applied}; equal on all healthy replicas. */
   public long chain() {
     return rows.chain().value();
   }
 
   /**
-   * The {@link #chain} at the last position and at some before it, and what was read of the whole
-   * group, for comparing replicas; nothing from a replica that may still lack what it has once
-   * acknowledged: it proves nothing to others.
+   * The current and some earlier values of the {@link #chain}, and finished digests, for comparing
+   * replicas. Empty while this replica may lack data that it acknowledged, because it is no
+   * evidence against others.
    */
   public List<ChainPoint> chainPoints() {
     if (!isWhole || soundness.damage().isPresent()) {
@@ -254,38 +252,38 @@ public final class KvMachine implements StateMachine<KvResult> {
     return points;
   }
 
-  /** A reading of the whole group as this replica has taken part in it, if it has. */
+  /** A digest run, if this replica took part in it. */
   public Optional<DigestRun> digest(long run) {
     return digests.find(run);
   }
 
-  /** A majority of replicas holds something else: what is here is as good as damaged. */
+  /** Marks the state as damaged, because a majority of replicas has a different one. */
   public void outvoted(long place) {
     String where = place < 0 ? "when everything is read" : "at index " + place;
     soundness.lost(new StoreDamage("state of " + group, "most replicas have another " + where));
   }
 
-  /** How the group stands to a shard. */
+  /** The state of a shard in this group. */
   public ShardState shard(int shard) {
     return states.get(shard);
   }
 
-  /** All shards this group has heard of have lower numbers. */
+  /** An exclusive upper bound on the shard numbers that this group knows. */
   public int shardBound() {
     return states.bound();
   }
 
-  /** How the group stands to a shard, as others are told. */
+  /** The state of a shard, as reported to other nodes. */
   public ShardStatus status(int shard) {
     return ShardStatus.of(group, shard, states.get(shard), ShardStatus.Verdict.ACCEPTED);
   }
 
-  /** Highest block below which this group was told that sessions are over. */
+  /** The group's watermark: sessions of lower blocks have expired. */
   public long expireBefore() {
     return states.expireBefore();
   }
 
-  /** What it shows of the rows in its shards. */
+  /** Read access to the rows. */
   public ShardReads reads() {
     return reads;
   }
@@ -295,12 +293,12 @@ public final class KvMachine implements StateMachine<KvResult> {
     return new PinnedGroup(group, store.pin(), sizes);
   }
 
-  /** How much of a move is sent and remembered at once. */
+  /** The size limits of moves. */
   public MoveSizes sizes() {
     return sizes;
   }
 
-  /** How large the group is. */
+  /** The size of the group's store. */
   public StoreStats stats() {
     return store.stats();
   }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * What applying a command answers. An operation of a client that is not {@link Answered} had no
- * effect on any row.
+ * The result of applying a command. A client operation that is not {@link Answered} had no effect
+ * on any row.
  */
 public sealed interface KvResult {
   /** The operation took effect, now or when it was first applied; this is its recorded answer. */
@@ -20,27 +20,27 @@ public sealed interface KvResult {
   /** Never executed, and this attempt never will be. */
   record Refused(Reason reason) implements KvResult {}
 
-  /** How the group stands to the shards a control command named, in its order. */
+  /** The status of each shard in a control command, in the command's order. */
   record Standing(List<ShardStatus> shards) implements KvResult {
     public Standing {
       shards = List.copyOf(shards);
     }
   }
 
-  /** The group knows which sessions are over, and whether it has forgotten them all. */
+  /** The watermark was raised. {@code isDone} says whether all expired sessions are removed. */
   record Swept(boolean isDone) implements KvResult {}
 
-  /** How far the rows of a shard have come in; the next piece starts at {@code cursor}. */
+  /** The progress of an import. The next piece starts at {@code cursor}. */
   record Received(ShardStatus status, ByteString cursor) implements KvResult {}
 
   /**
-   * A step of reading the whole group.
+   * The result of a digest step.
    *
    * @param next where the next step starts
-   * @param isDone whether there is none
-   * @param shard all shards below were read
-   * @param rows read so far
-   * @param index at which the last of them were read
+   * @param isDone whether this was the last step
+   * @param shard all lower shards are complete
+   * @param rows the rows read so far
+   * @param index the log index at which the last rows were read
    */
   record Digested(ByteString next, boolean isDone, int shard, long rows, long index)
       implements KvResult {}
@@ -51,9 +51,9 @@ public sealed interface KvResult {
     BUSY,
     /** The client has already given this call up. */
     STALE,
-    /** The session is over. */
+    /** The session has expired. */
     SESSION_EXPIRED,
-    /** It can't be understood. */
+    /** The command is malformed. */
     MALFORMED
   }
 }

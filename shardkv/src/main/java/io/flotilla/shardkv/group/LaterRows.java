@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Pinned rows, and in memory what was changed since. On one loop at a time. */
+/** Pinned rows with an in-memory overlay of later changes. On one loop at a time. */
 final class LaterRows implements ShardRows {
   private static final Comparator<ByteString> KEYS = ByteString.unsignedLexicographicalComparator();
 
@@ -67,7 +67,7 @@ final class LaterRows implements ShardRows {
     return changes.computeIfAbsent(new Table(namespace, kind), table -> new TreeMap<>(KEYS));
   }
 
-  /** Both in order of keys; of a key in both, the change counts. */
+  /** Merges both in key order. A change overrides the pinned row. */
   private static final class Merged implements RowCursor {
     private final RowCursor older;
     private final Iterator<Map.Entry<ByteString, Optional<Row>>> newer;

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.group;
 
 /**
- * Bounds that are part of the replicated state machine: every replica must decide them alike, so
- * they are constants of the command format and no configuration.
+ * Limits that are part of the replicated state machine. Every replica must apply the same ones, so
+ * they are constants of the command format and not configurable.
  */
 public final class Limits {
   /** Longest key, in bytes; the shortest has one. */
@@ -14,7 +14,7 @@ public final class Limits {
   /** Operations of one session and shard whose answers may be outstanding. */
   public static final int OUTSTANDING_MAX = 4096;
 
-  /** Session rows of one group; beyond, new sessions are told to come back later. */
+  /** Session rows per group. Beyond this, new sessions get BUSY. */
   public static final long SESSION_ROWS_MAX = 1_000_000;
 
   /** Shards a cluster can have. */

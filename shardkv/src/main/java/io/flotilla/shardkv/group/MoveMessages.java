@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Commands of moves as messages of the wire, and back. What comes from the wire is checked here
- * against every bound the rules rely on. Stateless; any thread.
+ * Converts move commands to and from protobuf messages. Incoming messages are checked against every
+ * limit that the rules rely on. Stateless; any thread.
  */
 public final class MoveMessages {
   private MoveMessages() {}
 
-  /** The command a request carries; empty if it makes no sense. */
+  /** The command in a request; empty if it is invalid. */
   public static Optional<KvCommand> command(GroupCommandRequest request) {
     return switch (request.getCommandCase()) {
       case BEGIN_IMPORT -> {
@@ -93,7 +93,7 @@ public final class MoveMessages {
     return request.build();
   }
 
-  /** The piece a request carries; empty if it makes no sense or its checksum differs. */
+  /** The piece in a request; empty if it is invalid or its checksum is wrong. */
   public static Optional<KvCommand.Piece> piece(PieceRequest request) {
     Optional<Stamp> stamp = stamp(request.getStamp());
     boolean sound =
@@ -162,14 +162,14 @@ public final class MoveMessages {
         .build();
   }
 
-  /** The trimming a message is; empty if it makes no sense. */
+  /** Decodes a trim; empty if it is invalid. */
   static Optional<KvCommand.Trim> trim(Trim trim) {
     return stamp(trim.getStamp())
         .filter(stamp -> trim.getUpTo() >= 0)
         .map(stamp -> new KvCommand.Trim(stamp, trim.getUpTo()));
   }
 
-  /** A trimming as a message. */
+  /** A trim as a message. */
   static Trim toProto(KvCommand.Trim trim) {
     return Trim.newBuilder().setStamp(toProto(trim.stamp())).setUpTo(trim.upTo()).build();
   }
@@ -202,7 +202,7 @@ public final class MoveMessages {
         .build();
   }
 
-  /** The stamp a message is; empty if a number is out of range. */
+  /** Decodes a stamp; empty if a number is out of range. */
   public static Optional<Stamp> stamp(MoveStamp stamp) {
     boolean inRange =
         stamp.getShard() >= 0

@@ -9,10 +9,10 @@ import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 
 /**
- * What the commands of a move do to a shard. Each is idempotent, counts only for the life of the
- * group it was sent to, is superseded below the fence and takes effect only in the state of the
- * same move; one that does not fit changes nothing, the fence included, because a fence raised by a
- * stray command could shut out the one this shard waits for. Pure over states and rows.
+ * Applies move commands to a shard. Each command is idempotent, is valid only for the group
+ * incarnation that it addresses, is superseded below the fence, and takes effect only within its
+ * own move. A command that does not fit changes nothing, not even the fence: a fence raised by a
+ * stray command could block the command that the shard is waiting for. Pure over states and rows.
  */
 final class MoveRules {
   private final ShardStates states;
@@ -27,20 +27,18 @@ final class MoveRules {
     this.changes = changes;
   }
 
-  /**
-   * What a command makes of a state; empty if it does not fit it, the same if it is a repetition.
-   */
+  /** A state transition: empty if the command does not fit, unchanged if it is a duplicate. */
   private interface Step {
     Optional<ShardState> from(ShardState state) throws StoreDamage;
   }
 
   private ShardStatus take(Stamp stamp, Step step) throws StoreDamage {
     ShardState state = states.get(stamp.shard());
-    // SAFETY only-this-life-of-the-group: a command for an earlier life has no effect
+    // SAFETY only-this-life-of-the-group: a command for another incarnation has no effect
     if (!stamp.group().equals(states.group())) {
       return status(stamp, state, Verdict.REFUSED);
     }
-    // SAFETY fenced: a dead move does nothing any more
+    // SAFETY fenced: a superseded move has no effect
     if (stamp.epoch() < state.fence()) {
       return status(stamp, state, Verdict.SUPERSEDED);
     }
@@ -66,7 +64,7 @@ final class MoveRules {
             return Optional.of(state);
           }
           boolean free = state.phase() == Phase.ABSENT || state.phase().arrives();
-          // SAFETY import-above-the-fence: a shard is taken in once, under a new epoch
+          // SAFETY import-above-the-fence: a shard is imported once, under a new epoch
           if (stamp.epoch() <= state.fence() || !free) {
             return Optional.empty();
           }
@@ -90,7 +88,7 @@ final class MoveRules {
           if (state.isIn(stamp)) {
             return Optional.of(state);
           }
-          // SAFETY export-only-what-is-served: under an epoch nobody has seen
+          // SAFETY export-only-what-is-served: and only under a new epoch
           if (stamp.epoch() <= state.fence() || state.phase() != Phase.SERVING) {
             return Optional.empty();
           }
@@ -116,8 +114,8 @@ final class MoveRules {
   }
 
   /**
-   * EXPORTING becomes FROZEN: from here on nothing has an effect on the shard. Not if a change was
-   * not remembered: the destination would become ready without it.
+   * EXPORTING becomes FROZEN, and the shard stops changing. Refused if the change log overflowed,
+   * because the destination would become ready with a change missing.
    */
   ShardStatus freeze(Stamp stamp) throws StoreDamage {
     return take(
@@ -164,8 +162,9 @@ final class MoveRules {
   }
 
   /**
-   * EXPORTING or FROZEN becomes SERVING under a new epoch with the rows in place. A source where
-   * nothing was begun takes that epoch too, so that a late beginning of the dead move does nothing.
+   * EXPORTING or FROZEN becomes SERVING under a new epoch and keeps its rows. A source that never
+   * began the export also takes that epoch, so a late BeginExport of the aborted move has no
+   * effect.
    */
   ShardStatus end(Stamp stamp) throws StoreDamage {
     return take(
@@ -182,7 +181,7 @@ final class MoveRules {
         });
   }
 
-  /** STAGING or READY becomes ABSENT, and what came in is forgotten. */
+  /** STAGING or READY becomes ABSENT, and the imported rows are dropped. */
   ShardStatus drop(Stamp stamp) throws StoreDamage {
     return take(
         stamp,

@@ -3,12 +3,11 @@ package io.flotilla.shardkv.group;
 import io.flotilla.base.check.Check;
 
 /**
- * How much of a move is sent and remembered at once. The second number is part of the replicated
- * state machine: every replica of a cluster must have the same.
+ * The size limits of moves. {@code changeBytes} is part of the replicated state machine, so it must
+ * be equal on all replicas of a cluster.
  *
- * @param pieceBytes rows of one piece; a single row may be larger
- * @param changeBytes what a shard on its way out may remember of changed keys; beyond, the move is
- *     given up
+ * @param pieceBytes the size of a piece; a single row may be larger
+ * @param changeBytes the size of an exporting shard's change log; an overflow aborts the move
  */
 public record MoveSizes(int pieceBytes, long changeBytes) {
   /** Pieces of 256 KiB; 4 MiB of changed keys, which are some 65,000 of 16 bytes. */

@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.group;
 
 /**
- * Names one operation of a shard for ever; retries carry the same.
+ * Identifies an operation within a shard. Retries carry the same id.
  *
- * @param session who issued it; 0 for a call outside any session, which is never repeated
- * @param seq its number in the sequence of this session and shard, from 1
- * @param firstIncomplete lowest number of that sequence without a final answer at the client yet
+ * @param session the client's session; 0 for a call without a session, which is never retried
+ * @param seq the sequence number within this session and shard, from 1
+ * @param firstIncomplete the lowest sequence number that the client has no final answer for
  */
 public record OpId(long session, long seq, long firstIncomplete) {
   /** An operation outside any session. */

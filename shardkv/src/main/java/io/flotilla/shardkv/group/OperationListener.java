@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.group;
 
-/** Hears what became of clients' operations: for metrics and for invariants over all groups. */
+/** Observes the results of client operations, for metrics and cross-group invariants. */
 public interface OperationListener {
   /**
-   * Called on the group's loop when {@code operation} was applied, on every replica, again when a
-   * restart applies it again, and before the shards it may have touched are seen by anybody.
+   * Called on the group's loop after {@code operation} is applied and before its effects are
+   * visible. Called on every replica, and again when a restart replays the operation.
    */
   void applied(KvCommand.Mutate operation, KvResult result);
 }

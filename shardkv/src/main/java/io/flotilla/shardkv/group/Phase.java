@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.group;
 
-/** How a group stands to a shard. The codes are part of the checkpoint format and never change. */
+/**
+ * The phase of a shard in a group. The codes are part of the checkpoint format and never change.
+ */
 public enum Phase {
   /** Not here. */
   ABSENT(0),
@@ -8,9 +10,9 @@ public enum Phase {
   SERVING(1),
   /** Owned and served while a move of it is under way. */
   EXPORTING(2),
-  /** Owned, but nothing has an effect on it any more; calls are parked. */
+  /** Owned, but no longer changing; calls are parked. */
   FROZEN(3),
-  /** Its rows are coming in. */
+  /** Its rows are being imported. */
   STAGING(4),
   /** Its rows are all here; calls are parked until the controller has decided. */
   READY(5);
@@ -31,12 +33,12 @@ public enum Phase {
     return this == FROZEN || this == READY;
   }
 
-  /** Whether its rows may be on their way to another group. */
+  /** Whether this group is the source of a move. */
   boolean leaves() {
     return this == EXPORTING || this == FROZEN;
   }
 
-  /** Whether its rows have come, or come, from another group and are not served yet. */
+  /** Whether this group is the destination of a move and does not serve the shard yet. */
   boolean arrives() {
     return this == STAGING || this == READY;
   }

@@ -14,12 +14,11 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Cuts a shard on its way out into pieces for its destination. A piece brings the changes of rows
- * that are over already, and only when it has brought all of them goes on with rows that are not:
- * so everything the destination holds is of one moment of the source, whoever has cut the pieces,
- * and needs no telling which of two rows is newer. Session rows come last, when the shard is
- * frozen: a recorded refusal changes no counter, and no cursor could say that it is missing. Reads
- * only; on the group's loop.
+ * Cuts an exporting shard into pieces. A piece first carries the changes to rows that are already
+ * copied. It continues with new rows only after all those changes. The destination's rows therefore
+ * reflect one moment of the source, whichever replica built the pieces, and versions never need
+ * comparing. Session rows come last, after the freeze: a recorded refusal does not advance the
+ * counter, so no cursor could show it missing. Read-only; on the group's loop.
  */
 public final class PieceBuilder {
   private static final Comparator<ByteString> ORDER =
@@ -31,8 +30,8 @@ public final class PieceBuilder {
   private final int bytesMax;
 
   /**
-   * Pieces of at most {@code bytesMax} bytes of changes and as many of rows that are not over yet,
-   * but of one row of each at least.
+   * Builds pieces with up to {@code bytesMax} bytes of changes plus as many bytes of new rows. One
+   * row of each always fits.
    */
   public PieceBuilder(ShardStates states, ShardRows rows, int bytesMax) {
     this.states = states;
@@ -42,8 +41,8 @@ public final class PieceBuilder {
   }
 
   /**
-   * The piece that starts at {@code from}, addressed to the destination; empty if the shard is not
-   * on its way out, if there is no such place, or if this replica has not come so far itself.
+   * The piece that starts at {@code from}, addressed to the destination. Empty if the shard is not
+   * being exported, the cursor is invalid, or this replica is behind the cursor.
    */
   public Optional<KvCommand.Piece> next(int shard, ByteString from) throws StoreDamage {
     ShardState state = states.get(shard);
@@ -65,7 +64,7 @@ public final class PieceBuilder {
     return Optional.of(new KvCommand.Piece(stamp, from, cut.at().encode(), cut.rows(), last));
   }
 
-  /** Whether this replica, now, knows everything that comes after {@code cursor}. */
+  /** Whether this replica has everything that follows {@code cursor}. */
   private static boolean isContinued(ShardState state, PieceCursor cursor) {
     if (!state.phase().leaves() || state.transit().isStuck()) {
       return false;
@@ -81,7 +80,7 @@ public final class PieceBuilder {
     };
   }
 
-  /** What follows once every change of what is over there is in the piece. */
+  /** Continues with new rows once the piece has all changes to copied rows. */
   private Optional<FinalCounts> goOn(ShardState state, Namespace namespace, PieceCut cut)
       throws StoreDamage {
     if (cut.at().stage() == Stage.ROWS && takeAll(namespace, RowKind.DATA, cut)) {
@@ -97,11 +96,11 @@ public final class PieceBuilder {
     return Optional.empty();
   }
 
-  /** Takes changes of rows that are over while there is room; true if none is left. */
+  /** Adds changes to copied rows while they fit; true if none is left. */
   private boolean takeChanges(Namespace namespace, PieceCut cut) throws StoreDamage {
     PieceCursor start = cut.at();
     if (start.isStart()) {
-      return true; // Nothing is over there yet: all that has changed is still to be scanned.
+      return true; // Nothing is copied yet, so the scan will see all changes.
     }
     RowCursor cursor = changes.after(namespace, start.counter());
     while (cursor.next()) {
@@ -116,7 +115,7 @@ public final class PieceBuilder {
     return true;
   }
 
-  /** False if there is no room. A key that changed again later comes with its later change. */
+  /** False if the piece is full. A key that changed again is sent with its later change. */
   private boolean takeChange(Namespace namespace, ByteString key, long counter, PieceCut cut)
       throws StoreDamage {
     Optional<Row> row = rows.get(namespace, RowKind.DATA, key).filter(r -> !r.isTombstone());
@@ -127,7 +126,7 @@ public final class PieceBuilder {
         || cut.take(new MovedRow(MovedRow.Kind.DATA, key, row.get().value(), counter));
   }
 
-  /** Takes rows of a kind while there is room; true if none is left. */
+  /** Adds rows of one kind while they fit; true if none is left. */
   private boolean takeAll(Namespace namespace, RowKind kind, PieceCut cut) throws StoreDamage {
     MovedRow.Kind moved = kind == RowKind.DATA ? MovedRow.Kind.DATA : MovedRow.Kind.SESSION;
     ByteString after = cut.at().after();

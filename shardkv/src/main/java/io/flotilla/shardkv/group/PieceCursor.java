@@ -9,26 +9,25 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * How far a shard has been carried over. The destination keeps it with its checkpoint, so that any
- * leader of the source can go on from there.
+ * The progress of a shard's copy. The destination stores it in its checkpoint, so any leader of the
+ * source can resume from it.
  *
- * <p>What it claims: of the keys up to {@code after}, the destination holds exactly what the source
- * held when its modification counter was {@code counter}; of later keys it holds nothing. Pieces
- * only ever lead from one such place to another.
+ * <p>Invariant: for keys up to {@code after}, the destination has exactly the source's rows as of
+ * modification counter {@code counter}. It has no later keys. Every piece preserves this.
  *
- * <p>Format: empty at the start; else the counter as varint, the stage's code, and the last key
- * carried over.
+ * <p>Format: empty at the start; otherwise the counter as varint, the stage's code and the last
+ * copied key.
  *
- * @param stage what comes next
- * @param after key of the last row of that stage; empty if none was carried over yet
- * @param counter changes up to this one are carried over
+ * @param stage the current stage
+ * @param after the key of the last row copied in this stage; empty if none
+ * @param counter all changes up to this one are copied
  */
 public record PieceCursor(Stage stage, ByteString after, long counter) {
-  /** What is carried over, in this order; changes of rows that are over come at any time. */
+  /** The stages of a copy, in order. Changes to copied rows are sent in any stage. */
   public enum Stage {
     /** Data rows in key order. */
     ROWS(0),
-    /** All rows are over; they go on changing. */
+    /** All rows are copied but may still change. */
     CHANGES(1),
     /** Nothing changes any more; session rows in key order. */
     SESSIONS(2),
@@ -68,7 +67,7 @@ public record PieceCursor(Stage stage, ByteString after, long counter) {
     return ByteString.copyFrom(head).concat(after);
   }
 
-  /** The cursor that {@code bytes} are; empty if they are none. */
+  /** Decodes a cursor; empty if the bytes are malformed. */
   public static Optional<PieceCursor> decode(ByteString bytes) {
     if (bytes.isEmpty()) {
       return Optional.of(START);

@@ -5,9 +5,9 @@ import io.flotilla.shardkv.group.KvCommand.MovedRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A piece in the making: its rows so far, and where it ends. Used within one step of the loop. */
+/** A piece under construction: its rows and end cursor. Used within one loop step. */
 final class PieceCut {
-  /** What a row costs in a piece besides its key and value, about. */
+  /** The approximate overhead of a row in a piece. */
   private static final int ROW_OVERHEAD_BYTES = 16;
 
   private final int bytesMax;
@@ -34,8 +34,8 @@ final class PieceCut {
   }
 
   /**
-   * There is as much room again, and for one row of any length: a shard that changes much would
-   * else never be over, nor one with a long row and a change between any two pieces.
+   * Renews the byte budget and admits one row of any size. Otherwise the copy would never finish
+   * for a shard with many changes, or with a large row and a change before every piece.
    */
   void extend() {
     bytes = 0;
@@ -46,7 +46,7 @@ final class PieceCut {
     return rows;
   }
 
-  /** False if there is no room for it; the first row always has room, also after an extension. */
+  /** False if the row does not fit. The first row always fits, also after {@link #extend}. */
   boolean take(MovedRow row) {
     long more = (long) ROW_OVERHEAD_BYTES + row.key().size() + row.value().size();
     if (!isFresh && bytes + more > bytesMax) {

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How the rows of a shard come in. A piece counts only if it starts exactly where the last one
- * ended: pieces come late, twice and from former leaders of the source, and a gap would be a lost
- * write that no count shows when a row was overwritten. Pure over states and rows.
+ * Imports pieces. A piece applies only if it starts exactly where the previous one ended. Pieces
+ * can be late, duplicated or sent by former leaders of the source. A gap would lose a write, and
+ * the final counts cannot detect a lost overwrite. Pure over states and rows.
  */
 final class PieceRules {
   private final ShardStates states;
@@ -92,7 +92,7 @@ final class PieceRules {
     return tally.counting(1 - oldRows, newBytes - oldBytes);
   }
 
-  /** Whether it brings changes of rows that had been brought before. */
+  /** Whether the piece carries changes to rows that were already copied. */
   private static boolean isCatchingUp(KvCommand.Piece piece) {
     PieceCursor from = PieceCursor.decode(piece.from()).orElse(PieceCursor.START);
     PieceCursor to = PieceCursor.decode(piece.to()).orElse(PieceCursor.START);
@@ -104,7 +104,7 @@ final class PieceRules {
       ShardState state, Transit transit, Tally come, FinalCounts last) {
     Tally tally =
         new Tally(last.counter(), last.expireBefore(), come.rows(), come.bytes(), come.sessions());
-    // SAFETY counts-must-agree: what has come is what was sent
+    // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()
             && come.bytes() == last.bytes()

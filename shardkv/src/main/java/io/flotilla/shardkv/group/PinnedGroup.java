@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * What a group held at one position of its log, kept for reading it at leisure. Rows are read on a
- * file loop, everything else anywhere.
+ * A group's state at one log position, pinned for slow readers. Rows are read on a file loop,
+ * everything else on any thread.
  */
 public final class PinnedGroup implements AutoCloseable {
   private final PinnedRows pinned;
@@ -38,8 +38,8 @@ public final class PinnedGroup implements AutoCloseable {
   }
 
   /**
-   * Applies what follows in the log, committed or not, here and nowhere else: what a group holds
-   * that cannot commit any more. On a file loop, before anything else is asked.
+   * Applies later log entries, committed or not, to this copy only. This salvages a group that can
+   * no longer commit. Call it on a file loop, before any other method.
    */
   public void replay(List<Entry> entries) throws StoreDamage {
     GroupRules rules = new GroupRules(states, rows, sizes);
@@ -72,7 +72,7 @@ public final class PinnedGroup implements AutoCloseable {
     return served;
   }
 
-  /** The shards whose rows are all there, whether they were served or about to be or to go. */
+  /** The shards whose rows are all present: served, ready or frozen. */
   public List<Integer> complete() {
     List<Integer> complete = new ArrayList<>();
     for (int shard = 0; shard < states.bound(); shard++) {
@@ -97,7 +97,7 @@ public final class PinnedGroup implements AutoCloseable {
     return shard >= 0 && shard < states.bound() && states.get(shard).phase() != Phase.ABSENT;
   }
 
-  /** How the group stood to a shard. */
+  /** The state of a shard at that position. */
   public ShardState shard(int shard) {
     return states.get(shard);
   }

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Brings the old rows that clients' operations look at, those of the key and of the session, from
- * files into memory before the operations are applied, and has files read that other commands will
- * walk over. Only a help: whatever is missing when a command is applied, because its shard was not
- * here before or memory was short, is read then. Used once, on the group's loop.
+ * Loads rows from files before commands are applied: the key and session rows of client operations,
+ * and the ranges that other commands scan. This is only an optimization. A row that is still
+ * missing, because its shard has just arrived or memory is short, is read during the apply. Used
+ * once, on the group's loop.
  */
 final class Prefetch {
   private final ShardStates states;
@@ -22,12 +22,12 @@ final class Prefetch {
   private final Runnable then;
   private final List<RowKey> rows = new ArrayList<>();
 
-  /** Walks that are still under way, and the rows. */
+  /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
 
   /**
-   * @param queue takes the commands until they are applied
-   * @param then called when everything is there that was not there at once
+   * @param queue holds the commands until they are applied
+   * @param then called when all asynchronous reads have finished
    */
   Prefetch(ShardStates states, KvStore store, CommandQueue queue, Runnable then) {
     this.states = states;
@@ -36,7 +36,7 @@ final class Prefetch {
     this.then = then;
   }
 
-  /** Asks for what {@code commands} need; false if all of that is there. */
+  /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
   boolean begin(List<Entry> commands) {
     for (Entry command : commands) {
       queue.add(command).ifPresent(this::need);

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which rows commands walk over when they are applied, so that the same walk can be done in files
- * before. Pure over states.
+ * The scans that commands perform when applied, so that the files can be read ahead. Pure over
+ * states.
  */
 final class RowWalks {
   private RowWalks() {}

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param rows by ascending key
  * @param more whether there may be rows after the last of these
- * @param covered of the shards asked for, those served here, which alone the rows are from
+ * @param covered the requested shards that are served here; all rows come from these
  */
 public record ScanPage(List<PageRow> rows, boolean more, List<Integer> covered) {
   public ScanPage {

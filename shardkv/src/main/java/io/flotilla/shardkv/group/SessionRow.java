@@ -11,15 +11,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What a shard remembers of one session: up to where the client knows its answers, and the recorded
- * answers from there on. Immutable; at most {@link Limits#OUTSTANDING_MAX} answers.
+ * A shard's record of one session: the first incomplete sequence number, and the recorded answers
+ * from there on. Immutable; at most {@link Limits#OUTSTANDING_MAX} answers.
  *
  * <p>Format: firstIncomplete, number of answers, then for each, by ascending seq, the distance from
  * the previous seq (the first: from firstIncomplete), the answer's code and its version; all
  * varints.
  */
 final class SessionRow {
-  /** Of a session never seen here. */
+  /** The row of a new session. */
   static final SessionRow NEW = new SessionRow(0, new long[0], new Answer[0]);
 
   private final long firstIncomplete;
@@ -43,8 +43,8 @@ final class SessionRow {
   }
 
   /**
-   * This row with one more answer, pruned below {@code newFirstIncomplete}, which never makes it go
-   * back: an attempt that comes late carries an old one.
+   * A copy with one more answer, pruned below {@code newFirstIncomplete}. That mark never
+   * decreases, although a late attempt carries an old value.
    */
   SessionRow record(long newFirstIncomplete, long seq, Answer answer) {
     long from = Math.max(firstIncomplete, newFirstIncomplete);
@@ -85,7 +85,7 @@ final class SessionRow {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** To the byte: the row stays in memory as it was encoded. */
+  /** The exact size, because the encoded row stays in memory. */
   private int encodedBytes() {
     int bytes =
         CodedOutputStream.computeUInt64SizeNoTag(firstIncomplete)
@@ -101,7 +101,7 @@ final class SessionRow {
     return bytes;
   }
 
-  /** The row that {@code bytes} are; empty if they are none. */
+  /** Decodes a row; empty if the bytes are malformed. */
   static Optional<SessionRow> decode(ByteString bytes) {
     CodedInputStream in = bytes.newCodedInput();
     try {

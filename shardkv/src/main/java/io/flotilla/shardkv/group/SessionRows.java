@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The session rows of shards: rows like any other, so that they are checkpointed and moved with
- * what the operations they remember have done. Stateless; on the group's loop.
+ * Stores sessions as ordinary rows, so that they are checkpointed and moved together with the
+ * effects of their operations. Stateless; on the group's loop.
  */
 final class SessionRows {
   /** Length of a session row's key: the session id, big-endian, so that blocks stay together. */
@@ -34,7 +34,7 @@ final class SessionRows {
     }
     Optional<SessionRow> decoded = SessionRow.decode(row.get().value());
     if (decoded.isEmpty()) {
-      // Executing without the record could execute twice: as bad as a lost row.
+      // Without the record an operation could run twice, which is as bad as a lost row.
       throw new StoreDamage(namespace.toString(), "session row of " + session);
     }
     return decoded;
@@ -45,10 +45,10 @@ final class SessionRows {
   }
 
   /**
-   * Removes rows of sessions of blocks below {@code block}, at most {@code max}. What stays is
-   * harmless: the shard's watermark refuses those sessions, row or no row.
+   * Removes at most {@code max} session rows of blocks below {@code block}. Leftover rows are
+   * harmless, because the shard's watermark refuses those sessions anyway.
    *
-   * @return how many were removed
+   * @return the number of rows removed
    */
   long removeBefore(Namespace namespace, long block, long max) throws StoreDamage {
     List<ByteString> over = before(rows, namespace, block, max);
@@ -58,7 +58,7 @@ final class SessionRows {
     return over.size();
   }
 
-  /** The keys of those rows. */
+  /** The keys that {@link #removeBefore} would remove. */
   static List<ByteString> before(RowSource rows, Namespace namespace, long block, long max)
       throws StoreDamage {
     List<ByteString> over = new ArrayList<>();

@@ -1,11 +1,10 @@
 package io.flotilla.shardkv.group;
 
-/** Hears of every shard whose standing changes: its phase, epoch, fence or move. */
+/** Observes changes to a shard's phase, epoch, fence or move. */
 public interface ShardListener {
   /**
-   * Called on the group's loop: after the command that changed it was applied in full and before
-   * that command is answered, or after a restored checkpoint took the place of the state. It must
-   * not propose in a way that applies within the call.
+   * Called on the group's loop, after a command is fully applied and before it is answered, or
+   * after a snapshot is restored. It must not propose a command that is applied within this call.
    */
   void changed(int shard, ShardState before, ShardState after);
 }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What has changed in how a group stands to its shards, and who hears of it: once the command that
- * did it is done, so that nobody sees half of one. On the group's loop.
+ * Buffers shard state changes and notifies listeners when the command is complete, so that they
+ * never see a partly applied command. On the group's loop.
  */
 final class ShardNews {
   private final List<ShardListener> listeners = new ArrayList<>();
@@ -13,22 +13,22 @@ final class ShardNews {
 
   private record Change(int shard, ShardState before, ShardState after) {}
 
-  /** Adds a listener for ever. */
+  /** Adds a permanent listener. */
   void listen(ShardListener listener) {
     listeners.add(listener);
   }
 
-  /** A shard stands otherwise now. */
+  /** Buffers a change. */
   void changed(int shard, ShardState before, ShardState after) {
     untold.add(new Change(shard, before, after));
   }
 
-  /** Nobody needs to hear of it. */
+  /** Discards the buffered changes. */
   void forget() {
     untold.clear();
   }
 
-  /** Makes it part of what replicas compare. */
+  /** Adds the buffered changes to the hash that replicas compare. */
   void mixInto(EffectChain chain) {
     for (Change change : untold) {
       chain.mix(change.shard());

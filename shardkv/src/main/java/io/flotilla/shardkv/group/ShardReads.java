@@ -17,10 +17,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What a group's state machine shows of the rows in its shards: to clients, to the destination of a
- * move, to who compares replicas.
+ * Reads a group's rows for clients, for the destination of a move, and for replica comparison.
  *
- * <p>On the group's loop. Shows what was applied last; see {@link KvMachine}.
+ * <p>On the group's loop. Shows the last applied state; see {@link KvMachine}.
  */
 public final class ShardReads {
   private final Supplier<ShardStates> states;
@@ -29,7 +28,7 @@ public final class ShardReads {
   private final Soundness soundness;
 
   /**
-   * @param states the present ones: a snapshot brings others
+   * @param states supplies the current states, which a snapshot replaces
    */
   ShardReads(Supplier<ShardStates> states, KvStore store, StoreRows rows, Soundness soundness) {
     this.states = states;
@@ -58,7 +57,7 @@ public final class ShardReads {
     return store.read(state.namespace(shard), RowKind.DATA, key, reader);
   }
 
-  /** The data rows of a shard as they stand here, served or not, by key. */
+  /** All local data rows of a shard, served or not, by key. */
   public SortedMap<ByteString, Row> rows(int shard) throws StoreDamage {
     TreeMap<ByteString, Row> found = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     Namespace namespace = states.get().get(shard).namespace(shard);
@@ -74,30 +73,30 @@ public final class ShardReads {
         });
   }
 
-  /** The generations of shards of which there may be rows here. */
+  /** The namespaces that may have rows here. */
   public List<Namespace> namespaces() {
     return store.namespaces();
   }
 
-  /** Who waits for a page; hears once, on the loop. */
+  /** Receives one page, on the loop. */
   public interface PageListener {
-    /** All of it is of one moment between the question and this answer. */
+    /** The page reflects a single moment between the request and this call. */
     void found(ScanPage page);
 
-    /** Nothing can be said here any more, or nobody wants to know. */
+    /** The store is damaged or closed, or the request was cancelled. */
     void lost();
 
-    /** Whether nobody waits any more. */
+    /** Whether the page is no longer needed. */
     default boolean isGone() {
       return false;
     }
   }
 
   /**
-   * Reads rows of those of {@code shards} that are served here, merged by key; without waiting for
-   * files, see {@link KvStore#page}.
+   * Reads the rows of those {@code shards} that are served here, merged by key. Does not block on
+   * files; see {@link KvStore#page}.
    *
-   * @return false if too much is read already; then the listener hears nothing
+   * @return false if too many reads are pending; the listener is then not called
    */
   public boolean page(List<Integer> shards, PageQuery query, PageListener listener) {
     if (soundness.damage().isPresent()) {
@@ -111,7 +110,7 @@ public final class ShardReads {
         new KvStore.PageReader() {
           @Override
           public void found(List<PageRow> rows, boolean hasMore) {
-            // SAFETY page-of-owned-shards: one that has left since may have changed elsewhere
+            // SAFETY page-of-owned-shards: a shard that has left may have changed elsewhere
             if (served(shards).equals(served)) {
               List<Integer> covered = served.stream().map(Namespace::shard).toList();
               listener.found(new ScanPage(rows, hasMore, covered));
@@ -141,15 +140,14 @@ public final class ShardReads {
   }
 
   /**
-   * What comes next of a shard on its way out, from a cursor of its destination on, addressed to
-   * the destination; see {@link PieceBuilder}.
+   * The next piece of an exporting shard, from the destination's cursor; see {@link PieceBuilder}.
    */
   public Optional<KvCommand.Piece> piece(int shard, ByteString from, int bytesMax)
       throws StoreDamage {
     return soundness.ask(() -> new PieceBuilder(states.get(), rows, bytesMax).next(shard, from));
   }
 
-  /** Has files read that the rows of such a piece come from: see {@link KvStore#readAhead}. */
+  /** Reads ahead in the files for the next piece; see {@link KvStore#readAhead}. */
   public boolean readAhead(int shard, ByteString from, int bytesMax, Runnable then) {
     PieceCursor cursor = PieceCursor.decode(from).orElse(PieceCursor.START);
     RowKind kind = cursor.stage() == PieceCursor.Stage.ROWS ? RowKind.DATA : RowKind.SESSION;

@@ -10,8 +10,8 @@ import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 
 /**
- * The rows of a group as the rules see them, whatever keeps them. On the group's loop; bounds and
- * failures are those of {@link io.flotilla.shardkv.store.KvStore}.
+ * The rules' view of a group's rows. On the group's loop; limits and failures are those of {@link
+ * io.flotilla.shardkv.store.KvStore}.
  */
 public interface ShardRows extends RowSource {
   /** The row of a key. */
@@ -20,13 +20,13 @@ public interface ShardRows extends RowSource {
   /** Sets the row of a key. */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 
-  /** Takes the row of a key away. */
+  /** Removes the row of a key. */
   void remove(Namespace namespace, RowKind kind, ByteString key);
 
   /** Valid until one of the rows changes. */
   @Override
   RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive);
 
-  /** Takes all rows of a namespace away. */
+  /** Removes all rows of a namespace. */
   void dropNamespace(Namespace namespace);
 }

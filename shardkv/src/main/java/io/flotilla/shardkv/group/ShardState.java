@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.Namespace;
 
 /**
- * All that a group remembers of one shard besides its rows. Immutable; part of every checkpoint.
+ * A group's state for one shard, apart from its rows. Immutable; part of every checkpoint.
  *
- * @param phase how the group stands to it
+ * @param phase the shard's phase in this group
  * @param fence highest epoch seen; control commands below it have no effect
- * @param epoch the epoch it is owned under; while it comes in, the one it will be owned under
- * @param rowEpoch the epoch its rows arrived under, which names their namespace; 0 without rows. It
- *     stays when an aborted move raises {@code epoch}
- * @param transit the move it is in, or the last one it was in
- * @param tally what is counted of it
- * @param forward where it went from here
+ * @param epoch the epoch of the ownership; during an import, of the future ownership
+ * @param rowEpoch the epoch under which the rows arrived, which names their namespace; 0 without
+ *     rows. It is unchanged when an aborted move raises {@code epoch}
+ * @param transit the current or last move
+ * @param tally the shard's counters
+ * @param forward the group that the shard moved to
  */
 public record ShardState(
     Phase phase,
@@ -23,7 +23,7 @@ public record ShardState(
     Transit transit,
     Tally tally,
     Forward forward) {
-  /** A shard never heard of. */
+  /** The state of a shard that this group has never seen. */
   public static final ShardState UNKNOWN =
       new ShardState(Phase.ABSENT, 0, 0, 0, Transit.NONE, Tally.EMPTY, Forward.NONE);
 
@@ -33,10 +33,10 @@ public record ShardState(
    * @param move its id; 0 for none
    * @param epoch the epoch it leads to
    * @param peer gid of the other group; 0 if the shard is new
-   * @param peerIncarnation which life of the destination, at the source; 0 at the destination
-   * @param reason why only an abort can help; empty if nothing is wrong
-   * @param changes what the source remembers of changed keys
-   * @param carried what has come in at the destination
+   * @param peerIncarnation the destination's incarnation, at the source; 0 at the destination
+   * @param reason why the move must be aborted; empty if nothing is wrong
+   * @param changes the extent of the source's change log
+   * @param carried the destination's progress
    */
   public record Transit(
       long move,
@@ -61,17 +61,17 @@ public record ShardState(
       return move == stamp.move() && epoch == stamp.epoch();
     }
 
-    /** Whether {@code stamp} ends this move without effect: same id, under a later epoch. */
+    /** Whether {@code stamp} aborts this move: same id, later epoch. */
     boolean isBurntBy(Stamp stamp) {
       return move == stamp.move() && epoch < stamp.epoch();
     }
 
-    /** Up to where the rows have come in, at the destination. */
+    /** The destination's cursor. */
     public ByteString cursor() {
       return carried.cursor();
     }
 
-    /** Whether only an abort can help. */
+    /** Whether the move must be aborted. */
     public boolean isStuck() {
       return !reason.isEmpty();
     }
@@ -98,29 +98,29 @@ public record ShardState(
   }
 
   /**
-   * What a shard on its way out remembers of changed keys.
+   * The extent of an exporting shard's change log.
    *
-   * @param trimmed changes up to this counter are forgotten: the destination holds them
-   * @param bytes what those above cost
+   * @param trimmed changes up to this counter are removed, because the destination has them
+   * @param bytes the size of the remaining changes
    */
   public record Changes(long trimmed, long bytes) {}
 
   /**
-   * What has come in of a shard.
+   * The progress of an import.
    *
    * @param cursor where the next piece starts
    * @param bytes of keys and values in all pieces
-   * @param rounds pieces with changes of rows that had come before
+   * @param rounds pieces with changes to rows that were already copied
    */
   public record Carried(ByteString cursor, long bytes, int rounds) {
     static final Carried NOTHING = new Carried(ByteString.EMPTY, 0, 0);
   }
 
   /**
-   * What is counted of a shard.
+   * The counters of a shard.
    *
-   * @param counter modification counter: one more for each change of a key
-   * @param expireBefore sessions of lower blocks are over
+   * @param counter the modification counter, incremented for each change of a key
+   * @param expireBefore sessions of lower blocks have expired
    * @param rows live data rows
    * @param bytes bytes of their keys and values
    * @param sessions session rows
@@ -128,13 +128,12 @@ public record ShardState(
   public record Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
-    /** More than a shard sees under one epoch: at 10,000 a second that is three years. */
+    /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
     static final long CHANGES_OF_EPOCH = 1L << 40;
 
     /**
-     * Of a shard that comes from nowhere. A group that was given up may have had it, and versions
-     * serve as fencing tokens: they go on above all that any group can have given under earlier
-     * epochs.
+     * The tally of a shard without a source. An abandoned group may have owned it, and versions
+     * serve as fencing tokens, so they start above all versions of earlier epochs.
      */
     public static Tally ofNew(long epoch) {
       return new Tally((epoch - 1) * CHANGES_OF_EPOCH, 0, 0, 0, 0);
@@ -144,7 +143,7 @@ public record ShardState(
       return new Tally(counter + 1, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
     }
 
-    /** Rows have come in or gone; what they are versions of is counted elsewhere. */
+    /** Counts imported rows without advancing the modification counter. */
     Tally counting(long rowsMore, long bytesMore) {
       return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
     }
@@ -200,12 +199,12 @@ public record ShardState(
         Phase.SERVING, newEpoch, newEpoch, rowEpoch, transit.over(), tally, Forward.NONE);
   }
 
-  /** Not here any more, and nothing of it. */
+  /** The state after the shard and its rows are dropped. */
   ShardState gone(long newFence, Forward whereTo) {
     return new ShardState(Phase.ABSENT, newFence, 0, 0, transit.over(), Tally.EMPTY, whereTo);
   }
 
-  /** Whether something but its counts and cursor differs: what the rest of the node must know. */
+  /** Whether both are equal apart from counts and cursor, so that listeners need no notice. */
   boolean standsLike(ShardState other) {
     return phase == other.phase
         && fence == other.fence

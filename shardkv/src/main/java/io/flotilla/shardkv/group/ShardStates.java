@@ -4,8 +4,8 @@ import io.flotilla.raft.GroupId;
 import java.util.Arrays;
 
 /**
- * How one group stands to every shard, and what it knows across shards. Mutable, on the group's
- * loop; changed by the rules only.
+ * The states of all shards in one group, and the group-wide counters. Mutable, on the group's loop;
+ * only the rules change it.
  */
 public final class ShardStates {
   private final GroupId group;
@@ -14,13 +14,13 @@ public final class ShardStates {
   private long expireBefore;
   private long sessionRows;
 
-  /** Knows nothing yet; {@code listener} is called within {@link #set}. */
+  /** Starts empty. {@code listener} is called within {@link #set}. */
   public ShardStates(GroupId group, ShardListener listener) {
     this.group = group;
     this.listener = listener;
   }
 
-  /** What is known now, for reading it on another loop. */
+  /** A copy for reading on another loop. */
   ShardStates copy() {
     ShardStates copy = new ShardStates(group, (shard, before, after) -> {});
     copy.byShard = byShard.clone();
@@ -29,22 +29,22 @@ public final class ShardStates {
     return copy;
   }
 
-  /** Whose states these are. */
+  /** The group that these states belong to. */
   public GroupId group() {
     return group;
   }
 
-  /** All shards ever heard of have lower numbers. */
+  /** An exclusive upper bound on the known shard numbers. */
   public int bound() {
     return byShard.length;
   }
 
-  /** How the group stands to {@code shard}. */
+  /** The state of {@code shard}. */
   public ShardState get(int shard) {
     return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
   }
 
-  /** Replaces what is known of {@code shard}. */
+  /** Replaces the state of {@code shard}. */
   void set(int shard, ShardState state) {
     if (shard >= byShard.length) {
       int old = byShard.length;
@@ -59,7 +59,7 @@ public final class ShardStates {
     }
   }
 
-  /** Highest block below which this group was told that sessions are over. */
+  /** The group's watermark: sessions of lower blocks have expired. */
   public long expireBefore() {
     return expireBefore;
   }

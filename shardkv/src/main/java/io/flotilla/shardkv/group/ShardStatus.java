@@ -3,17 +3,17 @@ package io.flotilla.shardkv.group;
 import io.flotilla.raft.GroupId;
 
 /**
- * How a group stands to a shard, as reported to the other rooms and nodes.
+ * A shard's state in a group, as reported to other packages and nodes.
  *
- * @param stamp the move the shard is in or was in last, with the epoch of that move while it is
- *     under way and of the ownership otherwise, and the group that reports
- * @param phase how the group stands to it
+ * @param stamp the current or last move and the reporting group; the epoch is the move's while it
+ *     runs, otherwise the ownership's
+ * @param phase the shard's phase
  * @param fence highest epoch seen
- * @param verdict what became of the command this answers
- * @param reason why only an abort can help; empty if nothing is wrong
+ * @param verdict the result of the command that this status answers
+ * @param reason why the move must be aborted; empty if nothing is wrong
  * @param rows live data rows
  * @param bytes bytes of their keys and values
- * @param rounds of catching up with changes, at a destination
+ * @param rounds catch-up rounds, at a destination
  */
 public record ShardStatus(
     Stamp stamp,
@@ -24,11 +24,11 @@ public record ShardStatus(
     long rows,
     long bytes,
     int rounds) {
-  /** What became of a control command. */
+  /** The result of a control command. */
   public enum Verdict {
     /** It took effect, now or before; or there was no command. */
     ACCEPTED,
-    /** It was below the fence: what it wanted is over, one way or the other. */
+    /** It was below the fence: its move has finished or was aborted. */
     SUPERSEDED,
     /** It did not fit the state and changed nothing. */
     REFUSED

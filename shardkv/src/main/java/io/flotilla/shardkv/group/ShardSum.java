@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.Row;
 import io.flotilla.shardkv.store.RowKind;
 
-/** What reading one shard has come to on one replica. On the group's loop. */
+/** The digest of one shard on one replica. On the group's loop. */
 public final class ShardSum {
   private final EffectChain rows = new EffectChain(0);
   private final EffectChain sessions = new EffectChain(0);
@@ -12,7 +12,7 @@ public final class ShardSum {
   private long rowCount;
   private long sessionCount;
 
-  /** A sum over no rows yet, of a shard that stands like {@code state}. */
+  /** Starts a digest with the shard's {@code state} and no rows. */
   ShardSum(ShardState state) {
     ShardState.Tally tally = state.tally();
     long[] words = {
@@ -46,17 +46,17 @@ public final class ShardSum {
     }
   }
 
-  /** Over the rows, tombstones included. */
+  /** The hash of the rows, including tombstones. */
   public long rows() {
     return rows.value();
   }
 
-  /** Over the session rows. */
+  /** The hash of the session rows. */
   public long sessions() {
     return sessions.value();
   }
 
-  /** Over the standing of the shard and all that is counted of it. */
+  /** The hash of the shard's phase, epochs and counters. */
   public long counters() {
     return counters.value();
   }

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Whether what a group's store holds can be believed. The first damage is told once and ends
- * everything: half an effect may have been taken over when it was met. On the group's loop.
+ * Blocks all access to a store after its first damage, because a command may have been half
+ * applied. The damage is reported once. On the group's loop.
  */
 final class Soundness {
   private Optional<StoreDamage> damage = Optional.empty();
@@ -15,22 +15,22 @@ final class Soundness {
         throw new IllegalStateException("nobody repairs", found);
       };
 
-  /** Something that looks at the store. */
+  /** An access to the store. */
   interface Query<T> {
     T ask() throws StoreDamage;
   }
 
-  /** Sets who hears of damage. */
+  /** Sets the damage listener. */
   void listen(Consumer<StoreDamage> listener) {
     onDamage = listener;
   }
 
-  /** What ended it; empty if nothing has. */
+  /** The first damage found, if any. */
   Optional<StoreDamage> damage() {
     return damage;
   }
 
-  /** Damage was met. */
+  /** Records damage. */
   void lost(StoreDamage found) {
     if (damage.isEmpty()) {
       damage = Optional.of(found);
@@ -38,7 +38,7 @@ final class Soundness {
     }
   }
 
-  /** Asks, unless damage was met before. */
+  /** Runs {@code query}, or throws the damage found earlier. */
   <T> T ask(Query<T> query) throws StoreDamage {
     if (damage.isPresent()) {
       throw damage.get();

@@ -3,12 +3,12 @@ package io.flotilla.shardkv.group;
 import io.flotilla.raft.GroupId;
 
 /**
- * What every command and report of a move carries, so that nothing of another move, an older epoch
- * or another life of the group can have an effect.
+ * Identifies a move in every command and report, so that messages of another move, an older epoch
+ * or another group incarnation have no effect.
  *
  * @param move id of the move
- * @param shard which shard
- * @param epoch the epoch the move leads to; one more for what ends or drops an aborted one
- * @param group the group it is meant for, or comes from, in one of its lives
+ * @param shard the shard
+ * @param epoch the epoch the move leads to; one higher in the End and Drop of an aborted move
+ * @param group the receiving or reporting group, with its incarnation
  */
 public record Stamp(long move, int shard, long epoch, GroupId group) {}

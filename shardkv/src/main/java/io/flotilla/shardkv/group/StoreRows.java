@@ -9,7 +9,7 @@ import io.flotilla.shardkv.store.RowKind;
 import io.flotilla.shardkv.store.StoreDamage;
 import java.util.Optional;
 
-/** Rows in a store; every change of one is an effect and goes into the chain. */
+/** The rows in a store. Every change is also mixed into the chain. */
 final class StoreRows implements ShardRows {
   private final KvStore store;
   private EffectChain chain = new EffectChain(0);
@@ -22,7 +22,7 @@ final class StoreRows implements ShardRows {
     return chain;
   }
 
-  /** Goes on from the chain of a checkpoint. */
+  /** Resumes from the chain of a checkpoint. */
   void resume(EffectChain recovered) {
     chain = recovered;
   }
@@ -51,7 +51,7 @@ final class StoreRows implements ShardRows {
     return store.scan(namespace, kind, fromInclusive);
   }
 
-  /** Purging is each replica's own affair and no effect. */
+  /** Purging is local to each replica, so it is not part of the chain. */
   @Override
   public void dropNamespace(Namespace namespace) {
     store.dropNamespace(namespace);

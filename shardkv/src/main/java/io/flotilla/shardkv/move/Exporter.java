@@ -30,23 +30,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The source's side of a move, driven by the leader of the source's group: sends the shard piece by
- * piece while it is served, freezes it when little is left, and sends that. Owned by the loop.
+ * The source's side of a move, driven by the source group's leader. It sends the shard piece by
+ * piece while serving it, freezes it when little is left, and sends the rest. Owned by the loop.
  *
- * <p>It keeps nothing that a new leader would miss: where to go on is the destination's durable
- * cursor, which every answer names. Nothing here ever unfreezes a shard.
+ * <p>It keeps no state that a new leader needs: every response carries the destination's durable
+ * cursor. It never unfreezes a shard.
  */
 final class Exporter {
   private static final String PIECE = "flotilla.internal.v1.Group/Piece";
   private static final long RETRY_NANOS = 50_000_000;
   private static final long COPY_BYTES_PER_SECOND = 48 << 20;
 
-  /** Copies stand back for a frozen shard, but not for one whose move has got stuck. */
+  /** How long other copies yield to a frozen shard. A stalled move must not block them. */
   private static final long YIELD_NANOS_MAX = 100_000_000;
 
   private static final long YIELD_NANOS = 5_000_000;
 
-  /** Every question costs the destination an entry of its log: who waits asks less and less. */
+  /** Retries back off, because every probe costs the destination a log entry. */
   private static final int DOUBLINGS_MAX = 4;
 
   private static final int TRIPS_AVERAGED = 8;
@@ -64,16 +64,16 @@ final class Exporter {
   private long usualTripNanos;
 
   /**
-   * Where a destination wants to go on.
+   * The cursor that a destination reported.
    *
-   * @param move the move it was asked about: what it says of one means nothing for the next
+   * @param move the move that the cursor belongs to; it is invalid for any other
    */
   private record Heard(long move, ByteString cursor) {}
 
   /**
-   * @param onNoLeader hears of a destination that nobody leads: perhaps its replicas are on other
-   *     nodes by now, as a newer map would say
-   * @param onStuck hears, again and again, of shards whose move can only be aborted
+   * @param onNoLeader called when no leader of the destination is found. Its replicas may have
+   *     moved, and a frozen shard must not wait for the next map poll
+   * @param onStuck called repeatedly for shards whose move must be aborted
    */
   Exporter(
       EventLoop loop,
@@ -91,8 +91,8 @@ final class Exporter {
   }
 
   /**
-   * Drives the shard if it is on its way out of a group that is led here; one that waits for its
-   * next turn takes it now.
+   * Starts to export the shard if it is leaving a group led by this node. An export that is waiting
+   * for its timer continues immediately.
    */
   void wake(int gid, int shard) {
     if (!isOurs(gid, shard)) {
@@ -123,7 +123,7 @@ final class Exporter {
     return phase == Phase.EXPORTING || phase == Phase.FROZEN;
   }
 
-  /** One step from what is applied now; {@code heard} is empty if nobody has been asked yet. */
+  /** Takes one step from the applied state. {@code heard} is empty if the cursor is unknown. */
   private void step(ShardExport export, Optional<Heard> heard) {
     int shard = export.place.shard();
     if (!isOurs(export.place.gid(), shard)) {
@@ -164,7 +164,7 @@ final class Exporter {
     }
     Optional<KvCommand.Piece> piece = cut(export, group, heard, stride.bytes());
     if (piece.isEmpty()) {
-      // Everything is over there and the controller decides, or this leader has still to catch up.
+      // Either the copy is complete and the controller decides, or this leader is still behind.
       later(export);
       return;
     }
@@ -203,7 +203,7 @@ final class Exporter {
     }
   }
 
-  /** Lets all replicas of the source forget what the destination holds. */
+  /** Trims the changes that the destination has, on all replicas of the source. */
   private void trim(ShardExport export, OpenGroup group, ShardState state, PieceCursor at) {
     OptionalLong upTo = CopyPlan.trim(state, at, group.machine().sizes());
     if (upTo.isPresent() && !export.isTrimming) {
@@ -223,7 +223,7 @@ final class Exporter {
                 export.frozenAtNanos = OptionalLong.of(loop.nanoTime());
                 step(export, Optional.of(heard));
               } else {
-                later(export); // A refusal comes within this call: to try at once would not end.
+                later(export); // A refusal is synchronous; retrying now would recurse forever.
               }
             });
   }
@@ -233,7 +233,7 @@ final class Exporter {
     return new Stamp(transit.move(), export.place.shard(), transit.epoch(), group.raft().id());
   }
 
-  /** While the shard is served there is no hurry; once it is frozen there is nothing else. */
+  /** Rate-limits pieces while the shard is served, but not once it is frozen. */
   private void sendPaced(
       ShardExport export, OpenGroup group, GroupMembers to, Heard heard, KvCommand.Piece piece) {
     ShardState state = group.machine().shard(export.place.shard());
@@ -242,7 +242,7 @@ final class Exporter {
       again(export, delay, Optional.of(heard));
       return;
     }
-    // Only now: a piece that has rested was planned before, and is no second refusal.
+    // Counted only when sent: a delayed piece is planned twice but is one refusal.
     export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
     PieceRequest request = MoveMessages.toProto(piece);
     int bytes = request.getSerializedSize();
@@ -258,7 +258,7 @@ final class Exporter {
     return Math.max(others, pace.delayNanos(now));
   }
 
-  /** Whether clients wait for the shard: it goes first, whatever else this node copies. */
+  /** Whether clients are waiting for the shard, so that it takes priority over other copies. */
   private boolean isUrgent(ShardExport export, long now) {
     return export.frozenAtNanos.isPresent()
         && now - export.frozenAtNanos.getAsLong() < YIELD_NANOS_MAX
@@ -319,7 +319,7 @@ final class Exporter {
   private void cameTo(ShardExport export, PieceRequest sent, PieceCursor at, Heard heard) {
     boolean isProbe = sent.getTo().isEmpty();
     if (!isProbe && heard.cursor().equals(sent.getFrom())) {
-      later(export); // It was taken for right and has changed nothing: no use in hurrying.
+      later(export); // The piece was accepted but made no progress, so back off.
       return;
     }
     if (!isProbe) {

@@ -37,9 +37,8 @@ import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 
 /**
- * Moves as this node takes part in them: commands of the controller and pieces of other groups go
- * through the log of the group they are meant for; shards on their way out are driven; arrivals are
- * reported. Owned by the loop.
+ * This node's part in moves. It proposes the controller's commands and other groups' pieces, drives
+ * exports, and reports arrivals. Owned by the loop.
  */
 public final class MoveService {
   private static final String SERVICE = "flotilla.internal.v1.Group/";
@@ -47,11 +46,11 @@ public final class MoveService {
   private static final long REPORT_NANOS = 1_000_000_000L;
 
   /**
-   * A full log is tried this often. Clients retry all the time and would take all room that frees.
+   * Retry interval for a full log. It is short, or client retries would take all freed capacity.
    */
   private static final long ROOM_NANOS = 5_000_000;
 
-  /** Shards in one report: so many take less than 100 KB. */
+  /** Shards per report; keeps a report below 100 KB. */
   private static final int REPORTED_MAX = 1_000;
 
   private final EventLoop loop;
@@ -63,10 +62,10 @@ public final class MoveService {
   private final List<String> controllers;
   private final ClusterLevel level;
 
-  /** What the controller is told next. */
+  /** The next report to the controller. */
   private MoveReport.Builder news = MoveReport.newBuilder();
 
-  /** Which of the controllers is told first. */
+  /** The index of the controller node to try first. */
   private int preferredController;
 
   /**
@@ -112,13 +111,13 @@ public final class MoveService {
         .machine()
         .listen(
             (shard, before, after) -> {
-              // At once: the answer to RELEASE, which names the pause, follows in this very step.
+              // Synchronous: the response to RELEASE reports the pause and is sent in this step.
               pauses.changed(gid, shard, before, after);
               loop.execute(() -> changed(gid, shard, before, after));
             });
   }
 
-  /** The role of a replica has changed: a new leader takes over what is on its way out. */
+  /** Resumes a group's exports if this node has become its leader. */
   public void roleChanged(int gid) {
     Optional<OpenGroup> group = operations.group(gid);
     if (group.isPresent() && group.get().isLedHere()) {
@@ -142,7 +141,7 @@ public final class MoveService {
     }
   }
 
-  /** Steps of moves as their groups' leaders take them. */
+  /** Updates the move metrics. Only leaders count. */
   private void count(ShardState before, ShardState after) {
     if (after.transit().isStuck() && !before.transit().isStuck()) {
       meter.count("flotilla_move_given_up_total", 1);
@@ -171,7 +170,10 @@ public final class MoveService {
     return isSource ? "flotilla_move_releases_total" : "flotilla_move_aborted_imports_total";
   }
 
-  /** Together with what else happens in this turn: a new cluster's shards all arrive at once. */
+  /**
+   * Batches the reports of one turn. All shards of a new cluster arrive at once, and one call per
+   * shard would overload the controller.
+   */
   private void report(ShardStatus status) {
     if (news.getStatusCount() == 0) {
       loop.execute(this::tellNews);
@@ -191,8 +193,8 @@ public final class MoveService {
   }
 
   /**
-   * Best effort: the controller also asks by itself, but only now and then, and a shard that has
-   * arrived stands still until then. So whoever does not answer is not the first to be told again.
+   * Best effort. The controller also polls, but rarely, and an arrived shard is paused until then.
+   * A failed report therefore moves on to the next controller node, and later reports start there.
    */
   private void report(ByteString report, int triesLeft) {
     if (triesLeft == 0) {
@@ -280,7 +282,7 @@ public final class MoveService {
     }
   }
 
-  /** Leads a command through the log of its group, if that life of it is led here. */
+  /** Proposes a command, if this node leads that incarnation of the group. */
   private void propose(
       GroupId id,
       KvCommand command,

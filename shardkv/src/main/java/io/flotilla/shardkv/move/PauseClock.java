@@ -8,8 +8,8 @@ import io.flotilla.shardkv.group.ShardState;
 import java.util.TreeMap;
 
 /**
- * How long shards stood frozen at this node before they were released, as it saw it: a figure for
- * people, nothing is decided by it. Owned by the loop.
+ * Measures how long shards were frozen on this node. For reporting only; no decision depends on it.
+ * Owned by the loop.
  */
 final class PauseClock {
   private static final double SECOND_NANOS = 1e9;

@@ -4,7 +4,10 @@ import io.flotilla.base.runtime.Timeout;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A shard being driven: one chain of steps for each, however often it is woken. By the loop. */
+/**
+ * The progress of one shard's export. There is one per shard, however often it is woken. Owned by
+ * the loop.
+ */
 final class ShardExport {
   final Place place;
   Optional<Timeout> timer = Optional.empty();
@@ -13,7 +16,7 @@ final class ShardExport {
   /** How long the destination took for the last piece. */
   long tripNanos;
 
-  /** When it had taken it. */
+  /** When the last response arrived. */
   long heardAtNanos;
 
   /** When it was last frozen; empty if it never was. */

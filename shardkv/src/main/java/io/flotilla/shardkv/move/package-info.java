@@ -1,5 +1,6 @@
 /**
- * A shard on its way from one group to another: what the source's leader sends when, and how both
- * groups come to know what the controller wants.
+ * Moves shards between groups. {@code MoveService} receives commands and pieces. {@code Exporter}
+ * sends a shard's rows, as {@code CopyPlan} decides, and tracks each shard in a {@code
+ * ShardExport}. {@code PauseClock} measures the freeze.
  */
 package io.flotilla.shardkv.move;

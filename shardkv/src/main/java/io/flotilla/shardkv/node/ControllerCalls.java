@@ -7,7 +7,7 @@ import io.flotilla.raft.host.Seams;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Questions to the controller, at one of its nodes after the other. Owned by the loop. */
+/** Sends requests to the controller, rotating through its nodes on failure. Owned by the loop. */
 final class ControllerCalls {
   private static final long ASK_NANOS_MIN = 1_000_000_000L;
   private static final long ASK_NANOS_MAX = 16_000_000_000L;
@@ -24,7 +24,7 @@ final class ControllerCalls {
     this.controllers = List.copyOf(controllers);
   }
 
-  /** Asks once; the next question goes elsewhere if this one has no answer. */
+  /** Sends one request. After a failure, the next request goes to another node. */
   void ask(
       String method,
       ByteString request,

@@ -24,7 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** A running data node: follows the map, serves what it is given. Owned by the loop. */
+/** A running data node: follows the map and serves the groups assigned to it. Owned by the loop. */
 public final class DataNode {
   private final Seams seams;
   private final MapMemory memory;
@@ -69,7 +69,7 @@ public final class DataNode {
     new BackupService(node, operations).bind(seams.server());
   }
 
-  /** Opens what was open and follows the map from now on. */
+  /** Reopens the groups on disk and starts to follow the map. */
   public static DataNode start(NodeAccess node, MoveSizes sizes, StoreSizes store) {
     DataNode started = new DataNode(node, sizes, store);
     started.watch.onMap(started::mapChanged);
@@ -85,7 +85,7 @@ public final class DataNode {
     return GroupFile.groupsOn(disk);
   }
 
-  /** Ends what this role does by itself. */
+  /** Stops the background work. */
   public void stop() {
     sessions.stop();
     chains.stop();
@@ -101,7 +101,9 @@ public final class DataNode {
     return operations;
   }
 
-  /** Maps are followed only from here on: one that came earlier could be older than this. */
+  /**
+   * Starts the map watch only now, because an earlier response could be older than the stored map.
+   */
   private void recalled(Optional<ShardMap> map, NodeAccess node) {
     map.ifPresent(operations::mapChanged);
     map.ifPresent(groups::reconcile);
@@ -112,8 +114,8 @@ public final class DataNode {
   }
 
   /**
-   * A poll for maps may have been lost with the network. A group that has just been founded, and
-   * has lost another replica since, has no majority until this node hears of it.
+   * Refreshes the map when a peer addresses an unknown replica. The long poll may have been lost,
+   * and a new group that has lost another replica has no majority until this node opens its own.
    */
   private void calledFor(GroupId group, int replica) {
     if (group.gid() >= 1 && !isKnown(group, replica)) {
@@ -137,7 +139,7 @@ public final class DataNode {
     }
   }
 
-  /** Another controller node may know less than this one has been told in an earlier life. */
+  /** A controller node may serve an older map than this node saw before its restart. */
   private boolean isNews(ShardMap map) {
     return operations.map().map(ShardMap::version).orElse(-1L) < map.version();
   }
@@ -147,14 +149,16 @@ public final class DataNode {
         seams.disk(), seams.loop(), seams.fileLoop(), seams.readLoop(), sizes, seams.meter());
   }
 
-  /** Any node passes questions on to the controller; if all those configured are gone, this one. */
+  /**
+   * The configured controllers, then this node as a fallback: any node forwards to the controller.
+   */
   private static List<String> controllersOf(NodeAccess node) {
     LinkedHashSet<String> addresses = new LinkedHashSet<>(node.config().controllers());
     addresses.add(node.config().clientAddress());
     return List.copyOf(addresses);
   }
 
-  /** Passes on what happens to replicas. */
+  /** Dispatches replica events. */
   private final class Replicas implements LocalGroups.Listener {
     @Override
     public void opened(OpenGroup group) {

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a replica was created from, kept beside its checkpoints: with it a node that starts again
- * opens its groups from its own disk, whether the controller can be reached or not. On a file loop.
+ * The membership that a replica was created with, stored next to its checkpoints. It lets a
+ * restarted node open its groups without the controller. On a file loop.
  */
 final class GroupFile {
   static final String GROUPS = "groups";
@@ -63,11 +63,11 @@ final class GroupFile {
   }
 
   /**
-   * What is on disk of data groups.
+   * The data groups found on disk.
    *
-   * @param groups have been opened here and not removed
-   * @param unreadable were opened too, but with whom cannot be read: the map will tell
-   * @param remains of removals cut short
+   * @param groups opened here and not removed
+   * @param unreadable groups whose members file is unreadable; the map will supply it
+   * @param remains leftovers of interrupted removals
    */
   record Found(List<GroupMembers> groups, List<GroupId> unreadable, List<GroupId> remains) {}
 
@@ -96,7 +96,10 @@ final class GroupFile {
     return disk.list(GROUPS).stream().flatMap(name -> idOf(name).stream()).toList();
   }
 
-  /** The data group whose directory has this name; the controller's is not looked after here. */
+  /**
+   * The data group with this directory name; empty for the controller's. Every valid gid must
+   * parse, or its group would be deleted as the leftover of a removal.
+   */
   private static Optional<GroupId> idOf(String name) {
     Matcher matcher = DIRECTORY.matcher(name);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) > Integer.MAX_VALUE) {
@@ -106,7 +109,7 @@ final class GroupFile {
         new GroupId(Integer.parseInt(matcher.group(1)), Long.parseLong(matcher.group(2))));
   }
 
-  /** Removes everything of a group; the mark of its existence goes first. */
+  /** Deletes a group's files, starting with the members file that marks its existence. */
   void delete(GroupId id) throws DiskException {
     String directory = directory(id);
     if (!disk.exists(directory)) {

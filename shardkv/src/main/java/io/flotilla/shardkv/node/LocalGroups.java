@@ -24,13 +24,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The replicas of this node, brought in line with the map: those the map gives it are opened, those
- * it takes away are removed with their files. Owned by the loop.
+ * Reconciles this node's replicas with the map: opens assigned replicas, and removes the others
+ * with their files. Owned by the loop.
  */
 final class LocalGroups {
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** Hears of replicas that come and go. */
+  /** Observes replicas as they open and close. */
   interface Listener {
     /** A replica is open. */
     void opened(OpenGroup group);
@@ -55,10 +55,10 @@ final class LocalGroups {
   private final TreeSet<GroupId> opening = new TreeSet<>();
   private final TreeSet<GroupId> removing = new TreeSet<>();
 
-  /** Whose files could not be opened; the operator knows. */
+  /** Groups whose failure to open has been reported. */
   private final TreeSet<GroupId> troubled = new TreeSet<>();
 
-  /** On disk, but with whom cannot be read. */
+  /** Groups on disk whose members file is unreadable. */
   private final TreeSet<GroupId> unreadable = new TreeSet<>();
 
   private Optional<ShardMap> newest = Optional.empty();
@@ -73,7 +73,7 @@ final class LocalGroups {
     this.listener = listener;
   }
 
-  /** Opens what was open before this start; nothing is opened or removed before that is known. */
+  /** Reopens the groups on disk. No map is acted on before they are known. */
   void start() {
     if (!isStopped) {
       node.seams().fileLoop().execute(this::read);
@@ -95,8 +95,8 @@ final class LocalGroups {
   }
 
   /**
-   * Opens and removes what {@code map} wants. Maps come in ascending versions, over all lives of
-   * this node: an older one would take replicas away, or bring them back without their votes.
+   * Opens and removes replicas to match {@code map}. Versions must ascend, also across restarts: an
+   * older map would remove replicas, or bring them back without their votes.
    */
   void reconcile(ShardMap map) {
     newest = Optional.of(map);
@@ -119,9 +119,9 @@ final class LocalGroups {
   }
 
   /**
-   * Opens what was found on disk. Files or a log without members are left over from a removal cut
-   * short, which is finished: files that stay would be there for ever, and a log that stays would
-   * not fit the empty store of a group opened again.
+   * Opens the groups found on disk, and finishes interrupted removals (files or a log without a
+   * members file). Leftover files would never be freed, and a leftover log would not match the
+   * empty store of a reopened group.
    */
   private void known(GroupFile.Found found) {
     isRead = true;
@@ -183,7 +183,7 @@ final class LocalGroups {
     }
   }
 
-  /** An open replica has met damage: it is closed before it can show anything of it. */
+  /** Closes a damaged replica before it can serve corrupt data. */
   private void damaged(GroupMembers group, GroupId id, KvMachine machine, StoreDamage damage) {
     OpenGroup broken = open.get(id);
     if (broken != null && broken.machine() == machine && !isStopped && !node.host().isLatched()) {
@@ -196,8 +196,8 @@ final class LocalGroups {
   }
 
   /**
-   * Gives a damaged checkpoint up, so that the leader sends another. What this replica has promised
-   * is noted first: until its log is as far again it votes for nobody.
+   * Discards a damaged checkpoint, so that the leader sends a snapshot. The replica's promised
+   * position is recorded first, and it does not vote until its log reaches that position again.
    */
   private void repair(GroupMembers group, GroupId id, StoreDamage damage) {
     if (isStopped || node.host().isLatched()) {
@@ -218,7 +218,7 @@ final class LocalGroups {
     }
   }
 
-  /** Tried again, because a disk may recover; told once. */
+  /** Retries, because the disk may recover. The failure is reported once. */
   private void notOpened(GroupMembers group, GroupId id, DiskException failure) {
     count("flotilla_shard_groups_not_opened_total");
     if (troubled.add(id)) {
@@ -259,14 +259,14 @@ final class LocalGroups {
     listener.opened(opened);
   }
 
-  /** Only first voters know who the members are; whoever comes later hears it from a leader. */
+  /** Only founders start with a membership. Later replicas learn it from the leader. */
   private GroupSpec specOf(GroupMembers group) {
     int admission = ReplicaNumber.admission(numberOf(group));
     Membership initial = admission == 0 ? Membership.of(group.founders()) : Membership.NONE;
     return new GroupSpec(idOf(group), admission, initial, home(group), othersOf(group));
   }
 
-  /** As of the newest map: those the group had when it was opened may all have gone since. */
+  /** Uses the newest map, because the original members may all have been replaced. */
   private List<Integer> othersOf(GroupMembers group) {
     GroupMembers now =
         newest
@@ -277,8 +277,8 @@ final class LocalGroups {
   }
 
   /**
-   * Another node for each group, so that the leaders of many on the same nodes are spread. One of
-   * the founders, since all replicas must agree: else leadership would go round.
+   * The preferred leader. It varies by gid to spread leaders. It is a founder because all replicas
+   * must agree on it, or they would pass the leadership around.
    */
   private static int home(GroupMembers group) {
     List<Integer> founders = group.founders();
@@ -286,8 +286,8 @@ final class LocalGroups {
   }
 
   /**
-   * Files go first, the log after them: a log that is forgotten while its files would still be
-   * opened is a replica that has forgotten its votes.
+   * Deletes the files before the log. A replica with files but no log would reopen without its
+   * votes.
    */
   private void remove(GroupId id) {
     removing.add(id);
@@ -317,7 +317,7 @@ final class LocalGroups {
     }
   }
 
-  /** It may be wanted again by now, but not before the log of the old replica is gone for good. */
+  /** The group may be reopened only after the old replica's log is durably removed. */
   private void removed(GroupId id) {
     if (!isStopped && !node.host().isLatched()) {
       node.host()

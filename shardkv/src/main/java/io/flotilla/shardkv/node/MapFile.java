@@ -10,8 +10,8 @@ import io.flotilla.v1.ShardMapMessage;
 import java.util.Optional;
 
 /**
- * The newest map that was written here: with it a node that starts again serves before the
- * controller is reached, and never takes older groups for news. On a file loop.
+ * The stored shard map. It lets a restarted node serve before it reaches the controller, and reject
+ * older maps. On a file loop.
  */
 final class MapFile {
   private final Disk disk;
@@ -28,8 +28,8 @@ final class MapFile {
   }
 
   /**
-   * Reads it; empty if there is none, or none that can be trusted: the controller has another. What
-   * is found stays: a killed process may have renamed it and not come to sync the directory.
+   * Reads the map; empty if it is missing or corrupt, since the controller can supply it. Syncs the
+   * directory first, because a killed process may have renamed the file without syncing.
    */
   Optional<ShardMap> read() throws DiskException {
     disk.dirSync("");

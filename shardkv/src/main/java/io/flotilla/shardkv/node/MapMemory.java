@@ -9,13 +9,12 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Lets a map have consequences only once its groups are on disk. A node that acted on a map and
- * then forgot it would start again with an older one, remove the replicas that one does not know,
- * and open them later without the votes they have given.
+ * Releases a map only once its groups are on disk. A node that acted on a map and lost it would
+ * restart with an older one, remove the replicas missing from it, and later reopen them without
+ * their votes.
  *
- * <p>A map that only gives shards to other groups is not written: groups know themselves what they
- * own, and a new name in a directory holds up the log, so that a shard on the move would stand
- * still for as long. Owned by the loop.
+ * <p>A map that only reassigns shards is not written. Groups know what they own, and a directory
+ * update stalls the log, which would lengthen a moving shard's pause. Owned by the loop.
  */
 final class MapMemory {
   private static final long RETRY_NANOS = 1_000_000_000L;
@@ -29,10 +28,8 @@ final class MapMemory {
   private boolean isStopped;
 
   /**
-   * Creates it.
-   *
-   * @param onDurable hears of maps in ascending versions, on the loop; one that is overtaken before
-   *     it could be written is left out
+   * @param onDurable receives maps in ascending versions, on the loop; a map that is superseded
+   *     before it could be written is skipped
    */
   MapMemory(Seams seams, Consumer<ShardMap> onDurable) {
     this.seams = seams;
@@ -40,7 +37,7 @@ final class MapMemory {
     this.onDurable = onDurable;
   }
 
-  /** Finds the map of an earlier life; tries until the disk can tell whether there is one. */
+  /** Reads the stored map, retrying on disk errors. */
   void recall(Consumer<Optional<ShardMap>> then) {
     if (!isStopped) {
       seams.fileLoop().execute(() -> read(then));
@@ -97,7 +94,7 @@ final class MapMemory {
 
   private void notWritten(ShardMap map) {
     writes--;
-    // What the disk holds after a failed write is one of the two.
+    // After a failed write the disk may hold either map.
     durable = Optional.empty();
     seams.loop().schedule(RETRY_NANOS, () -> writeAgain(map));
   }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives a group that is led from here the voters that the controller wants. A newcomer may need
- * minutes to catch up, so every question is answered at once. Owned by the loop.
+ * Applies the controller's membership changes to groups led by this node. A new replica may need
+ * minutes to catch up, so every request gets an immediate response. Owned by the loop.
  */
 final class MembersService {
   private static final String METHOD = "flotilla.internal.v1.Group/ChangeMembers";
@@ -29,7 +29,7 @@ final class MembersService {
   private final EventLoop loop;
   private final Operations operations;
 
-  /** Decisions that were given up because a newcomer is late, which nobody has been told yet. */
+  /** Decisions abandoned because the new replica was too slow, and not yet reported. */
   private final TreeMap<GroupId, Integer> late = new TreeMap<>();
 
   MembersService(EventLoop loop, Operations operations) {
@@ -51,7 +51,7 @@ final class MembersService {
     } else if (status.get().membership().isVoter(request.getUnless())) {
       reply.answer(GroupMembersResponse.newBuilder().setVotes(true).build().toByteString());
     } else if (late.remove(id, request.getDecision())) {
-      // Whoever asked may want something else now; the next question begins it.
+      // The controller may change its plan now; its next request starts the change.
       reply.answer(underWay(true).toByteString());
     } else {
       Question question = new Question(id, request.getDecision(), reply);
@@ -71,7 +71,7 @@ final class MembersService {
     return GroupMembersResponse.newBuilder().setElsewhere(leader).build();
   }
 
-  /** A change, and whoever asked for it, unless that one has been told to ask again. */
+  /** A change request, answered at most once. */
   private final class Question {
     private final GroupId id;
     private final int decision;

@@ -17,7 +17,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Traffic;
 import java.util.List;
 
-/** Tells how the replicas of this node stand. */
+/** Reports the status of this node's replicas. */
 final class ReplicaService {
   private final EventLoop loop;
   private final RaftHost host;

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Issues session ids from a block leased from the controller, so that losing the controller's
- * quorum does not stop new clients for the block's life. Owned by the loop.
+ * Issues session ids from a block leased from the controller, so new clients can start during a
+ * controller outage. Owned by the loop.
  *
- * <p>The life of a block is counted on this node's monotonic clock from before it was asked for,
- * and issuing stops at half of it: what a client does with its half ends before the controller may
- * let the block's sessions go.
+ * <p>A block's lifetime is counted on this node's monotonic clock from before the request. Issuing
+ * stops at half of it, which leaves clients the other half before the controller may expire the
+ * block's sessions.
  */
 final class SessionIssuer {
   private static final String LEASE = "flotilla.internal.v1.Node/LeaseBlock";
@@ -70,7 +70,7 @@ final class SessionIssuer {
     }
   }
 
-  /** A block a quarter used is replaced early: the controller may be gone when it runs out. */
+  /** Renews at a quarter of the lifetime, because the controller may be down later. */
   private void renewLater(Block leased) {
     node.seams()
         .loop()

@@ -14,7 +14,7 @@ import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.Optional;
 
-/** Hands over the leadership of a group of this node when told to. Owned by the loop. */
+/** Transfers the leadership of a local group on request. Owned by the loop. */
 final class TransferService {
   private static final String METHOD = "flotilla.internal.v1.Group/TransferLeader";
 

@@ -1,2 +1,5 @@
-/** A data node's life: registers, opens and removes the groups the map gives it. */
+/**
+ * The lifecycle of a data node. {@code DataNode} wires and starts all services. {@code LocalGroups}
+ * opens and removes the replicas that the map assigns to the node.
+ */
 package io.flotilla.shardkv.node;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 
-/** What the nodes said of their replicas when they were last asked. */
+/** The latest replica states reported by the nodes. */
 final class Census {
   private final RecoveryCalls calls;
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();

@@ -44,14 +44,16 @@ final class Evacuator {
   /** By the id of their move. */
   private final TreeMap<Long, ShardCopy> copies = new TreeMap<>();
 
-  /** The most bytes of each shard that have arrived: to repeat a failed move is no progress. */
+  /**
+   * The high-water mark of bytes sent per shard, so that repeating a failed move is not progress.
+   */
   private final TreeMap<Integer, Long> sentBytes = new TreeMap<>();
 
   private final List<Integer> servingAtFirst;
   private ShardMap map;
   private String waiting = "";
 
-  /** Counts the failed calls to the controller; each passes the turn to the next node. */
+  /** Failed calls to the controller. Each failure selects the next node. */
   private int failures;
 
   private record Progress(long shards, long bytes) {}
@@ -181,7 +183,7 @@ final class Evacuator {
     }
   }
 
-  /** Without its silent members if it can do without them: each would cost a deadline. */
+  /** The target group without its unreachable members, if any remain: each would cost a timeout. */
   private GroupMembers targetOf(ShardCopy copy) {
     GroupMembers group = Objects.requireNonNull(map.groups().get(copy.stamp().getGid()));
     List<NodeAddress> reachable =

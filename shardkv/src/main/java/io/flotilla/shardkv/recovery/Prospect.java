@@ -14,8 +14,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * What can be expected of one group when only some of its replicas are reachable. Who votes is what
- * the most advanced log says: the map also names replicas that are still being filled. Pure.
+ * Assesses a group from its reachable replicas. The voters come from the most advanced log, because
+ * the map also lists replicas that are still being filled. Pure.
  */
 public final class Prospect {
   private static final Comparator<ReplicaState> ADVANCED =
@@ -23,11 +23,11 @@ public final class Prospect {
 
   private final GroupMembers group;
 
-  /** By node; an empty one is as good as none. */
+  /** By node, without empty replicas. */
   private final TreeMap<Integer, ReplicaState> reachable = new TreeMap<>();
 
   /**
-   * @param byNode what the nodes that answered say of their replicas
+   * @param byNode the replica states of the nodes that responded
    */
   Prospect(GroupMembers group, Map<Integer, List<ReplicaState>> byNode) {
     this.group = group;
@@ -66,14 +66,14 @@ public final class Prospect {
     return isQuorum(this::counts);
   }
 
-  /** The node whose log goes furthest: what was acknowledged is most likely to be there. */
+  /** The node with the most advanced log, which most likely has all acknowledged writes. */
   Optional<Integer> best() {
     return reachable.entrySet().stream()
         .max(Map.Entry.comparingByValue(ADVANCED))
         .map(Map.Entry::getKey);
   }
 
-  /** One line for people. */
+  /** A one-line summary for the operator. */
   public String text() {
     if (reachable.isEmpty()) {
       return "no replica can be reached: start nodes "
@@ -128,7 +128,7 @@ public final class Prospect {
         .isPresent();
   }
 
-  /** Whether those that pass can commit without the others. */
+  /** Whether the matching voters can commit without the others. */
   private boolean isQuorum(IntPredicate voters) {
     return !reachable.isEmpty()
         && isMajority(newest().voters(), voters)

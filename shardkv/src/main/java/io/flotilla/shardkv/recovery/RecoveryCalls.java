@@ -75,7 +75,7 @@ final class RecoveryCalls {
     await(over);
   }
 
-  /** Asks the controller a question that the recovery cannot begin without. */
+  /** Sends the controller a request that the recovery needs in order to start. */
   <T> T controller(Function<AdminClient, CompletableFuture<T>> question) {
     try {
       return await(question.apply(seams.client().admin()));

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.recovery;
 
-/** Hears what a recovery does, on the thread that runs it. */
+/** Observes a recovery, on the thread that runs it. */
 public interface RecoveryListener {
   /** One line of progress, a warning, or the cause of a stall. */
   void say(String line);

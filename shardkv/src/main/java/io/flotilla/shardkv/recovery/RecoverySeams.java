@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What a recovery needs of the world.
+ * The external dependencies of a recovery.
  *
- * @param client asks the controller
+ * @param client calls the controller
  * @param network reaches single nodes
  * @param waiter returns when a future is done; a process blocks, a simulation runs until then
  */

@@ -24,7 +24,7 @@ final class ShardCopy {
   enum State {
     /** It takes the next piece. */
     SENDING,
-    /** It did not answer, or has not heard of the move yet. */
+    /** It did not answer, or does not know the move yet. */
     WAITING,
     /** It holds rows from the lost group or from another archive; only a new move helps. */
     FOREIGN,

@@ -17,7 +17,7 @@ import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanResponse;
 import java.util.Optional;
 
-/** What the state machine answered, as the client is told. Pure. */
+/** Converts the state machine's answers to client outcomes. Pure. */
 final class Answers {
   private Answers() {}
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The batched stream of one client: one hand-over to the loop for each frame that comes, one frame
- * back for all answers of a turn. Frames are parsed on the transport's thread, everything else
- * belongs to the loop.
+ * The batched stream of one client. Each incoming frame is one loop task, and all outcomes of a
+ * turn go back in one frame. Frames are parsed on the transport's thread; everything else runs on
+ * the loop.
  *
  * <p>After a half-close or a malformed frame, the stream ends once every earlier operation has its
  * outcome.
@@ -25,10 +25,10 @@ final class BatchConnection implements RpcStream.Listener {
   private static final int UNANSWERED_MAX = 65_536;
   private static final int FRAME_BYTES = 1 << 20;
 
-  /** Beyond this, what was read is not kept for a client that is slow to take it. */
+  /** The limit on read results buffered for a slow client. */
   private static final long UNSENT_READ_BYTES_MAX = 64L << 20;
 
-  /** Room on top for all the small answers that may be outstanding. */
+  /** Adds headroom for all small outcomes that may be outstanding. */
   private static final long UNSENT_BYTES_MAX = UNSENT_READ_BYTES_MAX + (16L << 20);
 
   private final RpcStream stream;
@@ -118,7 +118,7 @@ final class BatchConnection implements RpcStream.Listener {
     }
   }
 
-  /** Only scans are worth giving up: what else is asked for is done as quickly. */
+  /** Only scans are cancellable. Other operations are as cheap to finish as to cancel. */
   private Caller caller(Operation operation) {
     if (!operation.hasScan()) {
       return this::answered;
@@ -141,7 +141,7 @@ final class BatchConnection implements RpcStream.Listener {
     outbox.add(kept);
     outboxBytes += kept.getSerializedSize();
     if (outboxBytes > UNSENT_BYTES_MAX) {
-      // A client that does not read must not cost the node its memory.
+      // A client that does not read must not exhaust the node's memory.
       isClosed = true;
       outbox.clear();
       stream.fail(

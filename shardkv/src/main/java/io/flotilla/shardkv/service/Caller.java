@@ -2,13 +2,13 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.v1.Outcome;
 
-/** Who waits for the outcome of an operation. On the loop. */
+/** Receives the outcome of an operation. On the loop. */
 @FunctionalInterface
 public interface Caller {
-  /** Called once, whether somebody still waits or not. */
+  /** Called exactly once, even if the client has gone. */
   void answer(Outcome outcome);
 
-  /** Whether nobody waits any more: what changes nothing need not be done. */
+  /** Whether the client has stopped waiting, so that reads can be skipped. */
   default boolean isGone() {
     return false;
   }

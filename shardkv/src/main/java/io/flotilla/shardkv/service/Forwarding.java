@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * it. An operation travels one hop, at most once, and keeps its id. Owned by the loop.
  */
 final class Forwarding {
-  /** For each node. The connection to it carries 1,024 calls, also those of moves. */
+  /** Per node. Its connection carries 1,024 calls, including those of moves. */
   private static final int RUNNING_MAX = 128;
 
   private static final int WAITING_MAX = 16_384;

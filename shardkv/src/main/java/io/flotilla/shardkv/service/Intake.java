@@ -11,19 +11,19 @@ import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import java.util.Optional;
 
-/** Checks what comes from outside and turns it into commands. Pure. */
+/** Validates client operations and converts them to commands. Pure. */
 final class Intake {
   private static final int SCAN_ROWS_MAX = 10_000;
   private static final long REMAINING_NANOS_MAX = 3_600_000_000_000L;
 
   private Intake() {}
 
-  /** When a call with {@code remainingNanos} left is over; what no caller can mean is cut. */
+  /** The deadline for {@code remainingNanos}, which is clamped to between zero and one hour. */
   static long deadline(long nowNanos, long remainingNanos) {
     return nowNanos + Math.max(0, Math.min(remainingNanos, REMAINING_NANOS_MAX));
   }
 
-  /** Why {@code operation} cannot be served by anybody; empty if it can. */
+  /** Why {@code operation} is invalid; empty if it is valid. */
   static Optional<String> problemOf(Operation operation, int shardCount) {
     if (operation.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
       return Optional.of("the operation has no request that this release knows");
@@ -54,7 +54,7 @@ final class Intake {
       return Optional.of("a value has at most " + Limits.VALUE_BYTES_MAX + " bytes");
     }
     if (operation.hasPutIfVersion() && operation.getPutIfVersion().getVersion() < 0) {
-      // On the wire it is unsigned; no counter will ever come that far.
+      // The wire type is unsigned, but no counter gets that high.
       return Optional.of("a version is at most " + Long.MAX_VALUE);
     }
     if (operation.hasCompareAndSet() && !hasExpectation(operation.getCompareAndSet())) {
@@ -67,7 +67,7 @@ final class Intake {
     return opProblem(operation);
   }
 
-  /** The command of a mutation that has no problem. */
+  /** The command for a valid mutation. */
   static KvCommand.Mutate command(Operation operation) {
     OpId id =
         operation.hasOp()

@@ -19,11 +19,11 @@ import io.flotilla.v1.Refusal;
 import java.util.Optional;
 
 /**
- * Client calls as they arrive on the wire: batched streams for groups that are led here, plain
- * unary calls for any key, forwarded one hop if another node leads. Owned by the loop.
+ * The entry point for client calls: batched streams for groups led by this node, and unary calls
+ * for any key, which are forwarded one hop if another node leads. Owned by the loop.
  *
- * <p>A forwarded call is sent at most once. If its answer does not come, the caller hears that the
- * outcome is unknown, never a refusal: the call may have been executed.
+ * <p>A forwarded call is sent at most once. Without a response it may have been executed, so the
+ * caller gets an unknown outcome and never a refusal.
  */
 public final class KvService {
   private static final String SERVICE = "flotilla.v1.Kv/";
@@ -45,7 +45,7 @@ public final class KvService {
     this.scans = scans;
   }
 
-  /** Binds every method of the service but the opening of sessions. */
+  /** Binds every method of the service except OpenSession. */
   public void bind(RpcServer server) {
     Forwarding forwarding = new Forwarding(loop, rpc, operations);
     server.bindStream(SERVICE + "Batch", stream -> new BatchConnection(stream, loop, forwarding));
@@ -100,7 +100,7 @@ public final class KvService {
     }
   }
 
-  /** One message to the leader for all reads of a turn is less than a call for each of them. */
+  /** Reads on a follower: one read-index request per turn is cheaper than forwarding each read. */
   private void readHere(
       OpenGroup group, Operation get, ShardMap map, long remainingNanos, RpcReply reply) {
     long deadline = Intake.deadline(loop.nanoTime(), remainingNanos);
@@ -124,7 +124,7 @@ public final class KvService {
       return;
     }
     if (here.isPresent()) {
-      // A member knows better than memory who leads.
+      // The local replica's view of the leader is fresher than the cache.
       int leader = here.get().raft().status().leader();
       if (leader == 0) {
         reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the shard's group has no leader"));
@@ -163,6 +163,7 @@ public final class KvService {
           public void fail(RpcFailure failure) {
             loop.execute(
                 () -> {
+                  // Names the node, so that late failures do not evict a newer leader.
                   leaders.failed(members, to.node());
                   notForwarded(operation, failure, reply);
                 });

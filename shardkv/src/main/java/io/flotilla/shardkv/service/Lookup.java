@@ -7,11 +7,11 @@ import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a replica holds, as clients are told; whether they may be told is the caller's to know. */
+/** Reads a key from a replica. The caller decides whether the client may see the result. */
 final class Lookup {
   private Lookup() {}
 
-  /** Answers with the row of this moment, though it may come from a file and later. */
+  /** Answers with the row as of this call, possibly later if it must be read from a file. */
   static void get(OpenGroup group, Operation get, Consumer<Outcome> answer) {
     KvStore.RowReader reader =
         new KvStore.RowReader() {

@@ -11,7 +11,7 @@ import io.flotilla.shardkv.group.KvResult;
  * @param machine its state
  */
 public record OpenGroup(RaftGroup<KvResult> raft, KvMachine machine) {
-  /** Whether its leader is here, for all that is known here. */
+  /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
     return raft.status().isLeader();
   }

@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Client calls on the groups of this node: admitted, proposed or read, parked while their shard
- * moves. Owned by the loop.
+ * Admits client calls to this node's groups, proposes or reads them, and parks them while their
+ * shard moves. Owned by the loop.
  *
- * <p>Admission only saves work: what counts is that ownership is judged again when a command is
- * applied, and in the same step in which a read is evaluated.
+ * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
+ * and in the same step in which a read is evaluated.
  */
 public final class Operations {
   private final EventLoop loop;
@@ -53,7 +53,7 @@ public final class Operations {
     parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(Refusals.notLeader(0)));
   }
 
-  /** The role of a replica has changed: who lost leadership keeps nobody waiting. */
+  /** Refuses a group's parked calls if its replica has lost the leadership. */
   public void roleChanged(int gid) {
     OpenGroup group = groups.get(gid);
     if (group != null && !group.isLedHere()) {
@@ -62,7 +62,7 @@ public final class Operations {
     }
   }
 
-  /** A newer map: calls parked at a source whose shard has gone elsewhere can be told so. */
+  /** Adopts a newer map, and redirects parked calls whose shard has a new owner. */
   public void mapChanged(ShardMap newer) {
     map = Optional.of(newer);
     traffic.cover(newer.shardCount());
@@ -79,7 +79,7 @@ public final class Operations {
     return Optional.ofNullable(groups.get(gid));
   }
 
-  /** The same, if it is of this life of the group. */
+  /** The local replica of this incarnation of the group, if there is one. */
   public Optional<OpenGroup> group(GroupId id) {
     return group(id.gid()).filter(open -> open.raft().id().equals(id));
   }
@@ -94,7 +94,7 @@ public final class Operations {
     return parkedCalls.calls();
   }
 
-  /** How much clients have asked for lately. */
+  /** The recent client load. */
   public Traffic traffic() {
     return traffic;
   }
@@ -113,7 +113,7 @@ public final class Operations {
       operation.complete(
           Refusals.invalid("there is no group " + Integer.toUnsignedString(request.getGroup())));
     } else {
-      if (!request.hasScan()) { // A scan is of all shards of a group alike.
+      if (!request.hasScan()) { // A scan loads all shards of a group equally.
         traffic.count(request.getShard());
       }
       admit(operation);
@@ -121,8 +121,7 @@ public final class Operations {
   }
 
   /**
-   * Answers a get from this replica whoever leads, as new as the leader would; with nothing if only
-   * the leader can tell.
+   * Serves a linearizable get on any replica. The answer is empty if the get must go to the leader.
    */
   void readHere(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
     group
@@ -168,7 +167,7 @@ public final class Operations {
     }
   }
 
-  /** Whether a write was slowed down, or refused because too many are. */
+  /** Whether the write was delayed, or refused because too many are delayed. */
   private boolean isDelayed(OpenGroup group, PendingOperation operation) {
     ShardState state = group.machine().shard(operation.request().getShard());
     long delay = WriteBrake.delayNanos(state, group.machine().sizes());
@@ -210,7 +209,7 @@ public final class Operations {
   private boolean isGone(OpenGroup group, int shard) {
     ShardState state = group.machine().shard(shard);
     if (map.isEmpty() || state.phase() != Phase.FROZEN) {
-      return false; // Without a map nothing is proven: a group may reopen before there is one.
+      return false; // A restarted node may replay a freeze before it has a map.
     }
     ShardEntry entry = map.get().shard(shard);
     return entry.owner() != group.raft().id().gid() && entry.epoch() >= state.transit().epoch();
@@ -244,12 +243,12 @@ public final class Operations {
     } else if (result instanceof KvResult.Refused refused) {
       operation.complete(Refusals.refused(refused.reason()));
     } else {
-      // Applied after the freeze, without effect: it waits like those that came later.
+      // It was applied after the freeze and had no effect, so it waits like later calls.
       admit(operation);
     }
   }
 
-  /** The answer of any replica, if the shard was its group's when it last heard. */
+  /** Reads from any replica whose applied state serves the shard. */
   private static void getStale(OpenGroup group, PendingOperation operation) {
     ShardState state = group.machine().shard(operation.request().getShard());
     if (!group.machine().isOpen()) {
@@ -261,7 +260,9 @@ public final class Operations {
     }
   }
 
-  /** Scans take their round: they may be long, and turns are where that is bounded. */
+  /**
+   * Scans never use the lease. They may be long, and the read-index path bounds the work per turn.
+   */
   private void read(OpenGroup group, PendingOperation operation) {
     if (operation.request().hasGet() && group.raft().holdsLease()) {
       get(group, operation, true);
@@ -289,16 +290,16 @@ public final class Operations {
   }
 
   /**
-   * @param isByLease whether this was allowed because nobody else can lead yet
+   * @param isByLease whether the leader's lease allowed this read
    */
   private void get(OpenGroup group, PendingOperation operation, boolean isByLease) {
     Lookup.get(group, operation.request(), found -> wasRead(group, operation, isByLease, found));
   }
 
-  /** By now this may no longer be the place to ask. */
+  /** Rechecks the lease, leadership and ownership, which may have changed during the read. */
   private void wasRead(
       OpenGroup group, PendingOperation operation, boolean isByLease, Outcome found) {
-    // SAFETY lease-is-looked-at-last: the process may have stood still since the first look
+    // SAFETY lease-is-looked-at-last: the process may have paused since the first check
     if (isByLease && !group.raft().holdsLease()) {
       readInRound(group, operation);
       return;
@@ -311,7 +312,7 @@ public final class Operations {
     }
   }
 
-  /** The shard may be served now, or gone: every call that waited for it starts again. */
+  /** Readmits the shard's parked calls, if it is now served or has moved away. */
   private void release(int gid, int shard) {
     OpenGroup group = groups.get(gid);
     boolean stillParks =

@@ -20,7 +20,7 @@ public final class Pace {
     return Math.max(0, freeAtNanos - nowNanos);
   }
 
-  /** So much was sent. */
+  /** Accounts for sent bytes. */
   public void sent(long nowNanos, int bytes) {
     freeAtNanos = Math.max(freeAtNanos, nowNanos) + bytes * SECOND_NANOS / bytesPerSecond;
   }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Calls that wait for the move of their shard to be decided: bounded in number and bytes, each with
- * its remaining time, past which it is dropped unproposed. Owned by the loop.
+ * Calls that wait for their shard's move to be decided. Bounded in number and bytes. A call past
+ * its deadline is refused without being proposed. Owned by the loop.
  */
 final class ParkedCalls {
   private static final int CALLS_MAX = 65_536;
   private static final long BYTES_MAX = 64L << 20;
   private static final long SWEEP_NANOS = 50_000_000;
 
-  /** A shard as one group has it. */
+  /** A shard in one group. */
   record Place(int gid, int shard) implements Comparable<Place> {
     @Override
     public int compareTo(Place other) {
@@ -47,7 +47,7 @@ final class ParkedCalls {
     return true;
   }
 
-  /** Where calls wait. */
+  /** The shards that have parked calls. */
   List<Place> places() {
     return List.copyOf(places.keySet());
   }

@@ -4,18 +4,18 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 
 /**
- * One call under way on this node.
+ * One call in progress on this node.
  *
- * @param request what is asked
- * @param deadlineNanos on this node's clock: past it the call is dropped unproposed
- * @param caller hears the outcome, once, on the loop
+ * @param request the operation
+ * @param deadlineNanos on this node's clock; after it the call is no longer proposed
+ * @param caller receives the outcome once, on the loop
  */
 record PendingOperation(Operation request, long deadlineNanos, Caller caller) {
   void complete(Outcome outcome) {
     caller.answer(outcome.toBuilder().setCall(request.getCall()).build());
   }
 
-  /** Whether an answer would come too late, or find nobody. */
+  /** Whether the deadline has passed or the client has gone. */
   boolean isOver(long nowNanos) {
     return deadlineNanos <= nowNanos || caller.isGone();
   }

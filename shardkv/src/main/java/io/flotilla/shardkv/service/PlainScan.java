@@ -13,9 +13,9 @@ import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.concurrent.CompletableFuture;
 
-/** A plain unary scan: merged over the whole cluster by a client of this node's own. */
+/** Serves unary scans over the whole cluster, using this node's own client. */
 final class PlainScan {
-  /** Each may hold a page, and what was read of the next. */
+  /** Each scan may hold one page and part of the next. */
   private static final int RUNNING_MAX = 16;
 
   private static final int WAITING_MAX = 1_024;

@@ -5,7 +5,7 @@ import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 
-/** Outcomes that are no answers; all but "unknown" promise that the attempt had no effect. */
+/** Builds refusals. All except "unknown" guarantee that the attempt had no effect. */
 final class Refusals {
   private Refusals() {}
 

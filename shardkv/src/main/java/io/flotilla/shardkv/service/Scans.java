@@ -11,16 +11,15 @@ import io.flotilla.v1.ScanRequest;
 import java.util.function.Consumer;
 
 /**
- * Pages that clients ask groups here for: a few are read at a time, and those for which nobody
- * waits any more are not. Owned by the loop.
+ * Reads scan pages for local groups, a few at a time, and skips cancelled ones. Owned by the loop.
  */
 final class Scans {
-  /** Each may hold two mebibytes, and keep the loops it works on for a millisecond or so. */
+  /** Each scan may hold 2 MiB and occupy a loop for about a millisecond. */
   private static final int RUNNING_MAX = 4;
 
   private static final int WAITING_MAX = 1_024;
 
-  /** The most that scans get of a node while it also serves single keys. */
+  /** The rate limit for scans while the node also serves single keys. */
   private static final long SHARED_BYTES_PER_SECOND = 32 << 20;
 
   /**
@@ -39,7 +38,7 @@ final class Scans {
     this.turns = new Turns(loop, RUNNING_MAX, WAITING_MAX);
   }
 
-  /** Answers with a page of rows as they are at some moment until then, or with a refusal. */
+  /** Answers with a page as of one moment during the call, or with a refusal. */
   void read(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {
     boolean isTaken =
         turns.add(

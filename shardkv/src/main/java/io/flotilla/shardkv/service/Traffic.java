@@ -5,16 +5,16 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.Arrays;
 
 /**
- * How many operations clients have asked this node for in about the last minute, by shard.
+ * Counts this node's client operations per shard, over about the last minute.
  *
- * <p>By shard and not by group: what all nodes say, added up, is the load of a shard also when its
- * leader, or its group, has just changed. Owned by the loop.
+ * <p>The sum over all nodes is a shard's load, even if its leader or group has just changed. Owned
+ * by the loop.
  */
 public final class Traffic {
   private static final long WINDOW_NANOS = 10_000_000_000L;
   private static final int WINDOWS = 6;
 
-  /** Clients that ask for nothing for so long have stopped. */
+  /** The node counts as idle after this long without an operation. */
   private static final long PAUSE_NANOS = 50_000_000;
 
   private final EventLoop loop;
@@ -28,12 +28,12 @@ public final class Traffic {
     this.askedNanos = loop.nanoTime() - PAUSE_NANOS;
   }
 
-  /** Lets old operations be forgotten from now on. */
+  /** Starts to rotate the windows. */
   public void start(Meter meter) {
     loop.schedule(WINDOW_NANOS, () -> turn(meter));
   }
 
-  /** Ends that. */
+  /** Stops the rotation. */
   public void stop() {
     isStopped = true;
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lets a few of many go on at a time, in the order in which they came: so much memory do they take
- * together, and so long does anybody else wait for the loops they work on. Owned by the loop.
+ * Runs a limited number of tasks at a time, in FIFO order. This bounds their memory and the delay
+ * that they cause on the loops. Owned by the loop.
  */
 final class Turns {
   private final EventLoop loop;
@@ -25,9 +25,10 @@ final class Turns {
   }
 
   /**
-   * Begins {@code work} in its turn, with what it has to run once, on the loop, when it is over.
+   * Queues {@code work}. It receives a callback that it must run once, on the loop, when it
+   * finishes.
    *
-   * @return false if too many wait; then it never begins
+   * @return false if the queue is full; the work then never starts
    */
   boolean add(Consumer<Runnable> work) {
     if (!isFree() && waiting.size() >= waitingMax) {
@@ -38,13 +39,13 @@ final class Turns {
     return true;
   }
 
-  /** Nothing more begins for this long from now. */
+  /** Starts no further task for {@code nanos}. */
   void pause(long nanos) {
     pause.ifPresent(Timeout::cancel);
     pause = Optional.of(loop.schedule(nanos, this::resume));
   }
 
-  /** Only one begins: it may cause the next pause. */
+  /** Starts only one task, because it may cause the next pause. */
   private void resume() {
     pause = Optional.empty();
     next();
@@ -61,7 +62,7 @@ final class Turns {
     }
   }
 
-  /** The next one begins in a turn of its own: the loop has others to serve in between. */
+  /** Starts the next task in a later turn, so that the loop can do other work first. */
   private void over() {
     running--;
     loop.execute(this::next);

@@ -18,7 +18,7 @@ import io.flotilla.v1.Refusal;
 final class UnaryCalls {
   private UnaryCalls() {}
 
-  /** The operation that {@code bytes} ask for; the caller adds where it goes. */
+  /** Parses a request into an operation. The caller adds the routing fields. */
   static Operation.Builder parse(Operation.RequestCase method, ByteString bytes)
       throws InvalidProtocolBufferException {
     Operation.Builder operation = Operation.newBuilder();

@@ -6,9 +6,8 @@ import io.flotilla.shardkv.group.Phase;
 import io.flotilla.shardkv.group.ShardState;
 
 /**
- * Slows down writes to a shard on its way out when they come faster than they can be carried over:
- * without it the copy of a busy shard would never end. Bounded in time and number. Owned by the
- * loop.
+ * Delays writes to an exporting shard when they outpace the copy, which would otherwise never
+ * finish. The delay and the number of delayed writes are bounded. Owned by the loop.
  */
 final class WriteBrake {
   private static final long DELAY_NANOS_MAX = 100_000_000;
@@ -21,10 +20,7 @@ final class WriteBrake {
     this.loop = loop;
   }
 
-  /**
-   * How long a write to the shard should wait: not at all while half of what may be remembered of
-   * its changes is free, then longer and longer.
-   */
+  /** The delay for a write: zero until the change log is half full, then growing linearly. */
   static long delayNanos(ShardState state, MoveSizes sizes) {
     long bytes = state.transit().changes().bytes();
     long over = 2 * bytes - sizes.changeBytes();

@@ -1,4 +1,2 @@
-/**
- * What a data node answers: client calls with admission and parking, commands and pieces of moves.
- */
+/** Serves client calls on a data node: validation, admission, reads, writes and parked calls. */
 package io.flotilla.shardkv.service;

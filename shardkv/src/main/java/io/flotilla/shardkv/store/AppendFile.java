@@ -6,9 +6,8 @@ import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
 
 /**
- * A new file, written from front to back. Space is claimed ahead of every write, in growing steps,
- * so that a full disk is met where it does no harm; what was claimed too much goes back at the end.
- * On the file loop.
+ * A new file that is written sequentially. Space is preallocated in growing steps, so that a full
+ * disk fails at a safe point. The excess is truncated at the end. On the file loop.
  */
 final class AppendFile implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
@@ -44,13 +43,13 @@ final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Writes over the beginning of what was appended. */
+  /** Overwrites the start of the file. */
   void rewriteHead(ByteBuffer head) throws DiskException {
     flush();
     file.write(0, head);
   }
 
-  /** Makes what was appended the whole file, durable but for its name. */
+  /** Truncates the file to its content and syncs it. The directory is not synced. */
   void finish() throws DiskException {
     flush();
     if (claimed != flushed) {
@@ -73,7 +72,7 @@ final class AppendFile implements AutoCloseable {
     long end = length();
     if (end > claimed) {
       if (claimed > 0) {
-        // Little by little: a sync of much at once would hold up all others, the log's too.
+        // Sync in steps: one large sync would delay all others, including the log's.
         file.datasync();
       }
       long more = Math.min(Math.max(claimed / 8, BUFFER_BYTES), CLAIM_BYTES_MAX);

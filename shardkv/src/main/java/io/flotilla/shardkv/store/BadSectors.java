@@ -4,7 +4,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
 
-/** Tells a bad sector from a passing failure by reading twice. On the file loop. */
+/** Distinguishes a bad sector from a transient failure by reading twice. On the file loop. */
 final class BadSectors {
   private BadSectors() {}
 

@@ -8,8 +8,8 @@ import org.mapdb.DataOutput2;
 import org.mapdb.serializer.GroupSerializerObjectArray;
 
 /**
- * Byte arrays in unsigned order, each with its length before it. MapDB's own reads all pairs of a
- * node to get at one; this one skips. Stateless.
+ * Serializes length-prefixed byte arrays in unsigned order. MapDB's serializer decodes all pairs of
+ * a node to get one; this one skips them. Stateless.
  */
 final class BytesSerializer extends GroupSerializerObjectArray<byte[]> {
   static final BytesSerializer BYTES = new BytesSerializer();
@@ -69,7 +69,7 @@ final class BytesSerializer extends GroupSerializerObjectArray<byte[]> {
     return seed + Arrays.hashCode(bytes);
   }
 
-  /** A length that damage made absurd must not become an allocation of that size. */
+  /** A corrupt length must not cause a huge allocation. */
   private static int lengthOf(DataInput2 in) throws IOException {
     int length = in.unpackInt();
     if (length < 0 || length > TableFile.PAGE_BYTES) {

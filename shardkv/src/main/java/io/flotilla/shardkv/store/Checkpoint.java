@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * One immutable checkpoint: layers of sorted tables, mapped. Of a key that several know, the newest
- * has the say. Any loop, as long as it is retained.
+ * An immutable checkpoint: layers of memory-mapped sorted tables. The newest layer with a key wins.
+ * Usable on any loop while it is retained.
  */
 final class Checkpoint {
-  /** That of a new store. */
+  /** The checkpoint of a new store. */
   static final Checkpoint NONE = new Checkpoint(SnapshotHeader.NONE, ByteString.EMPTY, List.of());
 
   private final Manifest manifest;
   private final List<Layer> layers;
 
-  /** Those some layer has a say about: a shard that is just coming in is not among them. */
+  /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final TreeSet<Namespace> namespaces = new TreeSet<>();
 
-  /** What {@code layers}, newest first, hold of a moment. */
+  /** {@code layers} are ordered newest first. */
   Checkpoint(SnapshotHeader header, ByteString meta, List<Layer> layers) {
     this.manifest = new Manifest(header, meta, layers.stream().map(Layer::entry).toList());
     this.layers = List.copyOf(layers);
@@ -58,7 +58,7 @@ final class Checkpoint {
     return Optional.empty();
   }
 
-  /** False if it has no row of a key, as far as filters in memory tell: mostly. */
+  /** False if the in-memory filters rule the key out. May return false positives. */
   boolean mayKnow(Namespace namespace, RowKind kind, ByteString key) {
     if (!namespaces.contains(namespace)) {
       return false;
@@ -77,7 +77,7 @@ final class Checkpoint {
   }
 
   /**
-   * These layers, with {@code by} in the place of {@code merged}; on top of them if that is none.
+   * The layers with {@code merged} replaced by {@code by}, which goes on top if none were merged.
    */
   List<Layer> replaced(List<Layer> merged, Optional<Layer> by) {
     List<Layer> result = new ArrayList<>(layers);
@@ -92,12 +92,12 @@ final class Checkpoint {
     return new WalkCursor(walk(namespace, kind, fromInclusive));
   }
 
-  /** Walks what is known of the keys of a namespace and kind. */
+  /** Walks the entries of a namespace and kind, including removals. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
     return new MergedWalk(walks(layers, namespace, kind, fromInclusive));
   }
 
-  /** Walks of all layers that have a say about a namespace and kind, from a key on. */
+  /** One walk for each layer that is visible for the namespace, starting at a key. */
   static List<LayerWalk> walks(
       List<Layer> newestFirst, Namespace namespace, RowKind kind, ByteString fromInclusive) {
     List<LayerWalk> walks = new ArrayList<>();

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The files of one store. The manifest is the only commit point: a file it does not name does not
- * exist, and goes at the next {@link #open}. On the file loop, but for {@link #diskBytes}.
+ * The files of one store. The manifest is the only commit point: files that it does not list are
+ * ignored, and deleted at the next {@link #open}. On the file loop, except for {@link #diskBytes}.
  */
 final class CheckpointDirectory {
   static final String MANIFEST = "MANIFEST";
@@ -39,8 +39,8 @@ final class CheckpointDirectory {
   /** Makes the directory if it is missing, and reads its newest checkpoint, which is retained. */
   Checkpoint open() throws DiskException, StoreDamage {
     disk.createDirectories(path);
-    // Whatever is found may be in the page cache only: a process that was killed may have renamed
-    // the manifest, or made the directory, without coming to the sync.
+    // These names may exist only in the page cache: a killed process may have renamed the manifest,
+    // or created the directory, without syncing.
     for (int end = path.length(); end > 0; end = path.lastIndexOf('/', end - 1)) {
       disk.dirSync(path.substring(0, end));
     }
@@ -65,7 +65,7 @@ final class CheckpointDirectory {
     return new Checkpoint(manifest.header(), manifest.meta(), layers);
   }
 
-  /** The newest checkpoint known to be in force. */
+  /** The newest checkpoint known to be committed. */
   Checkpoint current() {
     return current;
   }
@@ -74,12 +74,12 @@ final class CheckpointDirectory {
     return path;
   }
 
-  /** A number for new files that none had before. */
+  /** An unused file number. */
   long nextNumber() {
     return ++lastNumber;
   }
 
-  /** How many restores took over since this was opened. */
+  /** The number of restores committed since the directory was opened. */
   long restores() {
     return restores;
   }
@@ -106,9 +106,8 @@ final class CheckpointDirectory {
   }
 
   /**
-   * Writes a manifest beside the one in force, and makes it and the names of all files durable. The
-   * names come first: a power loss after the rename could otherwise keep the new manifest and lose
-   * a file it names.
+   * Writes a draft manifest, and makes it and all file names durable. Otherwise a power loss after
+   * the rename could keep the new manifest and lose a file that it lists.
    */
   void draft(Manifest manifest) throws DiskException {
     ByteString bytes = ManifestCodec.encode(manifest);
@@ -117,19 +116,19 @@ final class CheckpointDirectory {
       file.append(bytes.toByteArray(), 0, bytes.size());
       file.finish();
     }
-    // SAFETY names-before-manifest: a manifest names files that are there
+    // SAFETY names-before-manifest: a manifest lists only durable files
     disk.dirSync(path);
   }
 
   /**
-   * Puts the drafted manifest in force, which is that of {@code next} and names new tables of the
-   * given numbers, and retains {@code next}. If this fails nobody knows which of the two is, so no
-   * file of either may go before {@link #settle}.
+   * Commits the drafted manifest of {@code next}, whose new tables have the given numbers, and
+   * retains {@code next}. After a failure either manifest may be current, so the files of both must
+   * stay until {@link #settle}.
    */
   void commitDraft(Checkpoint next, List<Long> numbers) throws DiskException {
     doubtful.addAll(numbers);
     disk.rename(path + "/" + MANIFEST_DRAFT, path + "/" + MANIFEST);
-    // SAFETY manifest-before-compaction: the log is shortened only behind a durable manifest
+    // SAFETY manifest-before-compaction: the log is compacted only after the manifest is durable
     disk.dirSync(path);
     doubtful.removeAll(numbers);
     current = next;
@@ -138,8 +137,8 @@ final class CheckpointDirectory {
   }
 
   /**
-   * After a commit that failed, finds out which manifest is in force, and lets the tables go that
-   * it does not name: a disk that fails every commit must not be filled by what they leave behind.
+   * After a failed commit, reads the current manifest and deletes the new tables that it does not
+   * list. Repeated failures must not fill the disk.
    */
   void settle() throws DiskException, StoreDamage {
     if (!doubtful.isEmpty()) {
@@ -154,7 +153,7 @@ final class CheckpointDirectory {
     doubtful.retainAll(named);
   }
 
-  /** Refuses what would fill the disk: the log needs what is left of it more. */
+  /** Refuses a checkpoint that does not fit, because the log needs the remaining space. */
   void checkRoom(long bytes) throws DiskException {
     if (disk.freeSpace() < bytes) {
       throw new DiskException.Full("no space for a checkpoint of " + bytes + " bytes");
@@ -170,10 +169,10 @@ final class CheckpointDirectory {
     }
   }
 
-  /** Lets the files of a checkpoint go that no other retained one shares. */
+  /** Deletes a checkpoint's files, except those that another retained checkpoint shares. */
   void release(Checkpoint checkpoint) {
     if (isClosed) {
-      return; // The directory may be another store's by now, which has cleaned up.
+      return; // Another store may own the directory by now, and has cleaned it up.
     }
     for (TableEntry table : checkpoint.manifest().tables()) {
       int left = uses.merge(table.tableName(), -1, Integer::sum);
@@ -185,10 +184,7 @@ final class CheckpointDirectory {
     }
   }
 
-  /**
-   * Deletes the files of a number as far as that is possible; what stays behind is harmless and
-   * goes at the next {@link #open}.
-   */
+  /** Deletes a table's files, best effort. The next {@link #open} removes any leftovers. */
   void discard(long number) {
     for (String name : List.of(TableEntry.tableName(number), TableEntry.valuesName(number))) {
       try {
@@ -199,13 +195,13 @@ final class CheckpointDirectory {
     }
   }
 
-  /** Cut first: of a file that is still mapped the space comes back only with the mapping. */
+  /** Truncates first, because a deleted file keeps its space while it is mapped. */
   private void delete(String file) throws DiskException {
     if (disk.exists(file)) {
       try (DiskFile open = disk.open(file)) {
         open.truncate(0);
       } catch (DiskException.Full full) {
-        // A copy-on-write file system may lack the space to cut a file and still delete it.
+        // A full copy-on-write file system may fail to truncate a file and still delete it.
       }
       disk.delete(file);
     }
@@ -225,7 +221,7 @@ final class CheckpointDirectory {
       ByteString whole = ByteString.copyFrom(bytes.flip());
       int version = ManifestCodec.versionOf(whole).orElse(ManifestCodec.VERSION);
       if (version != ManifestCodec.VERSION) {
-        // Not damage, for which the files would be given up: another program can still read them.
+        // Not reported as damage, which would discard files that another release can read.
         throw new DiskException.Broken(
             String.format(
                 Locale.ROOT,

@@ -13,8 +13,8 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * A checkpoint on its way in. Its files are staged under numbers of this directory and no manifest
- * names them until all of them were read back. On the file loop.
+ * Receives a snapshot. Its files are staged under local numbers, and enter the manifest only after
+ * all were read back and verified. On the file loop.
  */
 final class CheckpointSink implements SnapshotSink {
   private final CheckpointDirectory directory;
@@ -29,10 +29,10 @@ final class CheckpointSink implements SnapshotSink {
   private long position;
   private boolean isRefused;
 
-  /** A file that is to come. */
+  /** An expected file. */
   private record Staged(String name, long bytes) {}
 
-  /** {@code onCommit} is handed the checkpoint that is in force from then on, retained. */
+  /** {@code onCommit} receives the committed checkpoint, already retained. */
   CheckpointSink(
       CheckpointDirectory directory,
       SnapshotHeader header,
@@ -76,7 +76,7 @@ final class CheckpointSink implements SnapshotSink {
       abort();
       throw e;
     }
-    // From here on nobody may delete these files, not even when the rename's fate is unknown.
+    // From here on the files must not be deleted, even if the rename's outcome is unknown.
     List<Long> numbers = tables.stream().map(TableEntry::number).toList();
     tables.clear();
     isRefused = true;
@@ -95,7 +95,7 @@ final class CheckpointSink implements SnapshotSink {
     tables.clear();
   }
 
-  /** Takes what belongs to the manifest; answers how much that was. */
+  /** Consumes bytes of the manifest and returns their count. */
   private int readHead(ByteString bytes) {
     int missing = ManifestCodec.HEAD_BYTES - head.size();
     if (missing <= 0) {
@@ -137,7 +137,7 @@ final class CheckpointSink implements SnapshotSink {
     }
   }
 
-  /** Takes what belongs to the file at hand; answers how much that was. */
+  /** Consumes bytes of the current file and returns their count. */
   private int stage(ByteString bytes) throws DiskException {
     if (expected.isEmpty()) {
       isRefused = true;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** A checkpoint as one run of bytes: its manifest, then each table and its values file. */
+/** A checkpoint as a byte stream: its manifest, then each table and its values file. */
 final class CheckpointSource implements SnapshotSource {
   private final SnapshotHeader header;
   private final ByteString manifest;

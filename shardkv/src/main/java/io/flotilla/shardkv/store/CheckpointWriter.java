@@ -8,34 +8,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes a layer and puts the checkpoint with it in force: a newer one, or the same in fewer
- * layers. Two of them may be at work on one store, as long as they don't merge the same layers. In
- * slices, on the file loop.
+ * Writes a layer and commits it, as a new checkpoint or as a merge. Two writers may run on one
+ * store if they merge different layers. Works in slices, on the file loop.
  */
 final class CheckpointWriter {
   /**
-   * What is written.
+   * What to write.
    *
-   * @param heading what the new checkpoint stands for; without it only layers are merged
-   * @param base the checkpoint that the layers to merge are of
-   * @param sources what becomes one layer
-   * @param begunAfter restores that had taken over when this was begun; one more makes it void
+   * @param heading the new checkpoint's position and metadata; empty for a merge
+   * @param base the checkpoint that holds the layers to merge
+   * @param sources the inputs of the new layer
+   * @param begunAfter the restore count at the start; another restore cancels the plan
    */
   record Plan(
       Optional<Heading> heading, Checkpoint base, LayerWriter.Sources sources, long begunAfter) {}
 
-  /** The place of a checkpoint in the log, and the opaque bytes of the machine. */
+  /** A checkpoint's log position and the state machine's opaque metadata. */
   record Heading(SnapshotHeader header, ByteString meta) {}
 
-  /** Who waits for it; called on the file loop, once, or never if the store was closed. */
+  /** Receives the result once, on the file loop; never if the store was closed. */
   interface Listener {
-    /** It is in force, and retained. */
+    /** The checkpoint is committed and retained. */
     void written(Checkpoint checkpoint);
 
-    /** The one before it is in force; or, after Broken, nobody knows which. */
+    /** The previous checkpoint is still current. After Broken, either one may be. */
     void failed(DiskException failure);
 
-    /** The one before it is in force, and not to be trusted. */
+    /** The previous checkpoint is still current, but corrupt. */
     void damaged(StoreDamage damage);
   }
 
@@ -64,7 +63,7 @@ final class CheckpointWriter {
         });
   }
 
-  /** Writes a slice and, until the end, asks for the next turn. */
+  /** Writes one slice and schedules the next. */
   private void run() {
     if (directory.isClosed()) {
       writer.discard();
@@ -96,12 +95,12 @@ final class CheckpointWriter {
     } else if (plan.heading().isPresent()) {
       fileLoop.execute(this::run);
     } else {
-      // Nobody waits for a merge: it leaves others half of the time.
+      // A merge is not urgent, so it uses at most half of the loop's time.
       fileLoop.schedule(fileLoop.nanoTime() - startNanos, this::run);
     }
   }
 
-  /** The checkpoint in force, with the new layer in the place of those it was made of. */
+  /** The current checkpoint with the new layer replacing its inputs. */
   private Checkpoint next() {
     Manifest now = directory.current().manifest();
     Heading heading = plan.heading().orElse(new Heading(now.header(), now.meta()));
@@ -126,7 +125,7 @@ final class CheckpointWriter {
     listener.failed(failure);
   }
 
-  /** Gives up; the checkpoint in force stays. */
+  /** Discards the new files. The current checkpoint stays. */
   private void end() {
     writer.discard();
     directory.release(plan.base());

@@ -3,11 +3,11 @@ package io.flotilla.shardkv.store;
 import java.util.function.Consumer;
 
 /**
- * Reads of the files of one store: done on the read loop, where a disk holds up nobody else, and
- * heard of on the loop that owns this.
+ * Runs a store's file reads on the read loop, where a slow disk blocks no other work, and delivers
+ * the results on the owning loop.
  */
 final class FileReads {
-  /** Rows that may wait to be read before no more are taken on. */
+  /** The limit on rows waiting to be read. */
   private static final int ROWS_MAX = 65_536;
 
   private final StoreSeams seams;
@@ -15,12 +15,12 @@ final class FileReads {
   private int rows;
   private boolean isClosed;
 
-  /** Something that looks into files. On the read loop. */
+  /** A file read. Runs on the read loop. */
   interface Look<T> {
     T look() throws StoreDamage;
   }
 
-  /** Who waits for it; hears once. */
+  /** Receives the result, once. */
   interface Heard<T> {
     void found(T found);
 
@@ -33,12 +33,12 @@ final class FileReads {
     this.onDamage = onDamage;
   }
 
-  /** Whether too many rows wait to take on the reads of one more operation. */
+  /** Whether too many rows are waiting to accept another read. */
   boolean isFull() {
     return rows >= ROWS_MAX;
   }
 
-  /** Reads {@code count} rows, or does something else that takes as long. */
+  /** Runs a read that costs about {@code count} rows. */
   <T> void read(int count, Look<T> look, Heard<T> heard) {
     rows += count;
     seams
@@ -50,7 +50,7 @@ final class FileReads {
             });
   }
 
-  /** Whoever waits hears that it is lost. */
+  /** Makes pending reads end as lost. */
   void close() {
     isClosed = true;
   }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rows that files hold, without their large values.
+ * Rows read from files, without their large values.
  *
  * @param rows by key
- * @param unread the keys that were not looked at; empty if all were
+ * @param unread the remaining key range; empty if all keys were read
  */
 record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
   /** Keys that one read looks at, deleted ones included. */
@@ -18,12 +18,12 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
   /** Bytes of keys and small values that one read brings into memory. */
   private static final long HELD_BYTES_MAX = 2 << 20;
 
-  /** A row and whose it is. */
+  /** A row with its namespace and key. */
   record FiledRow(Namespace namespace, ByteString key, StoredRow row) {}
 
   /**
-   * Reads on from the start of {@code range}: rows for so many {@code pages} of the query and one
-   * more, within the bounds of one read.
+   * Reads from the start of {@code range} until it has {@code pages} pages plus one row, or reaches
+   * the limits of one read.
    */
   static FiledPage read(
       Checkpoint files, List<Namespace> namespaces, PageQuery query, KeyRange range, int pages)

@@ -15,9 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The rows of a store that are in files: the newest checkpoint, what is being written on top of it,
- * and merges of its layers, which go on by themselves while checkpoints come and go. On the group's
- * loop.
+ * The on-disk part of a store: the newest checkpoint, the one being written, and background merges,
+ * which run concurrently with checkpoints. On the group's loop.
  */
 final class FiledRows {
   private final StoreSeams seams;
@@ -29,7 +28,7 @@ final class FiledRows {
   private Consumer<StoreDamage> onDamage = damage -> {};
   private long restores;
 
-  /** How many of the oldest layers wait for the end of a merge. */
+  /** The number of oldest layers that a running merge has reserved. */
   private int merging;
 
   private boolean isClosed;
@@ -42,7 +41,7 @@ final class FiledRows {
     this.newest = directory.open();
   }
 
-  /** Looks for damage from now on, and tells of what anybody meets. */
+  /** Starts the scrubber and sets the listener for all damage found. */
   void onDamage(Consumer<StoreDamage> listener) {
     onDamage = listener;
     new Scrubber(seams, directory, () -> newest, this::damaged).start();
@@ -60,16 +59,16 @@ final class FiledRows {
     return newest.get(namespace, kind, key);
   }
 
-  /** Whether it takes a look into files to say what they hold of a key. */
+  /** Whether the files may have the key, according to their filters. */
   boolean mayKnow(RowKey row) {
     return newest.mayKnow(row.namespace(), row.kind(), row.key());
   }
 
-  /** Who waits for rows. */
+  /** Receives rows. */
   interface Found {
     /**
-     * What the files say of each key that was asked for; {@code areNewest} unless there is another
-     * checkpoint by now.
+     * One result per requested key. {@code areNewest} is false if the checkpoint was replaced
+     * meanwhile.
      */
     void rows(List<Optional<Row>> rows, boolean areNewest);
 
@@ -78,8 +77,8 @@ final class FiledRows {
   }
 
   /**
-   * Reads rows on the read loop, together: to wake it costs more than a row. False if too many wait
-   * there.
+   * Reads rows on the read loop in one batch, because waking that loop costs more than a row.
+   * Returns false if too many reads are pending.
    */
   boolean read(List<RowKey> keys, Found found) {
     if (reads.isFull()) {
@@ -141,12 +140,12 @@ final class FiledRows {
     return true;
   }
 
-  /** Walks over what the layers know. */
+  /** Walks the entries of all layers. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
     return newest.walk(namespace, kind, fromInclusive);
   }
 
-  /** What is read from now on. */
+  /** The checkpoint that new reads use. */
   Checkpoint newest() {
     return newest;
   }
@@ -156,7 +155,7 @@ final class FiledRows {
     return reads.isFull();
   }
 
-  /** Lets {@code look} read from {@link #newest} where a disk may be waited for. */
+  /** Runs {@code look}, which reads from {@link #newest}, on the read loop. */
   <T> void look(FileReads.Look<T> look, FileReads.Heard<T> heard) {
     reads.read(1, look, heard);
   }
@@ -165,7 +164,7 @@ final class FiledRows {
     return isClosed;
   }
 
-  /** What the layers say about namespaces that no newer layer has dropped. */
+  /** The layers' namespace entries, except those that a newer layer has dropped. */
   List<NamespaceEntry> namespaces() {
     List<NamespaceEntry> visible = new ArrayList<>();
     TreeSet<Namespace> hidden = new TreeSet<>();
@@ -180,12 +179,12 @@ final class FiledRows {
     return visible;
   }
 
-  /** Bytes of all files in force or pinned. */
+  /** Bytes of all current or pinned files. */
   long diskBytes() {
     return directory.diskBytes();
   }
 
-  /** Writes a checkpoint with what has changed; the smallest layers become one with it. */
+  /** Writes a checkpoint of the changes, merged with the smallest layers. */
   void checkpoint(Heading heading, Overlay changes, Consumer<Optional<DiskException>> ended) {
     List<Layer> layers = newest.layers();
     long bytes = changes.liveBytes() + seams.sizes().smallBytes();
@@ -203,8 +202,8 @@ final class FiledRows {
   }
 
   /**
-   * Merges layers if that is due; what checkpoints write meanwhile goes on top. A merge that fails
-   * is tried again after the next checkpoint.
+   * Starts a merge if one is due. Concurrent checkpoints add their layers on top. A failed merge is
+   * retried after the next checkpoint.
    */
   void maybeMerge() {
     List<Layer> layers = newest.layers();
@@ -262,7 +261,7 @@ final class FiledRows {
         checkpoint -> committed.getAndSet(Optional.of(checkpoint)).ifPresent(directory::release));
   }
 
-  /** What a sink has committed is the newest now. */
+  /** Switches to the checkpoint that a sink has committed. */
   void restored() {
     takeOver(committed.getAndSet(Optional.empty()).orElseThrow());
     restores++;
@@ -281,19 +280,19 @@ final class FiledRows {
     release(before);
   }
 
-  /** By way of the read loop: who still reads there has asked before. */
+  /** Goes through the read loop, so that earlier reads of the checkpoint finish first. */
   private void release(Checkpoint checkpoint) {
     seams.readLoop().execute(() -> seams.fileLoop().execute(() -> directory.release(checkpoint)));
   }
 
-  /** Somebody has met damage. */
+  /** Reports damage. */
   void damaged(StoreDamage damage) {
     if (!isClosed) {
       onDamage.accept(damage);
     }
   }
 
-  /** Takes what was written over, and passes on how it ended unless a restore took its place. */
+  /** Adopts a written checkpoint, unless a restore superseded it, and reports the result. */
   private final class Writing implements CheckpointWriter.Listener {
     private final long startNanos = seams.loop().nanoTime();
     private final long begunAfter = restores;

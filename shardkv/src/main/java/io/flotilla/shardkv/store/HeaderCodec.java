@@ -9,8 +9,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * Position and membership as bytes, big-endian; see docs/formats/checkpoint.md. Reading refuses
- * what writing can't have produced. Stateless.
+ * Encodes position and membership, big-endian; see docs/formats/checkpoint.md. Decoding rejects
+ * invalid values. Stateless.
  */
 final class HeaderCodec {
   private static final int MEMBERSHIP_BYTES_MAX = 1 << 14;

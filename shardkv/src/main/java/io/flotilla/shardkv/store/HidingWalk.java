@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What a layer knows about keys of which no newer one knows anything. Confined to its user. */
+/** Walks a layer, skipping keys that a newer layer overrides. Not thread-safe. */
 final class HidingWalk implements LayerWalk {
   private final LayerWalk older;
   private final Predicate<ByteString> isHidden;

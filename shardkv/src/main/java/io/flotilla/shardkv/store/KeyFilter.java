@@ -12,12 +12,11 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * Says of most keys that a table does not know that it does not, without a look at the table. Of
- * each key only a fingerprint goes in, so that one asked of several tables is hashed once.
- * Immutable.
+ * A Bloom filter over a table's keys. It takes fingerprints, so that a lookup in several tables
+ * hashes the key once. Immutable.
  */
 final class KeyFilter {
-  /** One look in a hundred is for nothing; ten bits a key. */
+  /** Costs ten bits per key. */
   private static final double FALSE_POSITIVES = 0.01;
 
   private static final HashFunction FINGERPRINT = Hashing.farmHashFingerprint64();
@@ -32,7 +31,7 @@ final class KeyFilter {
     return FINGERPRINT.hashBytes(tableKey).asLong();
   }
 
-  /** Of a table read back; any exception means that {@code bytes} are none. */
+  /** Decodes a filter. Any exception means that the bytes are malformed. */
   static KeyFilter decode(byte[] bytes) throws IOException {
     return new KeyFilter(
         BloomFilter.readFrom(new ByteArrayInputStream(bytes), Funnels.longFunnel()));
@@ -48,12 +47,14 @@ final class KeyFilter {
     return bytes.toByteArray();
   }
 
-  /** Whether the table has to be asked. */
+  /** Whether the table may have the key. */
   boolean mayKnow(long fingerprint) {
     return filter.mightContain(fingerprint);
   }
 
-  /** Gathers the keys of a table that is being written: how many there are shows at the end. */
+  /**
+   * Collects fingerprints while a table is written, because the key count is known only at the end.
+   */
   static final class Builder {
     private long[] fingerprints = new long[1 << 10];
     private int size;

@@ -6,14 +6,13 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Finds records in {@link RowPages} by a hash of their keys. Two records of a hash are told apart
- * by their keys; slots are tried one after the other, and nothing is ever taken out. Owned like
- * {@link RowTable}.
+ * A hash index over the records in {@link RowPages}, with linear probing and no removal. Collisions
+ * are resolved by comparing keys. Owned like {@link RowTable}.
  */
 final class KeyIndex {
   private static final int SLOTS_MIN = 4;
 
-  /** Odd, and without a pattern: the upper bits of a product with it depend on all bits. */
+  /** The multiplier of Fibonacci hashing: the product's upper bits depend on all input bits. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
   private static final int PAGE_BITS =
@@ -25,8 +24,8 @@ final class KeyIndex {
   private final RowPages rows;
 
   /**
-   * A power of two of slots, in pages once they fill one: hash in the upper half, address in the
-   * lower. At most two in three are taken.
+   * The slots, split into pages. Each has the hash in its upper half and the address in its lower.
+   * Their count is a power of two, and the load factor is at most 2/3.
    */
   private byte[][] pages = new byte[0][];
 
@@ -64,7 +63,7 @@ final class KeyIndex {
     return RowPages.NONE;
   }
 
-  /** A key that had no record has this one. */
+  /** Adds the record of a new key. */
   void add(ByteString key, int address) {
     size++;
     if (size * 3L > slots * 2L) {
@@ -73,7 +72,7 @@ final class KeyIndex {
     fill(slot(key.hashCode(), address));
   }
 
-  /** The record of a key is elsewhere now. */
+  /** Updates the address of a key's record. */
   void move(ByteString key, int from, int to) {
     int i = place(key.hashCode());
     while ((int) get(i) != from) {
@@ -82,7 +81,7 @@ final class KeyIndex {
     set(i, slot(key.hashCode(), to));
   }
 
-  /** Gives the memory to others; who asks for a key after that fails. */
+  /** Returns the pages to the pool. Later lookups fail. */
   void free() {
     free(pages);
     pages = new byte[0][];

@@ -3,7 +3,9 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 
-/** Keys in unsigned order; the comparator of protobuf makes two iterators for every comparison. */
+/**
+ * Compares keys as unsigned bytes. Protobuf's comparator allocates two iterators per comparison.
+ */
 final class KeyOrder {
   static final Comparator<ByteString> UNSIGNED = KeyOrder::compare;
 

@@ -3,10 +3,10 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 
 /**
- * Keys in unsigned order, from one on to another that is not among them.
+ * A half-open range of keys in unsigned order.
  *
- * @param from the first there may be
- * @param to above the last; empty if there is no such bound
+ * @param from the inclusive lower bound
+ * @param to the exclusive upper bound; empty for none
  */
 public record KeyRange(ByteString from, ByteString to) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -25,22 +25,22 @@ public record KeyRange(ByteString from, ByteString to) {
     return new KeyRange(prefix, ByteString.copyFrom(above));
   }
 
-  /** Those of them that come after {@code key}. */
+  /** The part of this range after {@code key}. */
   public KeyRange after(ByteString key) {
     return KeyOrder.compare(key, from) < 0 ? this : new KeyRange(key.concat(ZERO), to);
   }
 
-  /** Those of them below {@code key}. */
+  /** The part of this range below {@code key}. */
   public KeyRange below(ByteString key) {
     return isBelowEnd(key) ? new KeyRange(from, key) : this;
   }
 
-  /** Whether {@code key} is one of them. */
+  /** Whether {@code key} is in this range. */
   boolean contains(ByteString key) {
     return KeyOrder.compare(key, from) >= 0 && isBelowEnd(key);
   }
 
-  /** Whether the bound above is above {@code key}. */
+  /** Whether {@code key} is below the upper bound. */
   boolean isBelowEnd(ByteString key) {
     return to.isEmpty() || KeyOrder.compare(key, to) < 0;
   }

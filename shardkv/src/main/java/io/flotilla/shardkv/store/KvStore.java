@@ -11,29 +11,28 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The rows of one group on one node. What is put is readable at once and durable from the next
- * checkpoint on; between checkpoints the replicated log is what brings it back.
+ * The rows of one group on one node. A put is readable immediately and durable from the next
+ * checkpoint. Until then, replaying the replicated log restores it.
  *
- * <p>All methods run on the group's loop and do not wait for files that are written; work on files
- * happens on a file loop. Keys are at most {@link #KEY_BYTES_MAX} bytes, values {@link
- * #VALUE_BYTES_MAX}; larger ones are a broken invariant, refused long before they get here. {@link
- * StoreDamage} means that the newest checkpoint can't be trusted and nothing may be served from
- * this store any more.
+ * <p>All methods run on the group's loop and never wait for file writes, which run on a file loop.
+ * Keys are at most {@link #KEY_BYTES_MAX} bytes and values {@link #VALUE_BYTES_MAX}; callers must
+ * refuse larger ones. {@link StoreDamage} means that the newest checkpoint is corrupt and this
+ * store must serve nothing more.
  */
 public interface KvStore {
   /** Longest key. */
   int KEY_BYTES_MAX = 4096;
 
-  /** Longest value: the largest a client may write and room for what a session row adds. */
+  /** Longest value: the client limit plus headroom for session rows. */
   int VALUE_BYTES_MAX = (1 << 20) + (64 << 10);
 
-  /** Longest opaque bytes of a checkpoint. */
+  /** Longest metadata of a checkpoint. */
   int META_BYTES_MAX = 64 << 20;
 
-  /** What the checkpoint stands for that the store was opened from or last restored. */
+  /** The header of the checkpoint that the store was opened from or last restored. */
   SnapshotHeader recovered();
 
-  /** The opaque bytes that were handed to that checkpoint; empty for a new store. */
+  /** The opaque metadata of that checkpoint; empty for a new store. */
   ByteString recoveredMeta();
 
   /** See {@link StateMachine#lost}. */
@@ -45,8 +44,8 @@ public interface KvStore {
   default void regained() {}
 
   /**
-   * Who hears, once, of damage that was not met by a call but by work on files. On the loop; before
-   * the first checkpoint.
+   * Sets the listener for damage found by background work. It is called once, on the loop. Set it
+   * before the first checkpoint.
    */
   default void onDamage(Consumer<StoreDamage> listener) {}
 
@@ -54,14 +53,14 @@ public interface KvStore {
   Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage;
 
   /**
-   * Reads the row of a key without waiting for files: {@code reader} hears of it at once if it is
-   * in memory, and later, on the loop, of what it was now if it is not.
+   * Reads a row as of this call without blocking. {@code reader} is called immediately if the row
+   * is in memory, otherwise later on the loop.
    *
-   * @return false if too many reads are waiting; then the reader hears nothing
+   * @return false if too many reads are waiting; the reader is then not called
    */
   boolean read(Namespace namespace, RowKind kind, ByteString key, RowReader reader);
 
-  /** Who waits for a row; hears once. */
+  /** Receives one row. */
   interface RowReader {
     /** The row, tombstones included. */
     void found(Optional<Row> row);
@@ -71,8 +70,7 @@ public interface KvStore {
   }
 
   /**
-   * Brings those of {@code rows} that only files hold into memory, so that a {@link #get} soon
-   * after does not wait for a disk.
+   * Loads {@code rows} from files into memory, so that a following {@link #get} does not block.
    *
    * @return false if there is nothing to wait for, or if too many reads are waiting; otherwise
    *     {@code then} is called later, once, on the loop; the store may be closed by then
@@ -80,66 +78,66 @@ public interface KvStore {
   boolean fetch(List<RowKey> rows, Runnable then);
 
   /**
-   * Sets the row of a key. A large value is kept as it is: it should not be a slice of something
-   * much larger, which would then stay in memory with it.
+   * Sets the row of a key. A large value is not copied, so it should not be a slice of a much
+   * larger buffer, which it would keep in memory.
    */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 
-  /** Takes the row of a key away, leaving no trace; the key need not have one. */
+  /** Removes the row of a key, if any, without leaving a tombstone. */
   void remove(Namespace namespace, RowKind kind, ByteString key);
 
   /** Walks the rows from a key on, as they are now. */
   RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive);
 
   /**
-   * Reads data rows of several namespaces as one page, without waiting for files: all as they are
-   * together at one moment between the call and the answer, which may come at once.
+   * Reads data rows of several namespaces as one page, without blocking. The page reflects a single
+   * moment between this call and the callback, which may be immediate.
    *
-   * @return false if too many reads are waiting; then the reader hears nothing
+   * @return false if too many reads are waiting; the reader is then not called
    */
   boolean page(List<Namespace> namespaces, PageQuery query, PageReader reader);
 
-  /** Who waits for a page; hears once, on the loop. */
+  /** Receives one page, on the loop. */
   interface PageReader {
-    /** Rows by key, one at least if there are any; {@code hasMore}: there may be others behind. */
+    /** The rows by key, at least one if any exist. {@code hasMore} means that others may follow. */
     void found(List<PageRow> rows, boolean hasMore);
 
-    /** The store is damaged or closed, or nobody waits any more. */
+    /** The store is damaged or closed, or the request was cancelled. */
     void lost();
 
-    /** Whether nobody waits any more. */
+    /** Whether the page is no longer needed. */
     default boolean isGone() {
       return false;
     }
   }
 
   /**
-   * Lets {@code reader} walk rows in files where waiting for a disk holds up nobody. Once {@code
-   * then} is called, on the loop, a {@link #scan} of the same rows does not wait for it either;
-   * that may be at once, and the store may be closed by then.
+   * Runs {@code reader} over the files on the read loop, so that a later {@link #scan} of the same
+   * rows does not block. {@code then} is called afterwards on the group's loop, possibly
+   * immediately; the store may be closed by then.
    *
    * @return false if too many reads are waiting; then neither is called
    */
   boolean readAhead(AheadReader reader, Runnable then);
 
-  /** Walks the rows that somebody will scan; what it finds does not matter. */
+  /** Touches the rows of an upcoming scan. Its results are discarded. */
   interface AheadReader {
-    /** Reads from {@code files}, which are good during the call. */
+    /** Reads from {@code files}, which is valid only during this call. */
     void read(RowSource files) throws StoreDamage;
   }
 
-  /** Takes all rows of a namespace away, at once; their space goes at the next checkpoint. */
+  /** Removes all rows of a namespace immediately. The next checkpoint frees their space. */
   void dropNamespace(Namespace namespace);
 
   /**
-   * The namespaces that may hold rows, ascending: every one that holds a row is among them; one
-   * that lost its last row by {@link #remove} may stay until the next checkpoint.
+   * The namespaces that may hold rows, ascending. A namespace emptied by {@link #remove} may be
+   * listed until the next checkpoint.
    */
   List<Namespace> namespaces();
 
   /**
-   * Writes all rows and {@code meta}, as they are at this moment, as the new checkpoint; all or
-   * nothing. Changes go on meanwhile and are not in it. At most one at a time.
+   * Atomically writes the current rows and {@code meta} as the new checkpoint. Later changes
+   * proceed concurrently and are not included. At most one checkpoint runs at a time.
    */
   void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done);
 
@@ -153,13 +151,13 @@ public interface KvStore {
     return StateMachine.Room.ENOUGH;
   }
 
-  /** Pins the newest durable checkpoint as one run of bytes; see {@link StateMachine}. */
+  /** Pins the newest durable checkpoint as a byte stream; see {@link StateMachine}. */
   SnapshotSource openSnapshot();
 
   /** Pins the newest durable checkpoint for reading its rows. */
   PinnedRows pin();
 
-  /** Prepares to receive such a run of bytes; see {@link StateMachine}. */
+  /** Prepares to receive a snapshot; see {@link StateMachine}. */
   SnapshotSink beginRestore(SnapshotHeader header, long length);
 
   /**
@@ -168,9 +166,9 @@ public interface KvStore {
    */
   void restored();
 
-  /** How large it is. */
+  /** The size of the store. */
   StoreStats stats();
 
-  /** Releases files; nothing follows, and a checkpoint still being written is given up silently. */
+  /** Releases the files and silently abandons a running checkpoint. No calls may follow. */
   void close();
 }

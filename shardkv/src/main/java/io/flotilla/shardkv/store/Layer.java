@@ -9,10 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * One immutable layer of a checkpoint: sorted tables that say what was known of some keys when it
- * was written. Any loop.
- */
+/** One immutable layer of a checkpoint: sorted tables with the entries of some keys. Any loop. */
 final class Layer {
   private final LayerEntry entry;
   private final List<TableFile> tables;
@@ -34,24 +31,24 @@ final class Layer {
     return tables;
   }
 
-  /** Whether older layers have no say about the namespace. */
+  /** Whether this layer hides the namespace in older layers. */
   boolean hidesBelow(Namespace namespace) {
     return !hidden.isEmpty() && hidden.contains(namespace);
   }
 
-  /** What it knows about a key of this {@link KeyFilter#fingerprint}. */
+  /** The entry for a key with this {@link KeyFilter#fingerprint}. */
   Slot get(byte[] tableKey, long fingerprint) throws StoreDamage {
     int table = tableOf(tableKey);
     return table < 0 ? Slot.UNKNOWN : tables.get(table).get(tableKey, fingerprint);
   }
 
-  /** Whether it may know something about such a key, from memory alone. */
+  /** Whether the layer may have the key. Reads no files. */
   boolean mayKnow(byte[] tableKey, long fingerprint) {
     int table = tableOf(tableKey);
     return table >= 0 && tables.get(table).mayKnow(fingerprint);
   }
 
-  /** Walks what it knows about the keys of a namespace and kind, from one on. */
+  /** Walks the entries of a namespace and kind, starting at a key. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
     byte[] from = TableKey.of(namespace, kind, fromInclusive);
     return new TableWalk(Math.max(0, tableOf(from)), from, TableKey.endOf(namespace, kind));
@@ -72,7 +69,7 @@ final class Layer {
     return low - 1;
   }
 
-  /** From one table to the next. */
+  /** Walks the layer's tables in order. */
   private final class TableWalk implements LayerWalk {
     private final byte[] from;
     private final byte[] to;

@@ -3,10 +3,10 @@ package io.flotilla.shardkv.store;
 import java.util.List;
 
 /**
- * A layer of a checkpoint, as a manifest names it: what one checkpoint or merge has written.
+ * The manifest's entry for a layer, the output of one checkpoint or merge.
  *
- * @param tables its tables, ascending by key ranges that don't overlap
- * @param namespaces the namespaces it says something about, ascending
+ * @param tables its tables, in ascending and disjoint key ranges
+ * @param namespaces the namespaces that it covers, ascending
  */
 record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
   LayerEntry {
@@ -15,11 +15,11 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
   }
 
   /**
-   * What a layer says about a namespace.
+   * A layer's summary of a namespace.
    *
-   * @param hidesBelow whether older layers have no say about it: it was dropped since
+   * @param hidesBelow whether the namespace was dropped, so that older layers are ignored
    * @param rows rows in the layer
-   * @param removed keys of which it says that they have none
+   * @param removed keys marked as removed
    * @param bytes bytes of the keys and values of its rows
    */
   record NamespaceEntry(

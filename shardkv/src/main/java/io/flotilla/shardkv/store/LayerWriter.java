@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Writes one layer: an overlay and the layers under it, merged into new tables. In slices, so that
- * others get their turn on the file loop, which is where all of it runs.
+ * Merges an overlay and the layers below it into one new layer. Runs on the file loop, in slices,
+ * so that other work can interleave.
  */
 final class LayerWriter {
   /** How much is written in a slice. */
   private static final long SLICE_BYTES = 1 << 20;
 
-  /** What a key is reckoned to cost besides its bytes when slices are measured. */
+  /** The estimated overhead of a key, for sizing slices. */
   private static final int KEY_COST_BYTES = 64;
 
   private final CheckpointDirectory directory;
@@ -30,12 +30,12 @@ final class LayerWriter {
   private Optional<LayerWalk> walk = Optional.empty();
 
   /**
-   * What becomes one layer.
+   * The inputs of a new layer.
    *
-   * @param overlay the newest of it
-   * @param layers those under it, newest first
-   * @param isOldest whether nothing is below: what says only that there is no row need not be kept
-   * @param tableBytesMax from this length on a table ends and another begins
+   * @param overlay the newest input
+   * @param layers the layers below it, newest first
+   * @param isOldest whether no layer remains below, so that removal markers can be dropped
+   * @param tableBytesMax the size at which a new table is started
    */
   record Sources(Overlay overlay, List<Layer> layers, boolean isOldest, long tableBytesMax) {
     Sources {
@@ -99,7 +99,7 @@ final class LayerWriter {
     return false;
   }
 
-  /** What was written; nothing if there was nothing to say. */
+  /** The written layer; empty if it has no content. */
   Optional<Layer> layer() {
     List<TableEntry> entries = tables.stream().map(TableFile::entry).toList();
     List<NamespaceEntry> telling =
@@ -116,7 +116,7 @@ final class LayerWriter {
     return numbers;
   }
 
-  /** Gives the space of what was written back. */
+  /** Deletes the files written so far. */
   void discard() {
     writer.ifPresent(TableWriter::close);
     numbers.forEach(directory::discard);

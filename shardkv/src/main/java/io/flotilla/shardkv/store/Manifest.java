@@ -5,14 +5,14 @@ import io.flotilla.raft.SnapshotHeader;
 import java.util.List;
 
 /**
- * What a checkpoint consists of.
+ * The contents of a checkpoint.
  *
- * @param header what it stands for
- * @param meta the opaque bytes of the machine, from the same instant as the rows
+ * @param header its log position and membership
+ * @param meta the state machine's opaque metadata, from the same instant as the rows
  * @param layers its layers, newest first
  */
 record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers) {
-  /** That of a store without a checkpoint. */
+  /** The manifest of a store without a checkpoint. */
   static final Manifest NONE = new Manifest(SnapshotHeader.NONE, ByteString.EMPTY, List.of());
 
   Manifest {

@@ -19,7 +19,7 @@ final class ManifestCodec {
   /** Magic, version, length of the body, CRC32C of version, length and body. */
   static final int HEAD_BYTES = 8 + 4 + 4 + 4;
 
-  /** Of what this program writes, and all that it reads. */
+  /** The only format version that this release reads and writes. */
   static final int VERSION = 3;
 
   private static final long MAGIC = 0x464c_4f54_434b_5054L;
@@ -37,7 +37,9 @@ final class ManifestCodec {
     return ByteString.copyFrom(head.putInt(crc(VERSION, body)).flip()).concat(body);
   }
 
-  /** Length of the whole manifest whose first {@link #HEAD_BYTES} these are, if they can be. */
+  /**
+   * The total length of a manifest, from its first {@link #HEAD_BYTES}; empty if they are invalid.
+   */
   static OptionalInt lengthOf(ByteString head) {
     ByteBuffer in = head.asReadOnlyByteBuffer();
     if (in.getLong() != MAGIC || in.getInt() != VERSION) {
@@ -50,8 +52,8 @@ final class ManifestCodec {
   }
 
   /**
-   * The version of a whole manifest, this one or another: the head is the same in all. Nothing if
-   * these bytes are not what was written.
+   * The format version of a complete manifest; all versions share the header layout. Empty if the
+   * bytes are corrupt.
    */
   static OptionalInt versionOf(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES) {
@@ -67,7 +69,7 @@ final class ManifestCodec {
         : OptionalInt.empty();
   }
 
-  /** The manifest that exactly these bytes are, if they are one of this version. */
+  /** Decodes a manifest; empty if it is corrupt or of another version. */
   static Optional<Manifest> decode(ByteString bytes) {
     if (versionOf(bytes).orElse(0) != VERSION) {
       return Optional.empty();

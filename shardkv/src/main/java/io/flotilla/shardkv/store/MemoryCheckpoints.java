@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * What a {@link MemoryStore} leaves behind for its next life: the bytes of its newest checkpoint.
- * Used in one thread.
- */
+/** Holds the newest checkpoint of a {@link MemoryStore} across reopens. Single-threaded. */
 public final class MemoryCheckpoints {
   private ByteString newest = encode(SnapshotHeader.NONE, ByteString.EMPTY, new TreeMap<>());
   private long restores;
@@ -28,7 +25,7 @@ public final class MemoryCheckpoints {
     return restores;
   }
 
-  /** Takes a checkpoint begun after so many restores; false if there was one since. */
+  /** Stores a checkpoint; false if a restore happened after it began. */
   boolean replace(ByteString image, long begunAfter) {
     if (begunAfter != restores) {
       return false;
@@ -63,7 +60,7 @@ public final class MemoryCheckpoints {
     return bytes.toByteString();
   }
 
-  /** The checkpoint that {@code bytes} are, if they are one. */
+  /** Decodes a checkpoint; empty if the bytes are malformed. */
   static Optional<Image> decode(ByteString bytes) {
     try (DataInputStream in = new DataInputStream(bytes.newInput())) {
       SnapshotHeader header = HeaderCodec.read(in);

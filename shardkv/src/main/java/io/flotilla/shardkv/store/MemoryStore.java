@@ -16,9 +16,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A store without files, for tests of what stands on a store: one sorted map, and a {@link
- * MemoryCheckpoints} in place of a directory. Keeps the contract of {@link KvStore} and is as slow
- * as it is simple.
+ * A simple, slow {@link KvStore} for tests: one sorted map, with {@link MemoryCheckpoints} instead
+ * of a directory.
  */
 public final class MemoryStore implements KvStore {
   private final MemoryCheckpoints checkpoints;

@@ -3,30 +3,29 @@ package io.flotilla.shardkv.store;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import java.util.List;
 
-/**
- * When layers become one: a read looks into few, old versions take little room, and still most of
- * what is written is not written often. Pure.
- */
+/** Decides when layers are merged, balancing read, space and write amplification. Pure. */
 final class MergeRules {
-  /** Layers over the oldest, which has all but what changed since it was written. */
+  /** The maximum number of delta layers above the oldest layer. */
   static final int DELTAS_MAX = 4;
 
-  /** A checkpoint takes in so many times what it writes anyway: nobody can wait for more. */
+  /**
+   * A checkpoint absorbs layers of up to this multiple of its own size; more would take too long.
+   */
   private static final int TIMES_LARGER = 5;
 
-  /** The oldest layer is merged with all others when one in so many of its rows may be stale. */
+  /** All layers are merged when one in this many rows of the oldest may be stale. */
   private static final int STALE_SHARE = 4;
 
   private MergeRules() {}
 
   /**
-   * How many of {@code layers}, newest first, the next checkpoint takes into the one it writes.
+   * How many of {@code layers}, newest first, the next checkpoint absorbs.
    *
-   * @param freshBytes what it writes in any case
-   * @param merging how many of the oldest wait for the end of a merge and stay out of it
+   * @param freshBytes the size of the checkpoint's own changes
+   * @param merging the number of oldest layers reserved by a running merge
    */
   static int absorbed(List<LayerEntry> layers, long freshBytes, int merging) {
-    // One place is kept for what has to be written while others are being merged.
+    // One layer is reserved for checkpoints written during a merge.
     int placesMax = merging > 0 ? DELTAS_MAX + 1 : DELTAS_MAX;
     long bytes = 0;
     int count = 0;
@@ -41,8 +40,8 @@ final class MergeRules {
   }
 
   /**
-   * How many of {@code layers}, newest first, should be merged while checkpoints go on: all if much
-   * of the oldest is stale, those over it if the places for them run out, or none.
+   * How many of {@code layers}, newest first, to merge in the background: all if much of the oldest
+   * is stale, the deltas if they are near their limit, otherwise none.
    */
   static int due(List<LayerEntry> layers) {
     if (isStale(layers)) {
@@ -72,7 +71,7 @@ final class MergeRules {
     return isMuch(staleRows, rows) || (staleRows > 0 && staleBytes * STALE_SHARE >= bytes);
   }
 
-  /** Whether what is stale is worth writing the rest anew. */
+  /** Whether enough is stale to justify rewriting the rest. */
   static boolean isMuch(long stale, long live) {
     return stale > 0 && stale * STALE_SHARE >= live;
   }

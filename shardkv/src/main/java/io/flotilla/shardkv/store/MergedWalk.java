@@ -4,10 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What several layers make together: of a key that more than one knows, the newest has the say.
- * Confined to its user.
- */
+/** Merges the walks of several layers. The newest layer with a key wins. Not thread-safe. */
 final class MergedWalk implements LayerWalk {
   private final List<LayerWalk> newestFirst;
   private boolean isStarted;
@@ -46,7 +43,7 @@ final class MergedWalk implements LayerWalk {
     }
   }
 
-  /** The newest layer among those that stand on the smallest key. */
+  /** The newest of the walks positioned at the smallest key. */
   private Optional<LayerWalk> first() {
     Optional<LayerWalk> first = Optional.empty();
     for (LayerWalk layer : newestFirst) {

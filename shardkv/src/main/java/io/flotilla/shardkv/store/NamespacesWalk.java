@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * Several namespaces walked together by key, up to the end of a range. No key is in two of them.
- * Confined to its user.
+ * Merges several namespaces by key, up to the end of a range. Their keys are disjoint. Not
+ * thread-safe.
  */
 final class NamespacesWalk {
   private final KeyRange range;
@@ -36,7 +36,7 @@ final class NamespacesWalk {
     return parts.element().walk.key();
   }
 
-  /** The row of the key; empty if it is only known that there is none. */
+  /** The row of the key; empty if the key is marked as removed. */
   Optional<StoredRow> row() {
     return parts.element().walk.row();
   }

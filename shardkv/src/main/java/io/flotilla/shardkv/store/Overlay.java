@@ -9,13 +9,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * What changed since a checkpoint: one layer in memory over those below it. On the group's loop;
- * see {@link RowTable} for what the file loop may do with a frozen one.
+ * An in-memory layer with the changes since a checkpoint. On the group's loop; see {@link RowTable}
+ * for what the file loop may do with a frozen overlay.
  */
 final class Overlay {
   private final TreeMap<Namespace, Tables> namespaces = new TreeMap<>();
 
-  /** Namespaces whose rows of the kind were walked in the layer before. */
+  /** Per row kind, the namespaces that were scanned in the previous overlay. */
   private final TreeSet<Namespace> walkedData = new TreeSet<>();
 
   private final TreeSet<Namespace> walkedSessions = new TreeSet<>();
@@ -24,10 +24,10 @@ final class Overlay {
   private final TableMemory memory;
   private long bytes;
 
-  /** What was found last for each shard: calls come for any shard, but seldom for old epochs. */
+  /** Caches the last lookup for each shard. Calls rarely name an old epoch. */
   private Found[] byShard = new Found[0];
 
-  /** Of no namespace: tables that know nothing. */
+  /** Empty tables, returned for unknown namespaces. */
   private final Found nothing;
 
   /** The tables of a namespace, by its epoch. */
@@ -36,7 +36,7 @@ final class Overlay {
   /**
    * The tables of a namespace.
    *
-   * @param hidesBelow whether the namespace was dropped when this layer began on it
+   * @param hidesBelow whether the namespace was dropped in this overlay
    */
   private record Tables(boolean hidesBelow, RowTable data, RowTable session, RowTable change) {
     Tables(TableMemory memory, boolean hidesBelow, Predicate<RowKind> isWalked) {
@@ -113,7 +113,7 @@ final class Overlay {
     }
   }
 
-  /** An empty layer to go on top of this one: what was walked here will be walked there. */
+  /** The next, empty overlay. Tables scanned in this one are expected to be scanned there too. */
   Overlay next() {
     Overlay next = new Overlay(memory);
     namespaces.forEach(
@@ -165,7 +165,7 @@ final class Overlay {
     return byShard[shard];
   }
 
-  /** Whether the layers below have no say about the namespace. */
+  /** Whether this overlay hides the namespace in the layers below. */
   boolean hidesBelow(Namespace namespace) {
     Tables tables = namespaces.get(namespace);
     return tables != null && tables.hidesBelow();
@@ -177,12 +177,12 @@ final class Overlay {
     return tables != null && tables.rows() > 0;
   }
 
-  /** The namespaces it knows something about. */
+  /** The namespaces with changes in this overlay. */
   NavigableSet<Namespace> namespaces() {
     return Collections.unmodifiableNavigableSet(namespaces.navigableKeySet());
   }
 
-  /** Walks its rows from a key on, not the keys of which it knows that they have none. */
+  /** Walks the rows from a key on, skipping removed keys. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
     order(namespace, kind, Integer.MAX_VALUE);
     return find(namespace).tables().of(kind).walk(fromInclusive);
@@ -202,7 +202,7 @@ final class Overlay {
     return (tables == null ? nothing.tables() : tables).of(kind).sorted();
   }
 
-  /** Takes over what a newer layer knows. */
+  /** Merges a newer overlay into this one. */
   void absorb(Overlay newer) {
     newer.namespaces.forEach(
         (namespace, tables) -> {
@@ -217,7 +217,7 @@ final class Overlay {
         });
   }
 
-  /** Nobody asks it again, on any loop: others may have its memory. */
+  /** Returns the memory to the pool. No loop may use this overlay afterwards. */
   void free() {
     namespaces.values().forEach(Tables::free);
   }

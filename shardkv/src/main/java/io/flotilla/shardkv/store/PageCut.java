@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes rows into a page, in order of keys, while it has room. Confined to its user. */
+/** Collects rows in key order until a page is full. Not thread-safe. */
 final class PageCut {
   private final PageQuery query;
   private final List<Taken> taken = new ArrayList<>();
@@ -33,7 +33,7 @@ final class PageCut {
     this.query = query;
   }
 
-  /** Takes a row; false if there is no room. A tombstone takes none. */
+  /** Adds a row; false if the page is full. Tombstones are skipped. */
   boolean take(ByteString key, StoredRow row) {
     if (row.row().isTombstone()) {
       return true;
@@ -44,13 +44,13 @@ final class PageCut {
     }
     bytes += more;
     valueBytes += row.valueBytes();
-    // A copy: memory may be written over once the walk that gave the key is no longer valid.
+    // Copy the key, because its memory may be reused after the walk.
     ByteString kept = UnsafeByteOperations.unsafeWrap(key.toByteArray());
     taken.add(new Taken(kept, row, valueBytes <= query.valueBytesMax()));
     return true;
   }
 
-  /** Whether {@link #rows} has to look into files. */
+  /** Whether {@link #rows} must read files. */
   boolean isElsewhere() {
     return taken.stream().anyMatch(Taken::isElsewhere);
   }

@@ -6,11 +6,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Pages of memory that nobody needs any more, kept for who needs some next.
+ * A pool of reusable memory pages.
  *
- * <p>Rows live longer than the collector expects of new objects, and go by the megabyte: when a
- * checkpoint is written, or a shard has moved away. To collect them would stop the node. Owned by
- * the loop.
+ * <p>Rows outlive the young generation and are freed by the megabyte, after a checkpoint or a move.
+ * Leaving them to the garbage collector would pause the node. Owned by the loop.
  */
 final class PagePool {
   /** The largest page that is kept. */
@@ -32,7 +31,7 @@ final class PagePool {
     }
   }
 
-  /** Bytes of all that are kept. */
+  /** The total size of the pooled pages. */
   long bytes() {
     return bytes;
   }
@@ -48,7 +47,7 @@ final class PagePool {
     return page;
   }
 
-  /** Keeps a page, if it is of a size that is kept; it is written over from now on. */
+  /** Returns a page to the pool if its size is pooled. It may be overwritten from now on. */
   void free(byte[] page) {
     if (isKept(page.length)) {
       ofSize(page.length).push(page);

@@ -3,16 +3,16 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 
 /**
- * Which rows make a page.
+ * Selects the rows of a page.
  *
- * @param range of keys
- * @param rowsMax rows at most
- * @param bytesMax of keys and values; the first row may have more
- * @param valueBytesMax of values: from the first that does not fit on, rows come without theirs; 0
- *     if only keys are wanted, which then count alone
+ * @param range the key range
+ * @param rowsMax the maximum number of rows
+ * @param bytesMax the maximum size of keys and values; the first row may exceed it
+ * @param valueBytesMax the budget for values; the first that does not fit and all later ones are
+ *     omitted. With 0, only keys are returned and counted
  */
 public record PageQuery(KeyRange range, int rowsMax, long bytesMax, long valueBytesMax) {
-  /** What a row takes of {@link #bytesMax}. */
+  /** The bytes that a row counts towards {@link #bytesMax}. */
   long bytesOf(ByteString key, StoredRow row) {
     return (long) key.size() + (valueBytesMax == 0 ? 0 : row.valueBytes());
   }

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 /**
  * A row of a page.
  *
- * @param row with an empty value if that was left out
- * @param omittedBytes how long the value is that was left out; 0 if none was
+ * @param row has an empty value if the value was omitted
+ * @param omittedBytes the length of the omitted value; otherwise 0
  */
 public record PageRow(ByteString key, Row row, int omittedBytes) {}

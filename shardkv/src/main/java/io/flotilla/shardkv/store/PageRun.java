@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads one page. Files are looked into on the read loop, first for keys and in the end for the
- * large values of the rows that are sent. In between one step of the group's loop decides which
- * rows these are, from what files and memory have together: so all of a page is of one moment.
+ * Reads one scan page. The read loop first reads keys from the files, and finally the large values
+ * of the chosen rows. In between, one step of the group's loop merges files and memory to choose
+ * the rows, so the page reflects a single moment.
  *
- * <p>If that step cannot fill the page, for example because rows in files have been deleted since,
- * more is read. What was passed over stays so: memory has the say about those keys until there is
- * another checkpoint, with which the page begins anew. Owned by the loop.
+ * <p>If that step cannot fill the page, for example because rows were deleted since the checkpoint,
+ * more keys are read. Skipped file rows stay skipped, because memory overrides them until the next
+ * checkpoint, which restarts the page. Owned by the loop.
  */
 final class PageRun {
-  /** By how much each read of files is larger than the one before. */
+  /** The growth factor of successive file reads. */
   private static final int GROWTH = 4;
 
-  /** Keys of rows in memory that are put in order in one turn of the loop. */
+  /** In-memory keys sorted per loop turn. */
   private static final int ORDERED_MAX = 1_024;
 
   private final EventLoop loop;
@@ -96,7 +96,7 @@ final class PageRun {
     }
   }
 
-  /** Whether all of memory can be walked; if not, a part of it was put in order. */
+  /** Sorts some in-memory keys. Returns whether all are sorted. */
   private boolean isOrdered() {
     int left = ORDERED_MAX;
     for (Namespace namespace : namespaces) {
@@ -124,7 +124,7 @@ final class PageRun {
     }
   }
 
-  /** Fills a page with what is known of both sides; false if there was more than fits. */
+  /** Fills a page from memory and the file rows read so far; false if not all rows fit. */
   private boolean merge(PageCut page) throws StoreDamage {
     KeyRange known = query.range();
     if (unread.isPresent()) {

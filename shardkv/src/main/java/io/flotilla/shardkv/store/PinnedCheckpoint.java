@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A checkpoint in sorted files, retained by whoever made this. */
+/** Reads a checkpoint that the creator has retained. */
 final class PinnedCheckpoint implements PinnedRows {
   private final Checkpoint checkpoint;
   private final Runnable unpin;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
-  /** {@code unpin} is run once, by whoever closes this. */
+  /** {@code unpin} runs once, on the closing thread. */
   PinnedCheckpoint(Checkpoint checkpoint, Runnable unpin) {
     this.checkpoint = checkpoint;
     this.unpin = unpin;

@@ -4,17 +4,17 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 
 /**
- * A durable checkpoint that is kept for reading: whatever becomes of the store, its rows stay as
- * they were until it is closed. On a file loop, except where it says otherwise.
+ * A durable checkpoint pinned for reading. Its rows do not change until it is closed, whatever
+ * happens to the store. On a file loop, unless noted otherwise.
  */
 public interface PinnedRows extends RowSource, AutoCloseable {
-  /** What it stands for. Any loop. */
+  /** The checkpoint's position and membership. Any loop. */
   SnapshotHeader header();
 
-  /** The opaque bytes that were handed to it. Any loop. */
+  /** The checkpoint's opaque metadata. Any loop. */
   ByteString meta();
 
-  /** Lets it go. Any loop; twice is harmless. */
+  /** Unpins the checkpoint. Any loop; idempotent. */
   @Override
   void close();
 }

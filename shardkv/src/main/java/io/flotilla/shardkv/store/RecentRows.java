@@ -16,9 +16,8 @@ import java.util.TreeSet;
  *   older    what recent was before that
  * </pre>
  *
- * <p>The last two say nothing that the files do not; they save reading them, and go when others
- * need their memory. On the group's loop; see {@link RowTable} for what the file loop may do with
- * frozen.
+ * <p>The last two only cache the files, and are dropped when memory is needed. On the group's loop;
+ * see {@link RowTable} for what the file loop may do with the frozen overlay.
  */
 final class RecentRows implements TableMemory.Holder {
   private final TableMemory memory;
@@ -37,7 +36,7 @@ final class RecentRows implements TableMemory.Holder {
     this.older = new Overlay(memory);
   }
 
-  /** What memory knows about a key; files need to be asked only if that is nothing. */
+  /** The in-memory entry for a key. The files must be read only if it is unknown. */
   Slot get(Namespace namespace, RowKind kind, ByteString key) {
     Slot slot = active.get(namespace, kind, key);
     if (!slot.isKnown()) {
@@ -73,20 +72,20 @@ final class RecentRows implements TableMemory.Holder {
     account();
   }
 
-  /** The newest files say this about a key. */
+  /** Caches a lookup in the newest checkpoint. */
   void remember(Namespace namespace, RowKind kind, ByteString key, Optional<Row> row) {
     recent.put(namespace, kind, key, row.map(Slot::of).orElse(Slot.REMOVED));
     account();
   }
 
-  /** What was changed since the last checkpoint begins to be written. */
+  /** Freezes the changes since the last checkpoint, for writing. */
   Overlay freeze() {
     frozen = active;
     active = frozen.next();
     return frozen;
   }
 
-  /** What was frozen is in files. */
+  /** The frozen rows are durable and become cache. */
   void written() {
     older.free();
     older = recent;
@@ -95,7 +94,7 @@ final class RecentRows implements TableMemory.Holder {
     account();
   }
 
-  /** What was frozen is in no file: this is still all there is of those changes. */
+  /** The checkpoint failed, so the frozen rows are still the only copy. */
   void notWritten() {
     // SAFETY failed-checkpoint-loses-nothing: rows were written while it ran
     frozen.absorb(active);
@@ -104,11 +103,11 @@ final class RecentRows implements TableMemory.Holder {
     account();
   }
 
-  /** Other rows take the place of all. */
+  /** Drops all rows. */
   void clear() {
     active.free();
     active = new Overlay(memory);
-    // The file loop may still be writing what was frozen: its memory goes with the last who reads.
+    // The file loop may still be reading the frozen rows, so leave them to the collector.
     frozen = new Overlay(memory);
     dropSpare();
     account();
@@ -123,12 +122,12 @@ final class RecentRows implements TableMemory.Holder {
     spareBytes = 0;
   }
 
-  /** Whether files have no say about a namespace. */
+  /** Whether memory hides the whole namespace in the files. */
   boolean hidesFiles(Namespace namespace) {
     return active.hidesBelow(namespace) || frozen.hidesBelow(namespace);
   }
 
-  /** Whether files have no say about a key. */
+  /** Whether memory overrides the key in the files. */
   boolean hidesFiles(Namespace namespace, RowKind kind, ByteString key) {
     return active.knows(namespace, kind, key) || frozen.knows(namespace, kind, key);
   }
@@ -143,7 +142,7 @@ final class RecentRows implements TableMemory.Holder {
                 key -> active.knows(namespace, kind, key))));
   }
 
-  /** Puts at most so many keys in order for such a walk; answers how many it has looked at. */
+  /** Sorts at most {@code max} keys for {@link #walk}. Returns the number processed. */
   int order(Namespace namespace, RowKind kind, int max) {
     int looked = active.order(namespace, kind, max);
     return looked + frozen.order(namespace, kind, max - looked);
@@ -174,7 +173,7 @@ final class RecentRows implements TableMemory.Holder {
     return active.bytes();
   }
 
-  /** Estimated bytes on the heap of what files do not have. */
+  /** Estimated heap bytes of the rows that are not yet in files. */
   long heldBytes() {
     return heldBytes;
   }

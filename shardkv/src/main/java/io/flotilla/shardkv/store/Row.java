@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 
 /**
- * What a key holds.
+ * The value and version of a key.
  *
  * @param value the bytes; empty in a tombstone
  * @param counter the shard's modification counter when it was written: the row's version
- * @param isTombstone whether this says that the key was deleted; a tombstone is a row like any
- *     other to the store and is only gone once it is removed
+ * @param isTombstone whether it marks the key as deleted; the store keeps a tombstone like any
+ *     other row until it is removed
  */
 public record Row(ByteString value, long counter, boolean isTombstone) {
   public Row {

@@ -17,9 +17,9 @@ public interface RowCursor {
    */
   boolean next() throws StoreDamage;
 
-  /** Key of the row stepped to. */
+  /** The current key. */
   ByteString key();
 
-  /** The row stepped to. */
+  /** The current row. */
   Row row();
 }

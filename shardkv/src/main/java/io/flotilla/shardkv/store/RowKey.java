@@ -3,7 +3,7 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 
-/** Where a row stands in the order of the store. */
+/** The full key of a row, ordered as in the store. */
 public record RowKey(Namespace namespace, RowKind kind, ByteString key)
     implements Comparable<RowKey> {
   private static final Comparator<RowKey> ORDER =

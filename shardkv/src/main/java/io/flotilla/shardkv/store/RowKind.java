@@ -2,11 +2,11 @@ package io.flotilla.shardkv.store;
 
 /** The tables of a namespace, in the order in which they sort. */
 public enum RowKind {
-  /** What clients wrote. */
+  /** Client data. */
   DATA((byte) 1),
-  /** What the shard remembers about sessions: their last operations and answers. */
+  /** The recent operations and answers of sessions. */
   SESSION((byte) 2),
-  /** Which keys changed since the shard began to move away, by the counter of the change. */
+  /** The keys changed since the export began, by modification counter. */
   CHANGE((byte) 3);
 
   private final byte code;
@@ -15,7 +15,7 @@ public enum RowKind {
     this.code = code;
   }
 
-  /** Stands for this kind in files and in the order of keys; never changes. */
+  /** The code in files and table keys; never changes. */
   public byte code() {
     return code;
   }

@@ -10,21 +10,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Rows written one after the other into pages of bytes.
+ * Stores rows sequentially in byte pages.
  *
- * <p>No row is an object. Of objects the collector copies each new one, and looks again at each old
- * one that was made to point to something new: with random writes that is most of them, and it was
- * a fifth of what a node did. A read of many keys in no order waits for memory once at the record,
- * not at every object on the way to the value.
+ * <p>Rows are not objects. The garbage collector copies every new object and rescans every old one
+ * that points to a new one; under random writes that costs a fifth of a node's time. A random read
+ * also has one cache miss per record, instead of one per object.
  *
  * <pre>
- *   record:  key bytes and state | room | value bytes | counter | key | value, with room to grow
+ *   record:  key bytes and state | capacity | value bytes | counter | key | value, with spare capacity
  * </pre>
  *
- * <p>A value that still fits is written over the old one; one that does not gets a new record, and
- * the old one is passed over from then on. Large values are kept as they came. Keys never change in
- * place, so what {@link #key} hands out stays as it is until {@link #free}; values are copied out.
- * Owned like {@link RowTable}.
+ * <p>A value that fits overwrites the old one. Otherwise it gets a new record, and the old record
+ * is skipped. Large values are referenced, not copied. Keys never change in place, so the result of
+ * {@link #key} is valid until {@link #free}; values are copied out. Owned like {@link RowTable}.
  */
 final class RowPages {
   /** The address of no record. */
@@ -46,14 +44,14 @@ final class RowPages {
   private static final int STATE_BITS = 3;
   private static final int STATE_MASK = (1 << STATE_BITS) - 1;
 
-  /** No record has state 0: that is how the rest of a page looks. */
+  /** State 0 is reserved for the unused rest of a page. */
   private static final int PRESENT = 1;
 
   private static final int TOMBSTONE = 2;
   private static final int REMOVED = 3;
   private static final int MOVED = 4;
 
-  /** Stands for the room of a record whose value is among the large ones. */
+  /** The capacity field of a record whose value is stored outside the page. */
   private static final int ELSEWHERE = -1;
 
   private static final VarHandle INT =
@@ -80,14 +78,14 @@ final class RowPages {
     return bytes;
   }
 
-  /** Writes down what is known of a key that has no record; answers with its address. */
+  /** Adds a record for a new key and returns its address. */
   int add(ByteString key, Slot slot) {
     int address = record(key, valueOf(slot), 0);
     state(address, slot);
     return address;
   }
 
-  /** Changes what is known of a key; answers with the address of its record from now on. */
+  /** Updates a record and returns its address, which may have changed. */
   int set(int address, Slot slot) {
     byte[] page = page(address);
     int at = at(address);
@@ -102,7 +100,7 @@ final class RowPages {
       value.copyTo(page, at + KEY + keyBytes(page, at));
       INT.set(page, at + VALUE, value.size());
     } else {
-      // Whoever grows once will grow again.
+      // A value that has grown is likely to grow again.
       now = record(key(address), value, value.size() / 2);
       INT.set(page, at, keyBytes(page, at) << STATE_BITS | MOVED);
     }
@@ -110,7 +108,7 @@ final class RowPages {
     return now;
   }
 
-  /** What is known of the key of a record. */
+  /** The entry in a record. */
   Slot slot(int address) {
     byte[] page = page(address);
     int at = at(address);
@@ -142,8 +140,8 @@ final class RowPages {
   }
 
   /**
-   * The record after {@code address}, in the order in which they were written; the first after
-   * {@link #NONE}, and {@link #NONE} after the last. A key that has moved comes where it is now.
+   * The record after {@code address} in write order. {@link #NONE} precedes the first and follows
+   * the last. A relocated key appears only at its new address.
    */
   int after(int address) {
     int page = address >>> PAGE_BITS;
@@ -177,7 +175,7 @@ final class RowPages {
     INT.set(page, at, key.size() << STATE_BITS);
     key.copyTo(page, at + KEY);
     if (isInline) {
-      // What alignment leaves over is room too.
+      // The alignment padding counts as capacity.
       INT.set(page, at + ROOM, size - KEY - key.size());
       INT.set(page, at + VALUE, value.size());
       value.copyTo(page, at + KEY + key.size());
@@ -190,7 +188,7 @@ final class RowPages {
     return address(pageCount - 1, at);
   }
 
-  /** A page is up to half as large as all before it: most tables stay small. */
+  /** A new page is up to half the size of all earlier ones, because most tables stay small. */
   private void addPage(int bytesMin) {
     int first = pageCount == 0 ? 1 << UNIT_BITS : 0;
     int size = PagePool.PAGE_BYTES_MIN;
@@ -204,7 +202,7 @@ final class RowPages {
     end = first;
   }
 
-  /** Gives the pages to others: no record or key that was handed out means anything any more. */
+  /** Returns the pages to the pool. All addresses and keys handed out become invalid. */
   void free() {
     for (int i = 0; i < pageCount; i++) {
       memory.freePage(pages[i]);
@@ -227,7 +225,7 @@ final class RowPages {
     LONG.set(page, at + COUNTER, counter);
   }
 
-  /** Whether a record is that of a key. */
+  /** Whether a record has this key. */
   boolean isOf(int address, ByteString key) {
     byte[] page = page(address);
     int at = at(address);

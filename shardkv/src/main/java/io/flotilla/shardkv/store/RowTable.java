@@ -8,24 +8,25 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What the overlay knows about the keys of one namespace and kind. Hashed for point reads; keys
- * with a row are put in order only when somebody walks, because most tables are never walked
- * between two checkpoints. Keys without one are not: a walk does not pay for what was deleted.
+ * An overlay's entries for one namespace and kind, hashed for point reads. Keys are sorted lazily,
+ * because most tables are never scanned between two checkpoints. Removed keys are not sorted, so
+ * they do not slow down scans.
  *
- * <p>On the group's loop. Once frozen, {@link #sorted} may be called on the file loop meanwhile.
+ * <p>On the group's loop. Once the table is frozen, the file loop may call {@link #sorted}
+ * concurrently.
  */
 final class RowTable {
-  /** Estimate of what a key costs on the heap besides its record once it is in order. */
+  /** The estimated heap overhead of a key in the sorted set. */
   private static final int ORDERED_BYTES = 80;
 
   private final RowPages pages;
   private final KeyIndex index;
   private final TreeSet<ByteString> ordered = new TreeSet<>(KeyOrder.UNSIGNED);
 
-  /** Whether a key is put in order, or taken out, when its row comes or goes. */
+  /** Whether writes keep the sorted set up to date. */
   private boolean isWalked;
 
-  /** Records up to this one have been looked at since somebody walks. */
+  /** The last record that the lazy sort has processed. */
   private int orderedTo = RowPages.NONE;
 
   private boolean isOrdered;
@@ -33,9 +34,9 @@ final class RowTable {
   private long rows;
 
   /**
-   * @param memory for its rows
-   * @param isWalked whether somebody is expected to walk: then keys are put in order one by one as
-   *     they come, and not when somebody waits for it
+   * @param memory provides the pages
+   * @param isWalked whether scans are expected; keys are then sorted on insertion instead of during
+   *     the first scan
    */
   RowTable(TableMemory memory, boolean isWalked) {
     this.pages = new RowPages(memory);
@@ -54,7 +55,7 @@ final class RowTable {
     return index.find(key) != RowPages.NONE;
   }
 
-  /** Sets what is known of a key; answers by how much {@link #bytes} has grown. */
+  /** Sets the entry of a key and returns the growth of {@link #bytes}. */
   long put(ByteString key, Slot slot) {
     long before = bytes();
     int record = index.find(key);
@@ -87,13 +88,13 @@ final class RowTable {
     }
   }
 
-  /** Nobody asks it again, nor looks at a key it handed out: others may have its memory. */
+  /** Returns the memory to the pool. The table and the keys that it handed out become invalid. */
   void free() {
     pages.free();
     index.free();
   }
 
-  /** Takes over what a newer table knows. */
+  /** Merges a newer table into this one. */
   void absorb(RowTable newer) {
     for (int record = newer.pages.after(RowPages.NONE);
         record != RowPages.NONE;
@@ -116,15 +117,15 @@ final class RowTable {
     return rows;
   }
 
-  /** Walks the rows from a key on; valid until one comes or goes. */
+  /** Walks the rows from a key on. Valid until a row is added or removed. */
   LayerWalk walk(ByteString fromInclusive) {
     order(Integer.MAX_VALUE);
     return new KeyWalk(ordered.tailSet(fromInclusive, true).iterator());
   }
 
   /**
-   * Puts keys in order for the next walk; answers how many it has looked at. Fewer than {@code max}
-   * if that were all.
+   * Sorts up to {@code max} keys for the next walk. Returns the number processed; fewer than {@code
+   * max} means that all are sorted.
    */
   int order(int max) {
     isWalked = true;
@@ -144,19 +145,19 @@ final class RowTable {
     return looked;
   }
 
-  /** Whether somebody has walked, or was expected to. */
+  /** Whether the table was scanned, or is expected to be. */
   boolean isWalked() {
     return isWalked;
   }
 
-  /** Walks all keys, by an order of its own that shares nothing with {@link #walk}. */
+  /** Walks all keys in a private sorted copy that shares no state with {@link #walk}. */
   LayerWalk sorted() {
     List<ByteString> keys = keys();
     keys.sort(KeyOrder.UNSIGNED);
     return new KeyWalk(keys.iterator());
   }
 
-  /** All of them, in the order in which their records were written. */
+  /** All keys, in write order. */
   private List<ByteString> keys() {
     List<ByteString> keys = new ArrayList<>(index.size());
     for (int record = pages.after(RowPages.NONE);

@@ -3,16 +3,16 @@ package io.flotilla.shardkv.store;
 import java.util.Optional;
 
 /**
- * What a layer knows about a key.
+ * A layer's entry for a key.
  *
  * @param row the row, if there is one
- * @param isKnown whether the layers below have no say
+ * @param isKnown whether this entry overrides the layers below
  */
 record Slot(Optional<Row> row, boolean isKnown) {
-  /** Nothing: ask the layer below. */
+  /** No entry: look in the layer below. */
   static final Slot UNKNOWN = new Slot(Optional.empty(), false);
 
-  /** The key has no row, whatever the layers below say. */
+  /** The key is removed, regardless of the layers below. */
   static final Slot REMOVED = new Slot(Optional.empty(), true);
 
   static Slot of(Row row) {

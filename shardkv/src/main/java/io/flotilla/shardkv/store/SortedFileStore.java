@@ -19,13 +19,13 @@ import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * The store that lasts: what changed is in memory, over an immutable checkpoint of at most five
- * layers of sorted files.
+ * The durable store: recent changes in memory, over an immutable checkpoint of at most five layers
+ * of sorted files.
  *
- * <p>A checkpoint freezes what is in memory, writes it and the smallest layers under it as one new
- * layer on the file loop, and puts that in force by renaming a manifest; if that fails, nothing is
- * lost. When much of the oldest layer is stale all of them are merged, while checkpoints go on: see
- * {@link MergeRules}. On the group's loop.
+ * <p>A checkpoint freezes the changes, merges them with the smallest layers into a new layer on the
+ * file loop, and commits it by renaming a manifest. A failure loses nothing. When much of the
+ * oldest layer is stale, all layers are merged in the background; see {@link MergeRules}. On the
+ * group's loop.
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
@@ -37,10 +37,7 @@ public final class SortedFileStore implements KvStore {
   private ByteString recoveredMeta;
   private boolean isCheckpointing;
 
-  /**
-   * Bytes in the files that were dropped, if they are so many that the files would be merged
-   * without them; else 0.
-   */
+  /** File bytes of dropped namespaces, if they are enough to trigger a merge; otherwise 0. */
   private long goneBytes;
 
   private boolean isClosed;
@@ -56,10 +53,10 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * Opens the store in {@code path}, which is made if it is missing and belongs to the store alone,
-   * and reads the whole checkpoint once. Blocks: on the file loop. One store at a time.
+   * Opens the store in {@code path}, creating the directory if needed, and verifies the whole
+   * checkpoint. The store needs exclusive use of the directory. Blocks; on the file loop.
    *
-   * @throws StoreDamage if the checkpoint does not hold what was written to it; nothing has changed
+   * @throws StoreDamage if the checkpoint is corrupt; nothing has changed
    */
   public static SortedFileStore open(StoreSeams seams, String path)
       throws DiskException, StoreDamage {
@@ -70,10 +67,9 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * Gives up the checkpoint in {@code path}: the next {@link #open} finds a new store that says
-   * what was {@link #lost}. For a damaged one, whose replica has promised things up to {@code
-   * promised} and must get its state from the leader before it votes again. Blocks: on the file
-   * loop, with no store open.
+   * Discards the damaged checkpoint in {@code path}. The next {@link #open} finds an empty store
+   * whose {@link #lost} returns {@code promised}: the replica must catch up to there before it
+   * votes again. Blocks; on the file loop, with no store open.
    */
   public static void discard(Disk disk, String path, LogPosition promised) throws DiskException {
     new LostMark(disk, path).write(promised);
@@ -95,7 +91,7 @@ public final class SortedFileStore implements KvStore {
               try {
                 mark.delete();
               } catch (DiskException failure) {
-                // Found again at the next start, and given up again as soon as the log was heard.
+                // After the next start, the mark is deleted again once the replica has caught up.
                 seams.meter().count("flotilla_store_marks_not_deleted_total", 1);
               }
             });
@@ -252,9 +248,9 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * Also for the space alone: a group whose shards have moved away may never write again. In a busy
-   * one that waits until it is worth a file: each small shard that left would have all others
-   * written anew.
+   * Also requests a checkpoint just to free space, because a group whose shards have moved away may
+   * never write again. A busy group waits until a whole file can be freed; otherwise each small
+   * departing shard would cause all others to be rewritten.
    */
   @Override
   public boolean wantsCheckpoint(boolean isQuiet) {

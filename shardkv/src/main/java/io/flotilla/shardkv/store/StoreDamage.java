@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.store;
 
 /**
- * A checkpoint does not hold what was written to it. Nothing of it may be served any more; the
- * replica gets its state anew from the leader.
+ * A checkpoint is corrupt. None of it may be served; the replica must fetch its state from the
+ * leader.
  */
 public final class StoreDamage extends Exception {
   private static final long serialVersionUID = 1;

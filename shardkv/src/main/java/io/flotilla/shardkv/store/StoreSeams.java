@@ -5,15 +5,15 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
 
 /**
- * What the stores of a node share.
+ * The resources that a node's stores share.
  *
- * @param disk where their files are
+ * @param disk holds their files
  * @param loop owns the stores
- * @param fileLoop where files are written, and opened
- * @param readLoop where rows are read from files, so that nobody waits until others have written
- * @param sizes of memory and files
- * @param memory for tables, of that size
- * @param meter what is counted
+ * @param fileLoop opens and writes files
+ * @param readLoop reads rows from files, so that reads do not wait for writes
+ * @param sizes memory and file sizes
+ * @param memory the budget for in-memory tables
+ * @param meter receives metrics
  */
 public record StoreSeams(
     Disk disk,
@@ -23,7 +23,7 @@ public record StoreSeams(
     StoreSizes sizes,
     TableMemory memory,
     Meter meter) {
-  /** With memory of {@code sizes}. */
+  /** Creates the memory budget from {@code sizes}. */
   public StoreSeams(
       Disk disk,
       EventLoop loop,

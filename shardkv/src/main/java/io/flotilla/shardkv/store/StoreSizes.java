@@ -3,12 +3,12 @@ package io.flotilla.shardkv.store;
 import io.flotilla.base.check.Check;
 
 /**
- * How much the stores of a node keep in memory and in one file.
+ * The memory and file sizes of a node's stores.
  *
- * @param memoryBytes for the tables of all stores together, as {@link TableMemory} counts
- * @param fileBytes from this length on a table file ends and another begins
- * @param smallBytes a layer of a few times this is always taken into the next: a file less is worth
- *     writing it again
+ * @param memoryBytes the budget for the in-memory tables of all stores
+ * @param fileBytes the size at which a new table file is started
+ * @param smallBytes layers up to a few times this size are always merged into the next one, to save
+ *     a file
  */
 public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
   /** For a heap of a gigabyte. */
@@ -18,7 +18,7 @@ public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
     Check.that(memoryBytes > 0 && fileBytes > 0 && smallBytes >= 0, "store sizes");
   }
 
-  /** The usual files, and other memory. */
+  /** The default file sizes with the given memory. */
   public static StoreSizes of(long memoryBytes) {
     return new StoreSizes(memoryBytes, 64 << 20, TableFile.PAGE_BYTES / 4);
   }

@@ -1,13 +1,13 @@
 package io.flotilla.shardkv.store;
 
 /**
- * How large a store is.
+ * The size of a store.
  *
- * @param rows rows; one that was overwritten or removed since the last checkpoint may count until
+ * @param rows the row count; rows overwritten or removed since the last checkpoint may count until
  *     the next
- * @param liveBytes bytes of keys and values, with the same reservation
- * @param overlayBytes estimated heap of what no checkpoint holds yet
- * @param diskBytes bytes of the tables of all checkpoints in force or pinned; one being written
- *     counts from the moment it is in force
+ * @param liveBytes bytes of keys and values, with the same caveat
+ * @param overlayBytes estimated heap of the changes that no checkpoint holds yet
+ * @param diskBytes bytes of the tables of all current or pinned checkpoints, excluding one being
+ *     written
  */
 public record StoreStats(long rows, long liveBytes, long overlayBytes, long diskBytes) {}

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 
 /**
- * A row as a walk finds it: to know that it is there costs no look at a large value.
+ * A row found by a walk. A large value is read only on demand.
  *
  * @param row without its value if that is elsewhere
- * @param elsewhere the file that has its value
+ * @param elsewhere the location of a large value
  */
 record StoredRow(Row row, Optional<FiledValue> elsewhere) {
-  /** A run of bytes in the values of a table. */
+  /** A byte range in a table's values file. */
   record FiledValue(TableFile table, TableRecord.LargeValue place) {}
 
   static StoredRow inMemory(Row row) {

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C of a table file: over everything behind its header, then the header, because the header is
- * written last. Bytes come in the order of the file. Confined to its user.
+ * The CRC32C of a table file. It covers the body first and then the header, because the header is
+ * written last. Bytes are fed in file order. Not thread-safe.
  */
 final class TableChecksum {
   /** The header of a table file. */

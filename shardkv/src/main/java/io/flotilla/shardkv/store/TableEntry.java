@@ -6,15 +6,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A table and its values file, as a manifest names them.
+ * The manifest's entry for a table and its values file.
  *
  * @param number names the files; never used twice in a directory
  * @param tableBytes length of the table file
- * @param filterBytes how many of them, at its end, are the filter of its keys
+ * @param filterBytes length of the key filter at the end of that file
  * @param tableCrc its {@link TableChecksum}
  * @param valuesBytes length of the values file; 0 if there is none
  * @param valuesCrc CRC32C of the values file
- * @param keys how many keys it knows
+ * @param keys the number of keys
  */
 record TableEntry(
     long number,
@@ -35,7 +35,7 @@ record TableEntry(
     return "values-" + number + ".dat";
   }
 
-  /** The number in the name of such a file; nothing if it is another's. */
+  /** The number in the name of a table or values file; empty for other names. */
   static OptionalLong numberOf(String name) {
     Matcher matcher = NAME.matcher(name);
     if (!matcher.matches()) {

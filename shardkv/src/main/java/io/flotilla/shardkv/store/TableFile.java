@@ -19,8 +19,8 @@ import java.util.zip.CRC32C;
 import org.mapdb.SortedTableMap;
 
 /**
- * One immutable sorted table and the file with its large values, mapped. Whatever MapDB throws at
- * us, and whatever does not match its checksum, is damage. Any loop.
+ * An immutable sorted table and its file of large values, memory-mapped. Any MapDB exception or
+ * checksum mismatch counts as damage. Any loop.
  */
 final class TableFile {
   /** MapDB writes whole pages of this size. */
@@ -54,7 +54,7 @@ final class TableFile {
     this.firstKey = guarded(map::firstKey2);
   }
 
-  /** Opens what a manifest names, after reading all of it once. On a file loop. */
+  /** Verifies and opens the files of a manifest entry. On a file loop. */
   static TableFile open(Disk disk, String directory, TableEntry entry)
       throws DiskException, StoreDamage {
     String tablePath = directory + "/" + entry.tableName();
@@ -104,7 +104,9 @@ final class TableFile {
     return firstKey;
   }
 
-  /** Bytes of the table followed by its values file, from {@code offset} on; of one file only. */
+  /**
+   * Copies bytes at {@code offset} of the table followed by its values file; stops at a file's end.
+   */
   ByteString copy(long offset, int maxBytes) throws StoreDamage {
     boolean isTable = offset < table.capacity();
     ByteBuffer file = isTable ? table : values;
@@ -113,12 +115,12 @@ final class TableFile {
     return guarded(isTable ? this::tablePath : this::valuesPath, () -> ByteString.copyFrom(piece));
   }
 
-  /** Whether it may know a key of this {@link KeyFilter#fingerprint}, from memory alone. */
+  /** Whether the table may have a key with this {@link KeyFilter#fingerprint}. Reads no files. */
   boolean mayKnow(long fingerprint) {
     return filter.mayKnow(fingerprint);
   }
 
-  /** What it knows about a key of this {@link KeyFilter#fingerprint}. */
+  /** The entry for a key with this {@link KeyFilter#fingerprint}. */
   Slot get(byte[] key, long fingerprint) throws StoreDamage {
     if (!mayKnow(fingerprint)) {
       return Slot.UNKNOWN;
@@ -142,7 +144,7 @@ final class TableFile {
     return guarded(() -> walk.hasNext() ? Optional.of(walk.next()) : Optional.empty());
   }
 
-  /** The row that a pair gives its key; empty if it says that there is none. */
+  /** Decodes a pair's row; empty for a removal marker. */
   Optional<StoredRow> row(byte[] key, byte[] bytes) throws StoreDamage {
     TableRecord record =
         TableRecord.decode(key, bytes)
@@ -176,8 +178,8 @@ final class TableFile {
   }
 
   /**
-   * Reads through MapDB, which answers damage with any exception there is, with AssertionError, and
-   * over a mapped file whose page can't be read with InternalError.
+   * Converts failures to damage. MapDB throws arbitrary exceptions or AssertionError on corrupt
+   * data, and an unreadable mapped page causes InternalError.
    */
   private static <T> T guarded(Supplier<String> path, Supplier<T> read) throws StoreDamage {
     try {
@@ -188,8 +190,8 @@ final class TableFile {
   }
 
   /**
-   * Maps a file after showing all of it to {@code checksum}. That is read in the common way: a page
-   * that can't be read ends the process if a checksum meets it in a map.
+   * Feeds a file to {@code checksum}, then maps it. The checksum uses ordinary reads, because an
+   * unreadable page in a mapping would kill the JVM with SIGBUS.
    */
   private static ByteBuffer map(Disk disk, String path, long length, Consumer<ByteBuffer> checksum)
       throws DiskException, StoreDamage {

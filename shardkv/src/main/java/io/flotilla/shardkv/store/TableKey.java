@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 
 /**
- * The key of a row in a table file: shard, epoch, kind, key. Compared as unsigned bytes it orders
- * rows by namespace, then kind, then key; that is why the sign bit of the epoch is turned over.
- * Stateless.
+ * The key of a row in a table file: shard, epoch, kind, key. As unsigned bytes it sorts by
+ * namespace, kind and key; the epoch's sign bit is flipped for that. Stateless.
  */
 final class TableKey {
   private static final int PREFIX_BYTES = 4 + 8 + 1;
@@ -23,7 +22,7 @@ final class TableKey {
     return bytes;
   }
 
-  /** Above every key of the namespace and kind, at or below all that come after. */
+  /** The exclusive upper bound for the keys of a namespace and kind. */
   static byte[] endOf(Namespace namespace, RowKind kind) {
     byte[] bytes = new byte[PREFIX_BYTES];
     writePrefix(bytes, namespace, (byte) (kind.code() + 1));

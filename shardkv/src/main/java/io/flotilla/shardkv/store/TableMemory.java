@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Memory for the tables of all stores of a node. Rows that no checkpoint holds yet must stay; those
- * of the last checkpoint stay for quick reads as long as nobody needs their place. When half of the
- * memory is taken by rows that must stay, each store with more than its share of them writes a
- * checkpoint, and there is always one that has. Owned by the loop.
+ * The memory budget for the tables of all stores on a node. Dirty rows, which no checkpoint holds
+ * yet, must stay. Clean rows are cached until their memory is needed. When dirty rows fill half of
+ * the budget, each store above its share writes a checkpoint; at least one always is. Owned by the
+ * loop.
  */
 public final class TableMemory {
   /**
-   * Less than this part of it, over the number of holders, is not worth a checkpoint. All those
-   * that have less leave room for one that grows, even if they never change again.
+   * A store with less than budget / SHARES / holders is not worth a checkpoint. All such stores
+   * together leave enough memory for a growing one, even if they stay idle.
    */
   private static final int SHARES = 8;
 
@@ -23,13 +23,13 @@ public final class TableMemory {
   private long held;
   private long spare;
 
-  /** Who has rows in it. */
+  /** A store that uses this memory. */
   interface Holder {
-    /** Lets rows go that are in files too; does not call back. */
+    /** Drops its cached rows; does not call back. */
     void dropSpare();
   }
 
-  /** {@code bytesMax} is not exact: it is compared with estimates, and a log may bring more. */
+  /** {@code bytesMax} is a soft limit: sizes are estimates, and applying the log may exceed it. */
   TableMemory(long bytesMax) {
     this.bytesMax = bytesMax;
   }
@@ -38,12 +38,12 @@ public final class TableMemory {
     holders.add(holder);
   }
 
-  /** A holder is gone; what it had is taken off by {@link #changed}. */
+  /** Unregisters a holder. Its bytes are released through {@link #changed}. */
   void remove(Holder holder) {
     holders.remove(holder);
   }
 
-  /** A holder has so much more, or less, that must stay, and that need not. */
+  /** Accounts for a change in a holder's dirty (held) and cached (spare) bytes. */
   void changed(long heldMore, long spareMore) {
     held += heldMore;
     spare += spareMore;
@@ -53,12 +53,12 @@ public final class TableMemory {
     }
   }
 
-  /** A page of zeros; see {@link PagePool} for sizes that can be had without new memory. */
+  /** A zeroed page; see {@link PagePool} for the sizes that are reused. */
   byte[] takePage(int size) {
     return pages.take(size);
   }
 
-  /** Takes a page back that nobody will look at again: others write over it. */
+  /** Returns an unused page for reuse. */
   void freePage(byte[] page) {
     if (held + spare + pages.bytes() < bytesMax) {
       pages.free(page);
@@ -70,7 +70,7 @@ public final class TableMemory {
     return held >= bytesMax / 2 && bytes >= bytesMax / SHARES / holders.size();
   }
 
-  /** What is in the logs already may take the last quarter; what is not has to wait. */
+  /** The last quarter is reserved for commands already in the logs; new ones must wait. */
   Room room() {
     if (held >= bytesMax) {
       return Room.NONE;

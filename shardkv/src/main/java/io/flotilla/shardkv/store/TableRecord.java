@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * What a table file holds for a key: the row itself, or where in the values file its value is, or
- * that the key has no row whatever older tables say. The CRC covers the key as well, so that a
- * damaged page can't pass one key's row off as another's. See docs/formats/checkpoint.md.
+ * A table's record for a key: the row, a pointer into the values file, or a removal marker. The CRC
+ * also covers the key, so a corrupt page cannot return one key's row for another. See
+ * docs/formats/checkpoint.md.
  *
- * @param slot what is known of the key; a row without its value if that is elsewhere
+ * @param slot the entry; a row without its value if that is elsewhere
  * @param large where the value is, if it is not in the row
  */
 record TableRecord(Slot slot, Optional<LargeValue> large) {
@@ -29,7 +29,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
 
   private static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
 
-  /** A run of bytes in a values file. */
+  /** A byte range in a values file. */
   record LargeValue(long offset, int length, int crc) {}
 
   byte[] encode(byte[] tableKey) {
@@ -56,7 +56,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
         ((slot.row().get().isTombstone() ? TOMBSTONE : 0) | (large.isPresent() ? LARGE : 0));
   }
 
-  /** The record that {@code bytes} are, or nothing if they are not what was written. */
+  /** Decodes a record; empty if it is corrupt. */
   static Optional<TableRecord> decode(byte[] tableKey, byte[] bytes) {
     if (bytes.length < HEAD_BYTES) {
       return Optional.empty();

@@ -52,7 +52,7 @@ final class TableVolume extends BufferVolume {
     }
   }
 
-  /** What {@link #sync} puts behind the pages, where MapDB never looks. */
+  /** Sets the bytes that {@link #sync} appends after the pages. MapDB ignores them. */
   void trailer(byte[] bytes) {
     trailer = bytes;
   }

@@ -14,7 +14,7 @@ import org.mapdb.SortedTableMap;
  * order of their keys. On the file loop.
  */
 final class TableWriter implements AutoCloseable {
-  /** Few keys to a node: a point read decodes one node. */
+  /** Nodes are small, because a point read decodes one node. */
   private static final int NODE_ROWS = 8;
 
   private final CheckpointDirectory directory;
@@ -44,7 +44,7 @@ final class TableWriter implements AutoCloseable {
     return Math.max(table.length(), values.map(AppendFile::length).orElse(0L));
   }
 
-  /** Adds what is known of the next key. */
+  /** Adds the entry of the next key. */
   void put(byte[] key, Slot slot) throws DiskException {
     TableRecord record = new TableRecord(slot, Optional.empty());
     if (slot.row().isPresent() && slot.row().get().value().size() > TableRecord.INLINE_BYTES_MAX) {
@@ -60,7 +60,7 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  /** Makes both files durable but for their names. */
+  /** Syncs both files, but not their directory. */
   TableFile finish() throws DiskException, StoreDamage {
     ByteBuffer valueBytes = ByteBuffer.allocate(0);
     if (values.isPresent()) {

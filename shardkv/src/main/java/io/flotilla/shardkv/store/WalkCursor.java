@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.check.Check;
 import java.util.Optional;
 
-/** The rows of a walk; keys without one are passed over. Confined to its user. */
+/** A cursor over the rows of a walk, skipping removed keys. Not thread-safe. */
 final class WalkCursor implements RowCursor {
   private final LayerWalk walk;
   private Optional<Row> row = Optional.empty();
@@ -23,7 +23,7 @@ final class WalkCursor implements RowCursor {
     return row.isPresent();
   }
 
-  /** A copy: what the walk stands on may be written over once it is no longer valid. */
+  /** Returns a copy, because the walk's memory may be reused. */
   @Override
   public ByteString key() {
     Check.that(row.isPresent(), "no row stepped to");

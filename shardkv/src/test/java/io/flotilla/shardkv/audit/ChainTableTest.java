@@ -21,7 +21,7 @@ final class ChainTableTest {
   }
 
   @Test
-  void chainsAtOtherPlacesProveNothing() {
+  void chainsAtDifferentPositionsAreNotCompared() {
     heard(1, 10, 7);
     heard(2, 11, 8);
     heard(3, 12, 9);
@@ -33,7 +33,7 @@ final class ChainTableTest {
   }
 
   @Test
-  void whoContradictsTheMajorityIsOutvoted() {
+  void replicaThatContradictsTheMajorityIsOutvoted() {
     heard(1, 10, 7);
     heard(2, 10, 666);
     heard(3, 10, 7);
@@ -45,7 +45,7 @@ final class ChainTableTest {
   }
 
   @Test
-  void aMajorityIsOneOfAllVotersNotOfThoseHeard() {
+  void majorityCountsAllVotersNotOnlyResponders() {
     heard(1, 10, 7);
     heard(2, 10, 666);
 
@@ -56,7 +56,7 @@ final class ChainTableTest {
   }
 
   @Test
-  void threeOpinionsOutvoteNobody() {
+  void threeDifferentChainsOutvoteNoReplica() {
     heard(1, 10, 7);
     heard(2, 10, 8);
     heard(3, 10, 9);

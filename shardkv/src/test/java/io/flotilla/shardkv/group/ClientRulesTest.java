@@ -25,7 +25,7 @@ class ClientRulesTest {
   }
 
   @Test
-  void anAnswerThatSaysNoIsRecordedToo() {
+  void negativeAnswerIsRecordedToo() {
     assertThat(group.cas(EARLY, 1, "k", "x", "y"))
         .isEqualTo(new KvResult.Answered(new Answer(Kind.NOT_SWAPPED, 0)));
     assertThat(group.delete(EARLY, 2, 1, "k")).isEqualTo(answered(Kind.NOT_FOUND));
@@ -109,7 +109,7 @@ class ClientRulesTest {
   }
 
   @Test
-  void ownershipIsAskedBeforeTheSession() {
+  void ownershipIsCheckedBeforeTheSession() {
     TestGroup other = new TestGroup(2);
     other.expireBefore(9);
     assertThat(other.put(EARLY, 1, 1, "k", "v")).isInstanceOf(KvResult.WrongOwner.class);
@@ -148,7 +148,7 @@ class ClientRulesTest {
   }
 
   @Test
-  void numbersThatMakeNoSenseAreRefused() {
+  void invalidSequenceNumbersAreRefused() {
     assertThat(group.put(EARLY, 0, 0, "k", "v")).isEqualTo(refused(Reason.MALFORMED));
     assertThat(group.put(EARLY, -1, 0, "k", "v")).isEqualTo(refused(Reason.MALFORMED));
     assertThat(group.put(EARLY, 1, -1, "k", "v")).isEqualTo(refused(Reason.MALFORMED));

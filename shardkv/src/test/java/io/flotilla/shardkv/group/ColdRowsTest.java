@@ -24,7 +24,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rows that only files hold are fetched on the read loop before anybody needs them on the main. */
+/** Rows that are only in files are fetched on the read loop before the main loop needs them. */
 class ColdRowsTest {
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final long HOUR = 3_600_000_000_000L;
@@ -96,7 +96,7 @@ class ColdRowsTest {
   }
 
   @Test
-  void aReadingOfAllAndASweepOfSessionsWaitUntilTheFilesWereRead() {
+  void digestAndSessionSweepWaitForReadAhead() {
     Stamp stamp = new Stamp(1, SHARD, 2, GROUP);
     for (KvCommand command :
         List.of(
@@ -129,7 +129,7 @@ class ColdRowsTest {
   }
 
   @Test
-  void whatNoFileHoldsIsNotWaitedFor() {
+  void keyAbsentFromFilesNeedsNoPrefetch() {
     KvCommand fresh =
         new KvCommand.Mutate(SHARD, OpId.NONE, bytes("new"), new Change.Put(bytes("1")));
     assertThat(machine.prefetch(entries(fresh), () -> heard.add("fetched"))).isFalse();

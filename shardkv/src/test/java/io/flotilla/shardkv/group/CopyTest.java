@@ -31,7 +31,7 @@ class CopyTest {
   }
 
   @Test
-  void whatChangesAfterItWasCopiedComesOver() {
+  void changesToCopiedRowsReachTheDestination() {
     source.copyTo(target);
     assertThat(cursor().stage()).isEqualTo(Stage.CHANGES);
     put("a", "2");
@@ -58,7 +58,7 @@ class CopyTest {
   }
 
   @Test
-  void noMoreRowsAreCopiedBeforeAllChangesOfTheOthersAreOver() {
+  void changesToCopiedRowsAreSentBeforeNewRows() {
     target.receive(next(ONE_ROW));
     target.receive(next(ONE_ROW));
     put("a", "2");
@@ -85,7 +85,7 @@ class CopyTest {
   }
 
   @Test
-  void aLeaderThatKnowsLessThanTheDestinationSendsNothing() {
+  void leaderBehindTheDestinationSendsNothing() {
     List<KvCommand.Piece> early = source.pieces(ONE_ROW);
     TestGroup behind = TestGroup.serving(1);
     behind.put(EARLY, 1, 1, "a", "1");
@@ -95,7 +95,7 @@ class CopyTest {
   }
 
   @Test
-  void whatTheDestinationHoldsIsForgotten() {
+  void changesThatTheDestinationHasAreTrimmed() {
     source.copyTo(target);
     put("a", "2");
     put("c", "2");
@@ -110,7 +110,7 @@ class CopyTest {
   }
 
   @Test
-  void aCursorBelowTheTrimPointIsNoPlaceToGoOn() {
+  void copyCannotResumeBelowTheTrimPoint() {
     source.copyTo(target);
     put("a", "2");
     source.trim(2, 2, 4);
@@ -118,7 +118,7 @@ class CopyTest {
   }
 
   @Test
-  void aChangeTooManyIsTheEndOfTheMoveAndOfNothingElse() {
+  void changeLogOverflowFailsOnlyTheMove() {
     for (int i = 0; i < 4; i++) {
       put("a", "x" + i);
     }
@@ -137,7 +137,7 @@ class CopyTest {
   }
 
   @Test
-  void onlyTheMoveItIsMeantForIsTrimmed() {
+  void trimAppliesOnlyToItsOwnMove() {
     put("a", "2");
     assertThat(source.trim(3, 4, 4).verdict()).isEqualTo(Verdict.REFUSED);
     source.freeze(2, 2);

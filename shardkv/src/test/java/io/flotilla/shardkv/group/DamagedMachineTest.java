@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a machine says and shows when its store turns out to be damaged. */
+/** How a state machine behaves when its store is damaged. */
 class DamagedMachineTest {
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -110,7 +110,7 @@ class DamagedMachineTest {
             (of, result) -> results.add(result)));
   }
 
-  /** The same store, whose rows cannot be read while it is rotten. */
+  /** Wraps a store so that reads fail while it is marked as corrupt. */
   private KvStore rotting(KvStore store) {
     return (KvStore)
         Proxy.newProxyInstance(

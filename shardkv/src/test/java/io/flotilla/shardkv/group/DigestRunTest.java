@@ -19,7 +19,7 @@ final class DigestRunTest {
   private final TestGroup other = TestGroup.serving(1);
 
   @Test
-  void replicasThatHoldTheSameComeToTheSame() {
+  void equalReplicasHaveEqualDigests() {
     fill(one, 40);
     fill(other, 40);
 
@@ -30,7 +30,7 @@ final class DigestRunTest {
   }
 
   @Test
-  void aRowASessionAndACounterAreEachSeen() {
+  void digestCoversRowsSessionsAndCounters() {
     fill(one, 3);
     fill(other, 3);
     String before = sums(one);
@@ -41,7 +41,7 @@ final class DigestRunTest {
         Row.of(TestGroup.bytes("forged"), 1));
     assertThat(sums(other)).isNotEqualTo(before);
 
-    one.delete(EARLY, 99, 1, "absent"); // Changes nothing but what the session remembers.
+    one.delete(EARLY, 99, 1, "absent"); // Changes only the session row.
     assertThat(sums(one)).isNotEqualTo(before);
 
     String sessions = sums(one);
@@ -76,7 +76,7 @@ final class DigestRunTest {
   }
 
   @Test
-  void anyBytesAreSomePlace() {
+  void anyBytesDecodeToAPosition() {
     fill(one, 3);
     for (String nonsense : List.of("x", "\u0000\u0000\u0000\u0007\u0009k", "\uffff\uffff\uffff")) {
       DigestRun run = new DigestRun(1);

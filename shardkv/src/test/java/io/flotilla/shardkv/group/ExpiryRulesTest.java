@@ -13,7 +13,7 @@ class ExpiryRulesTest {
   private final TestGroup target = new TestGroup(2);
 
   @Test
-  void rowsOfSessionsThatAreOverGoAndTheOthersStay() {
+  void onlyRowsOfExpiredSessionsAreRemoved() {
     source.put(EARLY, 1, 1, "a", "1");
     source.put(EARLY + 1, 1, 1, "a", "1");
     source.put(LATE, 1, 1, "a", "1");
@@ -32,7 +32,7 @@ class ExpiryRulesTest {
   }
 
   @Test
-  void aShardInTransitRestsAndCatchesUpWhenItIsActivated() {
+  void shardInTransitDefersExpiryUntilActivated() {
     source.put(EARLY, 1, 1, "a", "1");
     target.beginImport(2, 2, 1);
     target.expireBefore(2);

@@ -47,14 +47,14 @@ class KvCommandCodecTest {
           new KvCommand.Digest(-3, bytes("place")));
 
   @Test
-  void everyCommandComesBackAsItWas() {
+  void everyCommandRoundTrips() {
     for (KvCommand command : COMMANDS) {
       assertThat(KvCommandCodec.decode(KvCommandCodec.encode(command))).contains(command);
     }
   }
 
-  @Test // with little memory the rest waits, and a shard that stands still would wait with it
-  void whatShardsStandStillForIsUrgent() {
+  @Test // other commands wait when memory is short, and a frozen shard must not
+  void commandsThatAFrozenShardWaitsForAreUrgent() {
     KvCommand whileItIsServed = pieceFrom(PieceCursor.Stage.ROWS);
     for (KvCommand command : COMMANDS) {
       assertThat(KvCommandCodec.isUrgent(KvCommandCodec.encode(command)))
@@ -100,14 +100,14 @@ class KvCommandCodecTest {
   }
 
   @Test
-  void aPieceWhoseRowsWereHurtIsNone() {
+  void pieceWithCorruptRowsIsRejected() {
     var request = MoveMessages.toProto((KvCommand.Piece) COMMANDS.get(9)).toBuilder();
     request.getRowsBuilder(0).setValue(bytes("w"));
     assertThat(MoveMessages.piece(request.build())).isEmpty();
   }
 
   @Test
-  void sessionRowsComeBackAndHurtOnesAreSeen() {
+  void sessionRowsRoundTripAndCorruptOnesAreRejected() {
     SessionRow row =
         SessionRow.NEW
             .record(5, 7, new Answer(Answer.Kind.WRITTEN, 1L << 60))

@@ -43,7 +43,7 @@ class KvMachineTest {
   }
 
   @Test
-  void bytesThatAreNoCommandAreRefusedAlikeEverywhere() {
+  void malformedCommandIsRefusedDeterministically() {
     KvMachine machine = open(checkpoints);
     ByteString put = KvCommandCodec.encode(put("a", "1").get(0));
     Entry cut = new Entry(1, 1, Entry.Kind.COMMAND, put.substring(0, put.size() - 1));
@@ -78,7 +78,7 @@ class KvMachineTest {
   }
 
   @Test
-  void theChainTellsWhatWasAppliedAndNotHowItWasBatched() {
+  void chainDependsOnEffectsNotOnBatching() {
     KvMachine one = open(checkpoints);
     apply(one, serve(), put("a", "1"), put("b", "2"));
     KvMachine other = open(new MemoryCheckpoints());
@@ -92,7 +92,7 @@ class KvMachineTest {
   }
 
   @Test
-  void theChainGoesOnAfterARestartAsIfThereHadBeenNone() {
+  void chainIsUnaffectedByARestart() {
     KvMachine machine = open(checkpoints);
     apply(machine, serve(), put("a", "1"));
     checkpoint(machine);
@@ -117,7 +117,7 @@ class KvMachineTest {
   }
 
   @Test
-  void listenersHearOfAChangeBeforeItsCommandIsAnswered() {
+  void listenersAreNotifiedBeforeTheCommandIsAnswered() {
     KvMachine machine = open(checkpoints);
     List<String> order = new ArrayList<>();
     machine.listen((shard, before, after) -> order.add(before.phase() + ">" + after.phase()));

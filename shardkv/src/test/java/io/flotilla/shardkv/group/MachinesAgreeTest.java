@@ -97,8 +97,8 @@ class MachinesAgreeTest {
         "g");
   }
 
-  /** Bytes that are a command no more, or another one. */
-  /** Behind version and tag, which say that this release knows the command. */
+  /** Corrupts a command, so that it is malformed or a different command. */
+  /** Version and tag stay intact, so that this release still knows the command. */
   private static ByteString damaged(ByteString command, SplittableRandom random) {
     byte[] bytes = command.toByteArray();
     bytes[2 + random.nextInt(bytes.length - 2)] ^= (byte) (1 << random.nextInt(8));

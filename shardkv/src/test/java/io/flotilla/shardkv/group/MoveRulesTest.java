@@ -44,7 +44,7 @@ class MoveRulesTest {
   }
 
   @Test
-  void aShardOfWhichSomethingIsMissingIsNotServed() {
+  void incompleteShardIsNotServed() {
     target.beginImport(2, 2, 1);
     assertThat(target.activate(2, 2).verdict()).isEqualTo(Verdict.REFUSED);
     assertThat(target.phase()).isEqualTo(Phase.STAGING);
@@ -91,7 +91,7 @@ class MoveRulesTest {
   }
 
   @Test
-  void aRepeatedBeginImportKeepsWhatHasComeIn() {
+  void repeatedBeginImportKeepsImportedRows() {
     source.put(EARLY, 1, 1, "a", "1");
     target.beginImport(2, 2, 1);
     source.beginExport(2, 2, target);
@@ -154,7 +154,7 @@ class MoveRulesTest {
   }
 
   @Test
-  void commandsForAnotherLifeOfTheGroupDoNothing() {
+  void commandsForAnotherIncarnationHaveNoEffect() {
     GroupId before = new GroupId(2, 0);
     KvCommand begin = new KvCommand.BeginExport(new Stamp(2, SHARD, 2, before), 1, 1);
     source.apply(begin);
@@ -164,7 +164,7 @@ class MoveRulesTest {
   }
 
   @Test
-  void aShardThatComesBackHasNothingInCommonWithWhatItLeft() {
+  void returningShardDoesNotSeeItsOldRows() {
     source.put(EARLY, 1, 1, "old", "1");
     source.sendTo(target, 2, 2);
     target.activate(2, 2);

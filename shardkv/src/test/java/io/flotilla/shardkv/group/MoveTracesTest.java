@@ -16,8 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Orders of events that lose or double an operation under rules that look sound. Each test is one
- * trace that a careless wording of the protocol allows, numbered as they were found.
+ * Event orders that would lose or duplicate an operation under plausible but wrong rules. Each test
+ * is one such trace.
  */
 class MoveTracesTest {
   private final TestGroup source = TestGroup.serving(1);
@@ -56,7 +56,7 @@ class MoveTracesTest {
 
   /** V2: expiry between two pieces that two leaders of the source have cut. */
   @Test
-  void v2ExpiryAtAFrozenSourceDoesNotPartThePieces() {
+  void v2ExpiryAtAFrozenSourceDoesNotChangeThePieces() {
     source.put(EARLY, 1, 1, "k", "v");
     target.beginImport(2, 2, 1);
     source.beginExport(2, 2, target);
@@ -69,9 +69,9 @@ class MoveTracesTest {
     assertThat(target.put(EARLY, 1, 1, "k", "v")).isEqualTo(written(1));
   }
 
-  /** V3a: a recorded "no" raises no counter and must travel all the same. */
+  /** V3a: a recorded negative answer raises no counter but must still move. */
   @Test
-  void v3AnAnswerThatSaysNoTravels() {
+  void v3NegativeAnswerMovesWithTheShard() {
     source.delete(EARLY, 1, 1, "k");
     source.sendTo(target, 2, 2);
     target.activate(2, 2);
@@ -82,7 +82,7 @@ class MoveTracesTest {
 
   /** V3: what a session did after the rows were copied is known at the target. */
   @Test
-  void v3SessionsOfTheTimeOfTheCopyTravel() {
+  void v3SessionsWrittenDuringTheCopyMoveWithTheShard() {
     target.beginImport(2, 2, 1);
     source.beginExport(2, 2, target);
     source.append(EARLY, 1, 1, "k", "x");
@@ -98,7 +98,7 @@ class MoveTracesTest {
 
   /** V3b: a session that expires during the copy must not live on at the destination. */
   @Test
-  void v3ASessionThatExpiredWhileExportingIsOverAtTheTarget() {
+  void v3SessionExpiredDuringExportStaysExpiredAtTheTarget() {
     source.put(EARLY, 1, 1, "k", "v");
     target.beginImport(2, 2, 1);
     source.beginExport(2, 2, target);
@@ -152,7 +152,7 @@ class MoveTracesTest {
 
   /** V5: the destination dies and comes back empty under its old name. */
   @Test
-  void v5AnotherLifeOfTheTargetTakesNothingOfTheOld() {
+  void v5NewIncarnationOfTheTargetIgnoresTheOldMove() {
     source.put(EARLY, 1, 1, "k", "v");
     source.sendTo(target, 2, 2);
     assertThat(target.beginImport(2, 2, 1).stamp().group()).isEqualTo(target.id);
@@ -198,13 +198,13 @@ class MoveTracesTest {
 
   /** V9: a group that does not own the shard knows the watermark before the owner does. */
   @Test
-  void v9OnlyTheOwnerSaysThatASessionIsOver() {
+  void v9OnlyTheOwnerReportsAnExpiredSession() {
     target.expireBefore(2);
     assertThat(target.put(EARLY, 1, 1, "k", "v")).isInstanceOf(KvResult.WrongOwner.class);
     assertThat(source.put(EARLY, 1, 1, "k", "v")).isEqualTo(written(1));
   }
 
-  /** V10: the words of the controller arrive in the wrong order. */
+  /** V10: the controller's commands arrive out of order. */
   @Test
   void v10ALateExpiryDoesNotLowerTheWatermark() {
     source.expireBefore(2);

@@ -6,7 +6,7 @@ import io.flotilla.shardkv.store.PageQuery;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What was heard of pages that a machine was asked for. */
+/** Collects the pages that a machine returns. */
 final class Pages implements ShardReads.PageListener {
   final List<ScanPage> found = new ArrayList<>();
   int lost;

@@ -64,7 +64,7 @@ class PieceRulesTest {
   }
 
   @Test
-  void piecesOfAnotherCutFitFromTheCursorOn() {
+  void piecesOfAnotherSizeResumeFromTheCursor() {
     target.receive(source.pieces(1).get(2));
     target.receive(source.pieces(1).get(0));
     ByteString cursor = target.receive(source.pieces(1).get(1)).cursor();
@@ -73,7 +73,7 @@ class PieceRulesTest {
   }
 
   @Test
-  void countsThatDifferLeaveOnlyAnAbort() {
+  void countMismatchForcesAnAbort() {
     KvCommand.Piece whole = piece(ByteString.EMPTY, MoveSizes.DEFAULT.pieceBytes());
     KvCommand.Piece short1 =
         new KvCommand.Piece(
@@ -132,7 +132,7 @@ class PieceRulesTest {
   }
 
   @Test
-  void onlyAShardOnItsWayOutIsCut() {
+  void onlyALeavingShardYieldsPieces() {
     assertThat(target.pieces(1)).isEmpty();
     source.end(2, 3);
     assertThat(source.pieces(1)).isEmpty();

@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.Timeout;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** A loop without time that runs what was given to it when told to. */
+/** A loop without a clock that runs its tasks on demand. */
 final class QueueLoop implements EventLoop {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 

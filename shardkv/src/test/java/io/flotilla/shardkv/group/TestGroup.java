@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules of one group over rows in a map, with short words for the commands of shard 7. */
+/** The rules of one group over rows in a map, with shortcuts for the commands of shard 7. */
 final class TestGroup {
   static final int SHARD = 7;
 
@@ -189,7 +189,7 @@ final class TestGroup {
     }
   }
 
-  /** Brings {@code target} to where this group is now. */
+  /** Copies the shard's current state to {@code target}. */
   void copyTo(TestGroup target) {
     pieces(MoveSizes.DEFAULT.pieceBytes(), target.state().transit().cursor())
         .forEach(target::receive);

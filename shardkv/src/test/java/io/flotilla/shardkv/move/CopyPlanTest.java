@@ -45,7 +45,7 @@ class CopyPlanTest {
   }
 
   @Test
-  void changesThatFillManyPiecesAreSentBefore() throws Exception {
+  void largeChangeBacklogIsSentBeforeTheFreeze() throws Exception {
     byte[] before = caughtUp();
     for (int key = 0; key < 5; key++) {
       writeLarge("key" + key);
@@ -66,7 +66,7 @@ class CopyPlanTest {
   }
 
   @Test
-  void aPauseThatWouldBeLongIsWaitedForButNotForEver() throws Exception {
+  void longExpectedPauseDelaysTheFreezeButNotForever() throws Exception {
     assertThat(next(caughtUp(), 12 * MILLI, 0)).isEqualTo(Next.FREEZE);
     assertThat(next(caughtUp(), 13 * MILLI, 0)).isEqualTo(Next.WAIT);
     assertThat(next(caughtUp(), 13 * MILLI, 8)).isEqualTo(Next.FREEZE);
@@ -76,7 +76,7 @@ class CopyPlanTest {
   }
 
   @Test
-  void forgettingIsWorthAnEntryOnceThereIsMuchToForget() throws Exception {
+  void changeLogIsTrimmedOnlyWhenLargeEnough() throws Exception {
     write(1, "v");
     PieceCursor heard = new PieceCursor(Stage.CHANGES, ByteString.EMPTY, 2);
     assertThat(CopyPlan.trim(state(), heard, SIZES)).isEmpty();
@@ -87,7 +87,7 @@ class CopyPlanTest {
   }
 
   @Test
-  void whileClientsAskPiecesAreSmallAndFarApart() {
+  void piecesAreSmallAndSpacedUnderClientLoad() {
     assertThat(stride(ByteString.EMPTY, MILLI, true)).isEqualTo(new Stride(16, 12 * MILLI));
   }
 
@@ -108,12 +108,12 @@ class CopyPlanTest {
   }
 
   @Test
-  void aClusterThatNobodyUsesCopiesWithoutRests() {
+  void idleClusterCopiesWithoutDelays() {
     assertThat(stride(ByteString.EMPTY, MILLI, false)).isEqualTo(WITHOUT_RESTS);
   }
 
   @Test // else the move would never end, or have to begin anew
-  void aCopyThatWritesMayOutrunDoesNotRest() throws Exception {
+  void copyThatWritesMayOutrunIsNotDelayed() throws Exception {
     ByteString copied = ByteString.copyFrom(caughtUp());
     assertThat(stride(copied, MILLI, true)).isEqualTo(WITHOUT_RESTS);
     write(1, "v");
@@ -123,7 +123,7 @@ class CopyPlanTest {
   }
 
   @Test // its clients wait
-  void aFrozenShardIsSentWithoutRests() {
+  void frozenShardIsSentWithoutDelays() {
     group.apply(new KvCommand.Freeze(group.stamp(2, SHARD, 2)));
     assertThat(stride(ByteString.EMPTY, MILLI, true)).isEqualTo(WITHOUT_RESTS);
   }
@@ -151,7 +151,7 @@ class CopyPlanTest {
     return group.machine().reads().piece(SHARD, from, SIZES.pieceBytes()).orElseThrow();
   }
 
-  /** One that fills a piece. */
+  /** Writes a value that fills a piece. */
   private void writeLarge(String key) {
     Change put = new Change.Put(ByteString.copyFromUtf8("v".repeat(60)));
     group.apply(new KvCommand.Mutate(SHARD, OpId.NONE, ByteString.copyFromUtf8(key), put));

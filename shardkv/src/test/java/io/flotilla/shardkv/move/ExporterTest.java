@@ -38,15 +38,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The source's side of a move: one chain a shard, however often it is woken. */
+/** The source's side of a move: one export per shard, however often it is woken. */
 class ExporterTest {
   private static final int SHARD = 1;
   private static final int OTHER = 0;
   private static final long SECOND = 1_000_000_000L;
 
-  /**
-   * Two values of this do not fit one piece; as {@link #put} has it, their keys have one letter.
-   */
+  /** Two values of this size do not fit one piece; {@link #put} gives them one-letter keys. */
   private static final int LARGE = (192 << 10) + 1;
 
   private record Asked(PieceRequest piece, RpcReply reply) {}
@@ -82,7 +80,7 @@ class ExporterTest {
   }
 
   @Test
-  void aShardGoesOverAndNothingIsAskedAfterItsRelease() {
+  void shardIsCopiedAndNothingIsSentAfterItsRelease() {
     destination.apply(new KvCommand.BeginImport(List.of(destination.stamp(2, SHARD, 2)), 1));
     exporter.wake(1, SHARD);
     for (int i = 0; i < 4; i++) {
@@ -104,7 +102,7 @@ class ExporterTest {
   }
 
   @Test
-  void wakingAgainAndAgainDrivesOneChain() {
+  void repeatedWakesDriveOneExport() {
     for (int i = 0; i < 5; i++) {
       exporter.wake(1, SHARD);
     }
@@ -133,7 +131,7 @@ class ExporterTest {
   }
 
   @Test
-  void whoeverWaitsLongAsksLessAndLess() {
+  void retriesBackOff() {
     exporter.wake(1, SHARD);
     int questions = 0;
     for (int i = 0; i < 100; i++) {
@@ -146,7 +144,7 @@ class ExporterTest {
   }
 
   @Test // its replicas may have gone to nodes that the map here does not name yet
-  void aDestinationThatNobodyLeadsMakesTheMapLookOld() {
+  void leaderlessDestinationTriggersAMapRefresh() {
     exporter.wake(1, SHARD);
     assertThat(oldMaps).isZero();
     refuse();
@@ -155,7 +153,7 @@ class ExporterTest {
   }
 
   @Test
-  void anAnswerAboutTheMoveBeforeIsNoAnswerAboutThisOne() {
+  void responseForAnEarlierMoveIsIgnored() {
     destination.apply(new KvCommand.BeginImport(List.of(destination.stamp(2, SHARD, 2)), 1));
     exporter.wake(1, SHARD);
     Asked first = asked.remove();
@@ -187,7 +185,7 @@ class ExporterTest {
   }
 
   @Test
-  void whileClientsAskTheNextPieceComesLater() {
+  void clientLoadDelaysTheNextPiece() {
     sendFirstPiece();
     askAsClient();
     answerAfter(SECOND / 500);
@@ -197,7 +195,7 @@ class ExporterTest {
   }
 
   @Test
-  void aClusterThatNobodyUsesCopiesWithoutRests() {
+  void idleClusterCopiesWithoutDelays() {
     sendFirstPiece();
     answerAfter(SECOND / 500);
     assertThat(asked.remove().piece().getRowsCount()).isPositive();
@@ -239,7 +237,7 @@ class ExporterTest {
       answerOne();
       source.commit();
     }
-    asked.remove(); // The destination takes its time with what is left.
+    asked.remove(); // The destination is slow to take the rest.
     serve(OTHER);
     source.apply(new KvCommand.BeginExport(source.stamp(3, OTHER, 2), 2, 1));
     exporter.wake(1, OTHER);
@@ -269,7 +267,7 @@ class ExporterTest {
   }
 
   @Test
-  void aShardWhoseChangesWereTooManyIsReportedAgainAndAgain() {
+  void changeLogOverflowIsReportedRepeatedly() {
     while (!source.machine().shard(SHARD).transit().isStuck()) {
       put("v".repeat(4_000));
     }
@@ -281,7 +279,7 @@ class ExporterTest {
   }
 
   @Test
-  void lostLeadershipEndsTheChainAndItsReturnBeginsAnother() {
+  void exportStopsAndResumesWithLeadership() {
     exporter.wake(1, SHARD);
     source.isLeader = false;
     refuse();
@@ -340,7 +338,7 @@ class ExporterTest {
     return new ShardMap(1, Collections.nCopies(2, new ShardEntry(1, 1, 1)), groups);
   }
 
-  /** Remembers what is asked until the test answers. */
+  /** Holds requests until the test answers them. */
   private final class Questions implements Rpc {
     @Override
     public void ask(

@@ -31,13 +31,13 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands of moves on their way into the log of the group they are meant for. */
+/** How move commands reach the log of their group. */
 class MoveServiceTest {
   private static final int SHARD = 3;
   private static final String ADDRESS = "node:1";
   private static final String CONTROLLER = "controller:1";
 
-  /** Holds the controller as well, and is the first to be told. */
+  /** The controller node that is tried first. */
   private static final String DEAD = "dead:1";
 
   private final Simulation simulation = new Simulation(13);
@@ -93,7 +93,7 @@ class MoveServiceTest {
     assertThat(reports).hasSize(1);
   }
 
-  /** A call for each of a new cluster's shards was more than a connection takes. */
+  /** One call per shard of a new cluster would overload a connection. */
   @Test
   void arrivalsAreReportedTogether() {
     List<Stamp> stamps = new ArrayList<>();
@@ -107,14 +107,14 @@ class MoveServiceTest {
   }
 
   @Test
-  void aCommandForAnotherLifeOfTheGroupIsNotProposed() {
+  void commandForAnotherIncarnationIsNotProposed() {
     ask(begin(2).build().toByteString());
     assertThat(answers.get(0).getNotLeader().getLeader()).isZero();
     assertThat(group.proposals).isZero();
   }
 
   @Test
-  void aCommandTheLogHasNoRoomForMustBeAskedAgain() {
+  void commandIsRefusedIfTheLogStaysFull() {
     group.isBusy = true;
     ask(begin(1).build().toByteString());
     simulation.runFor(2_000_000_000L);
@@ -122,7 +122,7 @@ class MoveServiceTest {
   }
 
   @Test
-  void aCommandTakesRoomThatIsFreeOnlyForAMoment() {
+  void commandUsesLogCapacityThatIsFreeOnlyBriefly() {
     group.isBusy = true;
     ask(begin(1).build().toByteString());
 
@@ -136,7 +136,7 @@ class MoveServiceTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefusedUnproposed() {
+  void invalidRequestIsRefusedWithoutAProposal() {
     ask(ByteString.EMPTY);
     ask(ByteString.copyFromUtf8("\u0007 not a message"));
     GroupCommandRequest.Builder beyond = begin(1);
@@ -163,7 +163,7 @@ class MoveServiceTest {
   }
 
   @Test // or the move would be under way until that node is back
-  void aMoveThatOnlyAnAbortCanEndIsReportedThoughAControllerIsAway() {
+  void stuckMoveIsReportedWhileOneControllerIsDown() {
     SoloGroup busy = new SoloGroup(2, loop, new MoveSizes(64, 64));
     Operations its = new Operations(loop);
     its.opened(busy.open());
@@ -184,7 +184,7 @@ class MoveServiceTest {
   }
 
   @Test
-  void theAnswerToAReleaseNamesThePause() {
+  void releaseResponseReportsThePause() {
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, SHARD, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, SHARD, 1))));
     group.apply(new KvCommand.BeginExport(group.stamp(2, SHARD, 2), 2, 1));

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One born node in a simulation, whose roles the test plays. */
+/** One initialized node in a simulation, whose roles the test plays. */
 final class BareNode {
   static final long SECOND = 1_000_000_000L;
 
@@ -94,7 +94,7 @@ final class BareNode {
     Rpc rpc = simulation.network().rpc(simulation.node("operator"));
     ask(rpc, "Hello", ByteString.EMPTY, hello -> ask(rpc, "Init", init(hello), done -> {}));
     assertThat(simulation.runUntil(() -> access.isPresent(), SECOND)).isTrue();
-    simulation.runFor(SECOND / 100); // The writes of the start must not meet the test's faults.
+    simulation.runFor(SECOND / 100); // Startup writes must finish before the test injects faults.
   }
 
   private static ByteString init(ByteString answer) {

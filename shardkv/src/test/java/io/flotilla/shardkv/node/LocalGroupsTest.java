@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Replicas follow the map through crashes, failures and changes of mind. */
+/** Replicas follow the map through crashes, failures and reversed changes. */
 class LocalGroupsTest {
   private static final GroupId FIRST = new GroupId(1, 1);
   private static final GroupId SECOND_LIFE = new GroupId(1, 2);
@@ -51,7 +51,7 @@ class LocalGroupsTest {
   }
 
   @Test
-  void aGroupKeepsWhatItHasWhateverItsNumber() {
+  void groupWithTheHighestGidKeepsItsDataAcrossARestart() {
     GroupId highest = new GroupId(Integer.MAX_VALUE, 1);
     map(highest);
     LogPosition last = node.access().host().status(highest).orElseThrow().last();
@@ -77,7 +77,7 @@ class LocalGroupsTest {
   }
 
   @Test
-  void theNextLifeOfAGroupReplacesTheOneBefore() {
+  void newIncarnationReplacesTheOldOne() {
     map(FIRST);
     map(SECOND_LIFE);
     assertThat(hosted()).containsExactly(SECOND_LIFE);
@@ -106,7 +106,7 @@ class LocalGroupsTest {
   }
 
   @Test
-  void aGroupWantedAgainWhileItsFilesGoIsOpenedAgain() {
+  void groupReassignedDuringItsRemovalIsReopened() {
     map(FIRST);
     node.access()
         .seams()
@@ -180,7 +180,7 @@ class LocalGroupsTest {
   }
 
   @Test
-  void aGroupWhoseMembersCannotBeReadWaitsForTheMapAndHoldsNobodyUp() {
+  void groupWithUnreadableMembersWaitsForTheMapWithoutBlockingOthers() {
     map(FIRST, OTHER);
     write();
     long term = node.access().host().status(FIRST).orElseThrow().term();
@@ -195,7 +195,7 @@ class LocalGroupsTest {
         .isGreaterThan(term);
   }
 
-  /** Fills the log of the first group until a checkpoint lets its beginning go. */
+  /** Fills the log of the first group until it is compacted. */
   private void write() {
     ByteString command = KvCommandCodec.encode(new KvCommand.ExpireBefore(1));
     for (int round = 0; round < 2; round++) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a node has acted upon it still knows in its next life. */
+/** A map that a node has acted on survives a restart. */
 class MapMemoryTest {
   private static final List<ShardEntry> SHARDS = ShardMap.empty(2).shards();
 
@@ -55,7 +55,7 @@ class MapMemoryTest {
     assertThat(recalled).contains(2L);
   }
 
-  @Test // to write it would hold up the log, and with it the shard that has just moved
+  @Test // writing it would stall the log, and with it the shard that has just moved
   void aMapWithTheSameGroupsIsFollowedWithoutTheDisk() {
     remember(1);
     node.process().disk().fail(IoKind.WRITE, 1);
@@ -65,7 +65,7 @@ class MapMemoryTest {
   }
 
   @Test
-  void whatWasFollowedIsKnownAfterAPowerLossHoweverTheDiskFailsAtFirst() {
+  void followedMapSurvivesAPowerLossAndAFailedRead() {
     remember(7);
     node.powerLossAndRestart();
     node.process().disk().fail(IoKind.READ, 1);

@@ -42,7 +42,7 @@ class SessionIssuerTest {
   }
 
   @Test
-  void aBlockIsReplacedBeforeItRunsOutSoThatTheControllerMayGo() {
+  void blockIsRenewedEarlyToSurviveAControllerOutage() {
     simulation.runFor(HOUR / 4 + 10 * BareNode.SECOND);
     isControllerGone = true;
     simulation.runFor(HOUR / 2 - 60 * BareNode.SECOND);
@@ -52,7 +52,7 @@ class SessionIssuerTest {
   }
 
   @Test
-  void nothingIsIssuedFromABlockHalfOfWhoseLifeIsOver() {
+  void noSessionIsIssuedAfterHalfOfABlocksLifetime() {
     simulation.runFor(BareNode.SECOND);
     isControllerGone = true;
     simulation.runFor(HOUR / 2 + BareNode.SECOND);

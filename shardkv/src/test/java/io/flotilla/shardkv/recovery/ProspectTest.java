@@ -15,7 +15,7 @@ final class ProspectTest {
   private final TreeMap<Integer, Function<List<Integer>, ReplicaState>> heard = new TreeMap<>();
 
   @Test
-  void aGroupWithAMajorityNeedsNobody() {
+  void groupWithAMajorityNeedsNoRecovery() {
     heard(1, 1, 3, 7, false);
     heard(2, 1, 3, 9, true);
     assertThat(prospect(3).hasMajority()).isTrue();
@@ -41,13 +41,13 @@ final class ProspectTest {
   }
 
   @Test
-  void aReplicaOfAnotherLifeIsNone() {
+  void replicaOfAnotherIncarnationIsIgnored() {
     heard(1, 2, 3, 7, false);
     assertThat(prospect(3).on(1)).isEmpty();
     assertThat(prospect(3).text()).startsWith("no replica can be reached");
   }
 
-  @Test // node 4 is on its way to take the place of 3, and in the map already
+  @Test // node 4 is replacing node 3 and is already in the map
   void aReplicaThatIsStillBeingFilledCountsForNothing() {
     heard(1, 1, 3, 7, false);
     heard(4, 1, 3, 5, false);
@@ -59,7 +59,7 @@ final class ProspectTest {
   }
 
   @Test
-  void anEmptyReplicaIsNoneToGoOnFrom() {
+  void emptyReplicaIsNoRecoverySource() {
     heard(1, 1, 0, 0, false);
     assertThat(prospect(3, 0).text()).startsWith("no replica can be reached");
   }
@@ -76,7 +76,7 @@ final class ProspectTest {
     return prospect(voters, voters);
   }
 
-  /** What can be expected if the first of so many members vote. */
+  /** The prospect of a group whose first {@code voters} members vote. */
   private Prospect prospect(int members, int voters) {
     List<NodeAddress> nodes =
         IntStream.rangeClosed(1, members)

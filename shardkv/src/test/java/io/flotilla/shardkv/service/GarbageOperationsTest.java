@@ -50,7 +50,7 @@ class GarbageOperationsTest {
   private final List<Outcome> outcomes = new ArrayList<>();
 
   @Test
-  void noNumbersStopANode() {
+  void arbitraryFieldValuesNeverStopANode() {
     operations.opened(group.open());
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));

@@ -38,7 +38,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What comes in by either door of a node, over the wire. */
+/** Unary and batched calls to a node, over the wire. */
 class KvServiceTest {
   private static final String ADDRESS = "node:1";
   private static final long SECOND = 1_000_000_000L;
@@ -69,7 +69,7 @@ class KvServiceTest {
   }
 
   @Test
-  void aVersionNoCounterCanReachIsRefusedAtBothDoors() {
+  void outOfRangeVersionIsRefusedInUnaryAndBatchCalls() {
     PutIfVersionRequest request =
         PutIfVersionRequest.newBuilder().setKey(bytes("key")).setVersion(-1).build();
     ask("PutIfVersion", request);
@@ -84,7 +84,7 @@ class KvServiceTest {
   }
 
   @Test
-  void readsOfMoreThanIsKeptForAClientAreRefusedAndItsStreamLives() {
+  void readsBeyondTheBufferLimitAreRefusedAndTheStreamSurvives() {
     ByteString key = bytes("key");
     ByteString large = ByteString.copyFrom(new byte[1 << 20]);
     group.apply(new KvCommand.Mutate(0, OpId.NONE, key, new Change.Put(large)));
@@ -104,7 +104,7 @@ class KvServiceTest {
   }
 
   @Test
-  void aScanNoClientMayAskForIsRefusedAtBothDoors() {
+  void invalidScanIsRefusedInUnaryAndBatchCalls() {
     ScanRequest request = ScanRequest.newBuilder().setLimit(-1).build();
     ask("Scan", request);
     send(operation().setScan(request));
@@ -141,7 +141,7 @@ class KvServiceTest {
     assertThat(outcomes).extracting(Outcome::hasScan).containsExactly(false, true);
   }
 
-  @Test // whose leader is asked only for an index
+  @Test // the leader is asked only for a read index
   void aPlainReadIsAnsweredByTheFollowerItReaches() {
     ByteString key = bytes("key");
     group.apply(new KvCommand.Mutate(0, OpId.NONE, key, new Change.Put(bytes("a"))));
@@ -170,8 +170,8 @@ class KvServiceTest {
     assertThat(failures).extracting(RpcFailure::code).containsExactly(RpcFailure.Code.UNAVAILABLE);
   }
 
-  @Test // each of those who asked it hears so in its own time
-  void aDeadLeaderDoesNotTakeTheTurnOfTheNextOneWithIt() {
+  @Test // the calls to the dead leader fail one by one
+  void lateFailuresOfADeadLeaderDoNotEvictItsSuccessor() {
     elsewhere(11, Optional.empty());
     elsewhere(12, Optional.of(Answers.got(Optional.empty())));
     elsewhere(13, Optional.of(Refusals.notLeader(12)));
@@ -216,7 +216,7 @@ class KvServiceTest {
     return new NodeAddress(id, id, "node" + id + ":1", "node" + id + ":2");
   }
 
-  /** Another node of the cluster, which says {@code outcome} to whatever is passed on to it. */
+  /** Another node, which answers every forwarded call with {@code outcome}. */
   private void elsewhere(int id, Optional<Outcome> outcome) {
     simulation
         .network()

@@ -66,7 +66,7 @@ class OperationsTest {
   }
 
   @Test
-  void whatClientsAskForIsCountedForItsShardAndScansForNone() {
+  void operationsAreCountedPerShardExceptScans() {
     map(1, 1);
     execute(put("a"));
     execute(get());
@@ -75,8 +75,8 @@ class OperationsTest {
     assertThat(operations.traffic().operations(1 - shard)).isZero();
   }
 
-  @Test // the process may have stood still while the key was looked up
-  void aLeaseIsLookedAtAgainAfterTheReadIsEvaluated() {
+  @Test // the process may have paused during the lookup
+  void leaseIsRecheckedAfterTheRead() {
     map(1, 1);
     group.leases.addAll(List.of(true, false));
     execute(get());
@@ -97,8 +97,8 @@ class OperationsTest {
     assertThat(found).containsExactly(Optional.empty());
   }
 
-  @Test // it asks nobody and waits for nothing, not even for a move
-  void aStaleReadIsAnsweredByWhoeverServesTheShard() {
+  @Test // it contacts no other replica and does not wait for a move
+  void staleReadIsAnsweredByAnyReplicaServingTheShard() {
     map(1, 1);
     execute(put("a"));
     group.commit();
@@ -140,7 +140,7 @@ class OperationsTest {
   }
 
   @Test
-  void aReadIsJudgedAgainInTheStepInWhichItIsAnswered() {
+  void ownershipIsRecheckedWhenAReadIsAnswered() {
     map(1, 1);
     execute(get());
     freeze();
@@ -194,7 +194,7 @@ class OperationsTest {
   }
 
   @Test
-  void whoLosesLeadershipKeepsNobodyWaiting() {
+  void losingLeadershipRefusesParkedCalls() {
     map(1, 1);
     freeze();
     execute(put("a"));
@@ -245,7 +245,7 @@ class OperationsTest {
   }
 
   @Test
-  void noRemainingTimeIsTooLongOrTooShortToCountWith() {
+  void extremeRemainingTimesAreClamped() {
     long hour = 3_600_000_000_000L;
     assertThat(Intake.deadline(5, 7)).isEqualTo(12);
     assertThat(Intake.deadline(5, Long.MIN_VALUE)).isEqualTo(5);

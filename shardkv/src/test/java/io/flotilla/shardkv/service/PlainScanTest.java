@@ -69,8 +69,8 @@ class PlainScanTest {
     operations.mapChanged(map);
   }
 
-  @Test // though each group may send as much as fits one
-  void aPageFitsAMessageAndTheNextGoesOnBehindIt() {
+  @Test // although each group alone may send a full page
+  void mergedPageFitsAMessageAndTheNextPageContinues() {
     ByteString large = ByteString.copyFrom(new byte[1 << 20]);
     for (int i = 0; i < 3 * GROUPS; i++) {
       ByteString key = ByteString.copyFromUtf8("key %02d".formatted(i));

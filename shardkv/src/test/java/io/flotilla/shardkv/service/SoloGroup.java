@@ -25,7 +25,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A group of one replica whose consensus the test plays: what is proposed waits to be applied. */
+/**
+ * A single-replica group whose consensus the test controls: proposals wait until it commits them.
+ */
 public final class SoloGroup implements RaftGroup<KvResult> {
   private record Proposal(ByteString command, ProposeCallback<KvResult> callback) {}
 
@@ -38,7 +40,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   public boolean isBusy;
   public int proposals;
 
-  /** Answers to the next questions for a lease; then there is none. */
+  /** The results of the next lease checks; after them there is no lease. */
   public final ArrayDeque<Boolean> leases = new ArrayDeque<>();
 
   public SoloGroup(int gid, EventLoop loop) {
@@ -62,7 +64,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
     return new Stamp(move, shard, epoch, id);
   }
 
-  /** Applies a command that somebody else proposed. */
+  /** Applies a command as if another leader had proposed it. */
   public KvResult apply(KvCommand command) {
     return apply(KvCommandCodec.encode(command));
   }
@@ -81,7 +83,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
     answerReads(new ReadResult.Ready(new LogPosition(1, index)));
   }
 
-  /** Tells all waiting reads the same. */
+  /** Completes all waiting reads with {@code result}. */
   public void answerReads(ReadResult result) {
     List<ReadCallback> waiting = List.copyOf(reads);
     reads.clear();

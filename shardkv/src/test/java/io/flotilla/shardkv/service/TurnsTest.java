@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How many go on at a time, and in which order. */
+/** How many tasks run at a time, and in which order. */
 final class TurnsTest {
   private final Simulation simulation = new Simulation(1);
   private final SimEventLoop loop = simulation.node("node").loop("main");

@@ -12,7 +12,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Writes to a shard on its way out, slowed down before there are too many. */
+/** Writes to an exporting shard are delayed before its change log overflows. */
 class WriteBrakeTest {
   private static final int SHARD = 1;
   private static final MoveSizes SIZES = new MoveSizes(1 << 10, 10 * (48 + 1));
@@ -22,7 +22,7 @@ class WriteBrakeTest {
   private final SoloGroup group = new SoloGroup(1, loop, SIZES);
 
   @Test
-  void onlyAShardOnItsWayOutIsSlowedDownAndMoreTheLessRoomThereIs() {
+  void onlyExportingShardsAreDelayedAndMoreAsTheChangeLogFills() {
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, SHARD, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, SHARD, 1))));
     write(20);

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 final class CheckpointCrashTest {
   private static final int SEEDS_MIN = 4;
 
-  /** With those of the log they are ten thousand. */
+  /** Together with the log's tests, this makes ten thousand. */
   private static final long POWER_LOSSES = 2_000;
 
   @Test
-  void theLifeThatIsInterruptedHasMergesInIt() throws Exception {
+  void interruptedScriptIncludesMerges() throws Exception {
     StoreWorld world = new StoreWorld(1);
     new ScriptedLife(world).run();
     assertThat(world.simulation.meter().counted("flotilla_store_checkpoint_seconds")).isEqualTo(5);
@@ -38,7 +38,7 @@ final class CheckpointCrashTest {
     }
   }
 
-  /** Whether there were that many changes to be interrupted at. */
+  /** Returns false if the script ends before that change. */
   private static boolean crashAt(long change, boolean powerLoss, long seed) throws Exception {
     StoreWorld world = new StoreWorld(seed * 1_000_003 + change);
     ScriptedLife life = new ScriptedLife(world);

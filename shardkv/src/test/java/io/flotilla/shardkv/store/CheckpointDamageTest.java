@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.mapdb.SortedTableMap;
 
-/** Bytes that are not what was written are reported and never served. */
+/** Corrupt bytes are reported and never served. */
 final class CheckpointDamageTest {
   private static final int FLIPS = 10_000;
   private static final int ROTS = 2_000;
@@ -101,7 +101,7 @@ final class CheckpointDamageTest {
   }
 
   @Test
-  void whatWasPromisedBeforeStaysLostWhenDamageComesAgain() throws Exception {
+  void lostMarkSurvivesRepeatedDamage() throws Exception {
     ScriptedLife.open(world, ScriptedLife.PATH);
     SortedFileStore.discard(world.disk(), ScriptedLife.PATH, new LogPosition(4, 70));
     SortedFileStore.discard(world.disk(), ScriptedLife.PATH, new LogPosition(5, 3));
@@ -142,9 +142,9 @@ final class CheckpointDamageTest {
             StoreDamage.class, damage -> assertThat(damage.file()).isEqualTo(file));
   }
 
-  /** Rot that comes after the file was read at open must be caught row by row. */
+  /** Corruption after the check at open must be caught row by row. */
   @Test
-  void noRowOfATableThatRotsWhileOpenIsEverWrong() throws Exception {
+  void tableCorruptedWhileOpenNeverReturnsAWrongRow() throws Exception {
     SortedFileStore store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "s");
     Namespace namespace = new Namespace(1, 1);
     TreeMap<RowKey, Row> expected = new TreeMap<>();
@@ -197,9 +197,9 @@ final class CheckpointDamageTest {
     assertThat(damaged).isGreaterThan(ROTS / 10);
   }
 
-  /** A store that nobody reads. */
+  /** No client reads the store. */
   @Test
-  void rotIsFoundWhileTheStoreIsOpen() throws Exception {
+  void corruptionIsFoundWhileTheStoreIsOpen() throws Exception {
     ScriptedLife life = new ScriptedLife(world);
     life.run();
     for (String file : life.files()) {

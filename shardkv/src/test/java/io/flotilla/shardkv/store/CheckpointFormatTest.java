@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /**
- * Files of today are those of docs/formats/checkpoint.md. After a change that is meant, raise the
- * version and write them anew: {@code -Dflotilla.checkpoint.rewrite=true}.
+ * The files match docs/formats/checkpoint.md. After an intended change, raise the version and
+ * rewrite them: {@code -Dflotilla.checkpoint.rewrite=true}.
  */
 final class CheckpointFormatTest {
   private static final Path GOLDEN =
@@ -53,7 +53,7 @@ final class CheckpointFormatTest {
   }
 
   @Test
-  void whatIsWrittenIsWhatIsDocumented() throws Exception {
+  void writtenFilesMatchTheGoldenFiles() throws Exception {
     write();
     if (Boolean.getBoolean("flotilla.checkpoint.rewrite")) {
       rewrite();
@@ -64,7 +64,7 @@ final class CheckpointFormatTest {
   }
 
   @Test
-  void whatWasWrittenByThisVersionIsRead() throws Exception {
+  void goldenFilesAreReadable() throws Exception {
     restoreGolden();
     SortedFileStore store = open();
     assertThat(store.recovered()).isEqualTo(StoreWorld.header(2));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What checkpoints take from the disk, and that they give it back. */
+/** The disk space that checkpoints use and free. */
 final class CheckpointSpaceTest {
   private static final Namespace ONE = new Namespace(1, 1);
   private static final Namespace TWO = new Namespace(2, 1);
@@ -76,7 +76,7 @@ final class CheckpointSpaceTest {
   }
 
   @Test // a group whose shards have moved away may never write again
-  void aStoreOfWhichMuchIsGoneWantsACheckpoint() throws Exception {
+  void storeWithMuchDroppedDataWantsACheckpoint() throws Exception {
     fill(ONE);
     fill(TWO);
     world.checkpoint(store, 1, "");
@@ -166,7 +166,7 @@ final class CheckpointSpaceTest {
   }
 
   @Test
-  void aDiskThatFailsEveryCommitIsNotFilledByWhatTheyLeaveBehind() throws Exception {
+  void repeatedFailedCommitsDoNotFillTheDisk() throws Exception {
     fill(ONE);
     world.checkpoint(store, 1, "");
     long one = world.disk().used();

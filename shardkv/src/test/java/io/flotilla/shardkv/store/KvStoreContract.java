@@ -75,7 +75,7 @@ abstract class KvStoreContract {
   }
 
   @Test
-  void whatIsPutIsReadAndWhatIsRemovedIsNot() throws Exception {
+  void putRowsAreReadAndRemovedRowsAreNot() throws Exception {
     put(ONE, "a", "1");
     put(ONE, "a", "2");
     put(ONE, "b", "3");
@@ -129,7 +129,7 @@ abstract class KvStoreContract {
   }
 
   @Test
-  void whatAScanHandedOutStaysWhateverComesAfter() throws Exception {
+  void scannedRowsAreUnaffectedByLaterChanges() throws Exception {
     TreeMap<RowKey, Row> model = new TreeMap<>();
     for (int i = 0; i < 1_000; i++) {
       Row row = Row.of(bytes("value" + i).concat(ByteString.copyFrom(new byte[500])), i);
@@ -246,7 +246,7 @@ abstract class KvStoreContract {
   }
 
   @Test
-  void aCheckpointIsWhatTheNextLifeOpens() throws Exception {
+  void reopenedStoreStartsFromItsCheckpoint() throws Exception {
     put(ONE, "a", "1");
     world.checkpoint(store, 41, "meta");
     put(ONE, "a", "lost with the process");
@@ -354,7 +354,7 @@ abstract class KvStoreContract {
     assertThat(get(ONE, "a")).isEqualTo("4");
   }
 
-  /** Its files must outlast what is written, merged and let go of meanwhile. */
+  /** Its files must survive concurrent checkpoints, merges and releases. */
   @Test
   void aPinnedSnapshotIsReadWhileOthersAreWritten() throws Exception {
     for (int i = 0; i < 2_000; i++) {
@@ -440,7 +440,7 @@ abstract class KvStoreContract {
     assertThat(rows(other)).hasSize(1).containsValue(Row.of(bytes("restored"), 7));
   }
 
-  /** Whether it is in memory or not, and what it was when asked, whatever happens meanwhile. */
+  /** A read returns the row as of the call, from memory or from files. */
   @Test
   void aReadDoesNotWaitForFiles() throws Exception {
     put(ONE, "a", "1");

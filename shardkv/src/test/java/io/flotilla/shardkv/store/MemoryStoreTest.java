@@ -2,7 +2,7 @@ package io.flotilla.shardkv.store;
 
 import java.util.TreeMap;
 
-/** The store that lasts as long as the test. */
+/** The in-memory store. */
 final class MemoryStoreTest extends KvStoreContract {
   private final TreeMap<String, MemoryCheckpoints> checkpoints = new TreeMap<>();
 

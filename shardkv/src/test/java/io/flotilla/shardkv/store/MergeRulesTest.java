@@ -25,7 +25,7 @@ final class MergeRulesTest {
   }
 
   @Test
-  void aCheckpointTakesInAFewTimesWhatItWritesAnyway() {
+  void checkpointAbsorbsLayersOfAFewTimesItsSize() {
     List<LayerEntry> layers = List.of(layer(2), layer(10), layer(1_000));
     assertThat(MergeRules.absorbed(layers, MEGA / 10, 0)).isZero();
     assertThat(MergeRules.absorbed(layers, MEGA, 0)).isEqualTo(1);
@@ -43,7 +43,7 @@ final class MergeRulesTest {
   }
 
   @Test
-  void thoseOverTheOldestAreMergedWhenTheirPlacesRunOut() {
+  void deltasAreMergedNearTheirLimit() {
     assertThat(MergeRules.due(List.of(layer(1), layer(5), layer(5), layer(100)))).isEqualTo(3);
   }
 
@@ -63,7 +63,7 @@ final class MergeRulesTest {
    * A merge may take as long as any number of checkpoints, and none writes much more than it must.
    */
   @Test
-  void thereAreNeverMoreThanFourOverTheOldest() {
+  void thereAreNeverMoreThanFourDeltas() {
     SplittableRandom random = new SplittableRandom(1);
     List<LayerEntry> layers = new ArrayList<>();
     int merging = 0;
@@ -83,7 +83,7 @@ final class MergeRulesTest {
     }
   }
 
-  /** One layer, never larger than all rows there are, takes the place of some. */
+  /** Replaces some layers with one, which is never larger than the whole data set. */
   private static void replace(List<LayerEntry> layers, int from, int count, long more) {
     long sum = more;
     List<LayerEntry> taken = layers.subList(from, from + count);

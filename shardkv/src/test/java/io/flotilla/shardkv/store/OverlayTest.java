@@ -16,7 +16,7 @@ final class OverlayTest {
   private static final TableMemory MEMORY = new TableMemory(0);
 
   @Test
-  void whatWasWalkedBelowIsKeptInOrderFromTheFirstKeyOn() throws Exception {
+  void tableScannedInThePreviousOverlayIsSortedOnInsertion() throws Exception {
     Overlay below = new Overlay(MEMORY);
     fill(below);
     assertThat(keys(below, WALKED)).hasSize(KEYS).isSortedAccordingTo(KeyOrder.UNSIGNED);
@@ -29,7 +29,7 @@ final class OverlayTest {
   }
 
   @Test
-  void whatWasWalkedLeavesNothingBehindWhenItIsDropped() throws Exception {
+  void droppingAScannedNamespaceFreesAllItsMemory() throws Exception {
     Overlay layer = new Overlay(MEMORY);
     fill(layer);
     keys(layer, WALKED);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Pages of a store against a sorted map: each is what the map was at one moment between question
- * and answer, whatever is written, deleted, dropped and checkpointed meanwhile.
+ * Compares pages with a sorted map. Each page must match the map at one moment between request and
+ * response, under concurrent writes, deletes, drops and checkpoints.
  */
 final class PageModelTest {
   private static final int STEPS = 12_000;
@@ -31,7 +31,7 @@ final class PageModelTest {
   private int later;
   private int omitted;
 
-  /** A page that was asked for, and all that it may be. */
+  /** A requested page and the states that it may reflect. */
   private final class Asked implements KvStore.PageReader {
     private final PageQuery query;
     private final List<TreeMap<ByteString, Row>> moments = new ArrayList<>();
@@ -81,7 +81,7 @@ final class PageModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void eachIsOfOneMoment(long seed) throws Exception {
+  void everyPageReflectsOneMoment(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     StoreWorld world = new StoreWorld(seed);
     SortedFileStore store = ScriptedLife.open(world, "s");
@@ -139,7 +139,7 @@ final class PageModelTest {
     }
   }
 
-  /** What a page finds in files may all be deleted by then. */
+  /** Deletes a range, so that all rows a page finds in files may be gone. */
   private void deleteMany(KvStore store, SplittableRandom random) {
     int from = random.nextInt(KEYS);
     for (int number = from; number < Math.min(KEYS, from + 150); number++) {

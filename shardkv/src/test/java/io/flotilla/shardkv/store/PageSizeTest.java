@@ -46,7 +46,7 @@ final class PageSizeTest {
     assertThat(reader.rows).hasSize(10);
   }
 
-  @Test // as the consumer of a queue asks
+  @Test // the access pattern of a queue consumer
   void theFirstRowBehindThousandsOfRecentDeletionsTakesFewSteps() {
     for (int i = 0; i < ROWS - 1; i++) {
       store.remove(SHARD, RowKind.DATA, key(i));

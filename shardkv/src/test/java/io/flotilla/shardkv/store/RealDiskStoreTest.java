@@ -59,7 +59,7 @@ final class RealDiskStoreTest extends KvStoreContract {
     assertThat(reported).extracting(StoreDamage::file).containsExactly(table);
   }
 
-  /** Not with the mapping, which lasts until some garbage collection. */
+  /** It must not wait for the mapping to be garbage collected. */
   @Test
   void theSpaceOfReplacedFilesComesBackAtOnce() throws Exception {
     put(ONE, "a", "1");

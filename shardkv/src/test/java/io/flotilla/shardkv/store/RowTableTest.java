@@ -53,7 +53,7 @@ final class RowTableTest {
   }
 
   @Test
-  void whatWasReadStaysAsItWasWhenTheRowChanges() {
+  void returnedRowIsUnaffectedByLaterWrites() {
     RowTable table = new RowTable(memory, false);
     ByteString key = key(1);
     Slot first = Slot.of(Row.of(ByteString.copyFromUtf8("first"), 1));

@@ -15,10 +15,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A life of a store in which everything happens once: checkpoints over several tables, small ones
- * on top of large ones, one without changes, a dropped namespace, merges, a restore. Whatever
- * interrupts it, what is found afterwards must be one of its states, whole, and none older than the
- * last it was told was durable.
+ * A script that exercises everything in a store once: checkpoints of several tables, small ones on
+ * large ones, one without changes, a dropped namespace, merges and a restore. After any
+ * interruption the store must hold one complete state of the script, no older than the last durable
+ * one.
  */
 final class ScriptedLife {
   static final StoreSizes SIZES = new StoreSizes(1 << 30, 48 << 10, 32 << 10);
@@ -42,7 +42,7 @@ final class ScriptedLife {
     return SortedFileStore.open(world.seams(SIZES), path);
   }
 
-  /** Lives; ends early, and quietly, if the node dies. */
+  /** Runs the script; returns early if the node dies. */
   void run() throws Exception {
     try {
       SortedFileStore store = open(world, PATH);
@@ -70,7 +70,7 @@ final class ScriptedLife {
     }
   }
 
-  /** What {@code store} holds is one of the states it may hold. */
+  /** Checks that {@code store} holds one of the allowed states. */
   void verify(KvStore store) throws StoreDamage {
     long index = store.recovered().position().index();
     assertThat(index).isBetween(durable, begun);
@@ -136,7 +136,7 @@ final class ScriptedLife {
     return world.node.isAlive();
   }
 
-  /** What is left of an interrupted life works: opens, is cleaned up, takes a checkpoint. */
+  /** Checks that an interrupted store opens, is cleaned up and takes a checkpoint. */
   void goOn() throws Exception {
     SortedFileStore store = open(world, PATH);
     verify(store);

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.store;
 
-/** The store in files, on a disk that behaves. */
+/** The file store on a fault-free disk. */
 final class SortedFileStoreTest extends KvStoreContract {
   @Override
   KvStore open(String name) throws Exception {

@@ -38,12 +38,12 @@ final class StoreWorld {
     return node.disk();
   }
 
-  /** What a store on this node stands on. */
+  /** The seams for a store on this node. */
   StoreSeams seams(StoreSizes sizes) {
     return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, simulation.meter());
   }
 
-  /** Lets everything happen that is under way. */
+  /** Runs all pending work. */
   void settle() {
     simulation.runFor(LONG_NANOS);
   }

@@ -38,7 +38,7 @@ final class TableMemoryTest {
   }
 
   @Test
-  void whoHasMoreThanItsShareWritesACheckpoint() {
+  void storeAboveItsShareWritesACheckpoint() {
     put(stores.get(0), 0, 5);
     put(stores.get(1), 0, 150);
     assertThat(stores.stream().noneMatch(store -> store.wantsCheckpoint(false)))
@@ -54,7 +54,7 @@ final class TableMemoryTest {
   }
 
   @Test
-  void memoryThatIsShortIsSoForAllUntilACheckpointIsDurable() {
+  void memoryShortageAffectsAllStoresUntilACheckpointIsDurable() {
     put(stores.get(0), 0, 280);
     assertThat(stores.get(3).room()).isEqualTo(Room.LITTLE);
     put(stores.get(0), 280, 400);
@@ -66,7 +66,7 @@ final class TableMemoryTest {
   }
 
   @Test
-  void whatIsInFilesTooLeavesWhenItsPlaceIsNeeded() throws Exception {
+  void cachedRowsAreEvictedWhenMemoryIsNeeded() throws Exception {
     put(stores.get(0), 0, 100);
     world.checkpoint(stores.get(0), 1, "");
     assertThat(isInMemory(stores.get(0))).isTrue();
