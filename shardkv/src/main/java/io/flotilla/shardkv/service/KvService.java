@@ -104,16 +104,18 @@ public final class KvService {
   private void readHere(
       OpenGroup group, Operation get, ShardMap map, long remainingNanos, RpcReply reply) {
     long deadline = Intake.deadline(loop.nanoTime(), remainingNanos);
-    operations.readHere(
-        group,
-        get,
-        answer -> {
-          if (answer.isPresent()) {
-            finish(answer.get(), reply);
-          } else {
-            routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), reply);
-          }
-        });
+    operations
+        .reads()
+        .getOnFollower(
+            group,
+            get,
+            answer -> {
+              if (answer.isPresent()) {
+                finish(answer.get(), reply);
+              } else {
+                routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), reply);
+              }
+            });
   }
 
   private void routeAway(Operation operation, ShardMap map, long remainingNanos, RpcReply reply) {

@@ -1,24 +1,16 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
-import io.flotilla.raft.ProposeResult;
-import io.flotilla.raft.ReadResult;
-import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.group.KvResult;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
- * Admits client calls to this node's groups, proposes or reads them, and parks them while their
- * shard moves. Owned by the loop.
+ * Holds this node's open groups and admits client calls to them. A valid call that passes the
+ * {@link ShardGate} goes to {@link Reads} or {@link Writes}. Owned by the loop.
  *
  * <p>Admission only saves work. Safety rests on checking ownership again when a command is applied,
  * and in the same step in which a read is evaluated.
@@ -26,18 +18,20 @@ import java.util.function.Consumer;
 public final class Operations {
   private final EventLoop loop;
   private final ParkedCalls parkedCalls;
-  private final WriteBrake brake;
+  private final ShardGate gate;
   private final Traffic traffic;
-  private final Scans scans;
+  private final Reads reads;
+  private final Writes writes;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
 
   public Operations(EventLoop loop) {
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
-    this.brake = new WriteBrake(loop);
+    this.gate = new ShardGate(parkedCalls, this::map);
     this.traffic = new Traffic(loop);
-    this.scans = new Scans(loop, traffic);
+    this.reads = new Reads(loop, gate, traffic);
+    this.writes = new Writes(loop, this::admit);
   }
 
   /** A replica was opened here. */
@@ -120,37 +114,20 @@ public final class Operations {
     }
   }
 
-  /**
-   * Serves a linearizable get on any replica. The answer is empty if the get must go to the leader.
-   */
-  void readHere(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
-    group
-        .raft()
-        .readAnywhere(
-            result -> {
-              // SAFETY follower-reads-own: ownership as of the index that the leader has named
-              boolean isServed =
-                  result instanceof ReadResult.Ready
-                      && group.machine().shard(get.getShard()).phase().serves();
-              if (isServed) {
-                traffic.count(get.getShard());
-                Lookup.get(group, get, found -> answer.accept(Optional.of(found)));
-              } else {
-                answer.accept(Optional.empty());
-              }
-            });
+  Reads reads() {
+    return reads;
   }
 
   private void admit(PendingOperation operation) {
     admit(operation, true);
   }
 
-  private void admit(PendingOperation operation, boolean mayWait) {
+  private void admit(PendingOperation operation, boolean mayDelay) {
     OpenGroup group = groups.get(operation.request().getGroup());
     if (group == null) {
       operation.complete(Refusals.notLeader(0));
     } else if (Intake.isStale(operation.request())) {
-      getStale(group, operation);
+      reads.getStale(group, operation);
     } else if (!group.isLedHere()) {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
     } else if (operation.deadlineNanos() <= loop.nanoTime()) {
@@ -158,166 +135,19 @@ public final class Operations {
           operation.request().getRemainingNanos() > 0
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
-    } else if (isServedOrHandled(group, operation)) {
+    } else if (gate.pass(group, operation)) {
       if (Intake.isRead(operation.request())) {
-        read(group, operation);
-      } else if (!mayWait || !isDelayed(group, operation)) {
-        propose(group, operation);
+        reads.readOnLeader(group, operation);
+      } else {
+        writes.write(group, operation, mayDelay);
       }
-    }
-  }
-
-  /** Whether the write was delayed, or refused because too many are delayed. */
-  private boolean isDelayed(OpenGroup group, PendingOperation operation) {
-    ShardState state = group.machine().shard(operation.request().getShard());
-    long delay = WriteBrake.delayNanos(state, group.machine().sizes());
-    if (delay == 0) {
-      return false;
-    }
-    if (!brake.delay(delay, () -> admit(operation, false))) {
-      operation.complete(Refusals.busy());
-    }
-    return true;
-  }
-
-  /** Whether the shard is served here; if not, the call was parked or refused. */
-  private boolean isServedOrHandled(OpenGroup group, PendingOperation operation) {
-    if (operation.request().hasScan()) {
-      return true;
-    }
-    int gid = group.raft().id().gid();
-    int shard = operation.request().getShard();
-    ShardState state = group.machine().shard(shard);
-    if (state.phase().serves()) {
-      return true;
-    }
-    if (!state.phase().parks()) {
-      operation.complete(Refusals.wrongOwner(state.forward()));
-    } else if (isGone(group, shard)) {
-      ShardEntry entry = map.orElseThrow().shard(shard);
-      operation.complete(Refusals.wrongOwner(new ShardState.Forward(entry.owner(), entry.epoch())));
-    } else if (!parkedCalls.park(gid, shard, operation)) {
-      operation.complete(Refusals.busy());
-    }
-    return false;
-  }
-
-  /**
-   * Whether the map proves that a shard frozen here has another owner: an entry at or above the
-   * epoch its move leads to. With this group as owner the move was aborted, and END will come.
-   */
-  private boolean isGone(OpenGroup group, int shard) {
-    ShardState state = group.machine().shard(shard);
-    if (map.isEmpty() || state.phase() != Phase.FROZEN) {
-      return false; // A restarted node may replay a freeze before it has a map.
-    }
-    ShardEntry entry = map.get().shard(shard);
-    return entry.owner() != group.raft().id().gid() && entry.epoch() >= state.transit().epoch();
-  }
-
-  private void propose(OpenGroup group, PendingOperation operation) {
-    group
-        .raft()
-        .propose(
-            KvCommandCodec.encode(Intake.command(operation.request())),
-            result -> proposed(operation, result));
-  }
-
-  private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {
-    if (result instanceof ProposeResult.Applied<KvResult> applied) {
-      applied(operation, applied.result());
-    } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {
-      operation.complete(Refusals.notLeader(refused.leader()));
-    } else if (result instanceof ProposeResult.Busy<KvResult>) {
-      operation.complete(Refusals.busy());
-    } else {
-      operation.complete(Refusals.unknown());
-    }
-  }
-
-  private void applied(PendingOperation operation, KvResult result) {
-    if (result instanceof KvResult.Answered answered) {
-      operation.complete(Answers.of(operation.request(), answered.answer()));
-    } else if (result instanceof KvResult.WrongOwner wrong) {
-      operation.complete(Refusals.wrongOwner(wrong.forward()));
-    } else if (result instanceof KvResult.Refused refused) {
-      operation.complete(Refusals.refused(refused.reason()));
-    } else {
-      // It was applied after the freeze and had no effect, so it waits like later calls.
-      admit(operation);
-    }
-  }
-
-  /** Reads from any replica whose applied state serves the shard. */
-  private static void getStale(OpenGroup group, PendingOperation operation) {
-    ShardState state = group.machine().shard(operation.request().getShard());
-    if (!group.machine().isOpen()) {
-      operation.complete(Refusals.notLeader(0));
-    } else if (state.phase().serves()) {
-      Lookup.get(group, operation.request(), operation::complete);
-    } else {
-      operation.complete(Refusals.wrongOwner(state.forward()));
-    }
-  }
-
-  /**
-   * Scans never use the lease. They may be long, and the read-index path bounds the work per turn.
-   */
-  private void read(OpenGroup group, PendingOperation operation) {
-    if (operation.request().hasGet() && group.raft().holdsLease()) {
-      get(group, operation, true);
-    } else {
-      readInRound(group, operation);
-    }
-  }
-
-  private void readInRound(OpenGroup group, PendingOperation operation) {
-    group.raft().readIndex(result -> readAllowed(group, operation, result));
-  }
-
-  private void readAllowed(OpenGroup group, PendingOperation operation, ReadResult result) {
-    if (result instanceof ReadResult.NotLeader refused) {
-      operation.complete(Refusals.notLeader(refused.leader()));
-    } else if (result instanceof ReadResult.Busy) {
-      operation.complete(Refusals.busy());
-    } else if (operation.isOver(loop.nanoTime())) {
-      operation.complete(Refusals.outOfTime());
-    } else if (operation.request().hasScan()) {
-      scans.read(group, operation, found -> wasRead(group, operation, false, found));
-    } else if (isServedOrHandled(group, operation)) {
-      get(group, operation, false);
-    }
-  }
-
-  /**
-   * @param isByLease whether the leader's lease allowed this read
-   */
-  private void get(OpenGroup group, PendingOperation operation, boolean isByLease) {
-    Lookup.get(group, operation.request(), found -> wasRead(group, operation, isByLease, found));
-  }
-
-  /** Rechecks the lease, leadership and ownership, which may have changed during the read. */
-  private void wasRead(
-      OpenGroup group, PendingOperation operation, boolean isByLease, Outcome found) {
-    // SAFETY lease-is-looked-at-last: the process may have paused since the first check
-    if (isByLease && !group.raft().holdsLease()) {
-      readInRound(group, operation);
-      return;
-    }
-    if (!group.isLedHere()) {
-      operation.complete(Refusals.notLeader(group.raft().status().leader()));
-      // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
-    } else if (isServedOrHandled(group, operation)) {
-      operation.complete(found);
     }
   }
 
   /** Readmits the shard's parked calls, if it is now served or has moved away. */
   private void release(int gid, int shard) {
     OpenGroup group = groups.get(gid);
-    boolean stillParks =
-        group != null && group.machine().shard(shard).phase().parks() && !isGone(group, shard);
-    if (!stillParks) {
+    if (group == null || !gate.parks(group, shard)) {
       parkedCalls.take(gid, shard).forEach(this::admit);
     }
   }

@@ -1,2 +1,18 @@
-/** Serves client calls on a data node: validation, admission, reads, writes and parked calls. */
+/**
+ * Serves client calls on a data node.
+ *
+ * <pre>
+ * KvService                      binds the Kv service
+ * ├ BatchConnection, Forwarding  one client's stream; relays its calls
+ * ├ UnaryCalls, PlainScan        unary calls; scans of the whole cluster
+ * └ Operations, OpenGroup        admit calls to the local groups
+ *   ├ PendingOperation, Caller   a call; the receiver of its outcome
+ *   ├ Intake, Traffic            validate calls; count them
+ *   ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
+ *   ├ Reads, Scans               serve gets and pages
+ *   ├ Writes, WriteBrake         propose; slow writes during an export
+ *   └ Answers, Refusals          build outcomes
+ * Turns, Pace                    limit concurrent tasks; limit a byte rate
+ * </pre>
+ */
 package io.flotilla.shardkv.service;

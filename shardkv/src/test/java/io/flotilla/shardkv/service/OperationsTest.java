@@ -92,7 +92,7 @@ class OperationsTest {
   @Test // only a leader knows how far a follower must have applied
   void aFollowerThatReachesNoLeaderAnswersNothing() {
     List<Optional<Outcome>> found = new ArrayList<>();
-    operations.readHere(group.open(), get().build(), found::add);
+    operations.reads().getOnFollower(group.open(), get().build(), found::add);
     group.answerReads(new ReadResult.NotLeader(0));
     assertThat(found).containsExactly(Optional.empty());
   }
