@@ -1,7 +1,7 @@
-# What the measurements beside this file share: clusters on 127.0.0.1 that end with the script, and
-# medians of what loads print. Sourced, not run.
+# Helpers that the benchmark scripts source: clusters on 127.0.0.1 that stop when the script exits,
+# and medians of load results.
 #
-# BASE_PORT is that of the first playground (default 17100).
+# BASE_PORT is the base port of the first playground (default 17100).
 
 flotilla=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/../deploy/bin/flotilla
 base=${BASE_PORT:-17100}
@@ -23,7 +23,7 @@ stop() {
 }
 trap 'stop; rmdir "$scratch"' EXIT
 
-# start NAME PORT OPTION...: a playground that serves.
+# start NAME PORT OPTION...: starts a playground and waits until it serves.
 start() {
   local name=$1 port=$2
   shift 2
@@ -40,7 +40,7 @@ servers() {
   sed 's/.*"pids":\[\([0-9,]*\)\].*/\1/' "$scratch/$1/cluster.json"
 }
 
-# median FIELD: of the lines of JSON that come in.
+# median FIELD: the median of FIELD over the JSON lines on stdin.
 median() {
   sed "s/.*\"$1\":\([0-9.]*\).*/\1/" | sort -n | awk '{ value[NR] = $1 } END { print value[int((NR + 1) / 2)] }'
 }

@@ -18,8 +18,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs what its arguments name, test classes and whole-cluster seeds ({@code 1-20}), until one is
- * red, and says which in one line.
+ * Runs the given test classes and whole-cluster seeds ({@code 1-20}) until one fails, and prints that failure in one line.
  */
 final class Killers implements TestExecutionListener {
   private static final Pattern SEEDS = Pattern.compile("(\\d+)-(\\d+)");
@@ -80,7 +79,9 @@ final class Killers implements TestExecutionListener {
     }
   }
 
-  /** One line: processor seconds so far, the test, its seed, and what it says. */
+  /**
+ * Prints one line: CPU seconds so far, the test, its seed and its message.
+ */
   private static synchronized void red(String name, String seed, String text) {
     double seconds =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1e9;
@@ -88,7 +89,7 @@ final class Killers implements TestExecutionListener {
     String start = line.substring(0, Math.min(TEXT_MAX, line.length()));
     System.out.println("\nRED|" + seconds + "|" + name + "|" + seed + "|" + start);
     System.out.flush();
-    // Whatever else the broken code is doing.
+    // Halt, because the mutated code may still be running.
     Runtime.getRuntime().halt(1);
   }
 }

@@ -47,7 +47,9 @@ record Mark(String rule, String module, Path file, int line) {
     return marks;
   }
 
-  /** What the file may become, by the way in which the statement is broken; not all compile. */
+  /**
+ * The mutated sources of the file, by kind of mutation. Not all of them compile.
+ */
   Map<String, String> mutants(List<String> lines) {
     int from = line + 1;
     while (lines.get(from).strip().startsWith("//")) {
@@ -66,8 +68,8 @@ record Mark(String rule, String module, Path file, int line) {
   }
 
   /**
-   * @param isGuard whether what follows leaves, if {@code statement} is a condition
-   */
+ * @param isGuard whether {@code statement} is a condition whose block exits early
+ */
   private static Map<String, String> broken(String statement, boolean isGuard) {
     Map<String, String> broken = new LinkedHashMap<>();
     if (statement.contains("sendAfterPersist(")) {
@@ -92,9 +94,8 @@ record Mark(String rule, String module, Path file, int line) {
   }
 
   /**
-   * A guard loses each of the reasons it has to leave; another condition each of those it needs,
-   * and then never holds.
-   */
+ * Removes each operand of a condition in turn. A condition that is not a guard is also replaced by {@code false}.
+ */
   private static void weaken(
       String statement, int from, int to, boolean isGuard, Map<String, String> broken) {
     List<int[]> parts = parts(statement, from, to, isGuard ? "||" : "&&");
@@ -108,13 +109,17 @@ record Mark(String rule, String module, Path file, int line) {
     }
   }
 
-  /** All that follows stays on its line, where other marks may be. */
+  /**
+ * Preserves line numbers, because other marks in the file depend on them.
+ */
   private static String replace(String text, int from, int to, String by) {
     String lines = text.substring(from, to).replaceAll("[^\n]", "");
     return text.substring(0, from) + " " + by + lines + " " + text.substring(to);
   }
 
-  /** Where the operands of {@code operator} begin and end; one if something else binds less. */
+  /**
+ * The ranges of the operands of {@code operator}; a single range if another operator has lower precedence.
+ */
   private static List<int[]> parts(String text, int from, int to, String operator) {
     List<int[]> parts = new ArrayList<>();
     int depth = 0;
@@ -133,7 +138,9 @@ record Mark(String rule, String module, Path file, int line) {
     return parts;
   }
 
-  /** Whether the block that starts at {@code line} ends by leaving: then its condition guards. */
+  /**
+ * Whether the block that starts at {@code line} exits early, which makes its condition a guard.
+ */
   private static boolean leaves(List<String> lines, int line) {
     int indent = indent(lines.get(line));
     String last = "";

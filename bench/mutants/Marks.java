@@ -21,18 +21,17 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * Breaks one marked statement at a time and looks for what notices.
+ * Mutates one marked statement at a time and searches for a test that kills the mutant.
  *
- * <p>The changed file is compiled into a directory of its own, which comes first on the class path
- * of a process that runs what noticed the last time, then the tests of the statement's class and
- * package, a few whole clusters, the other tests of its module, and more clusters, until one is
- * red. What has not noticed this before is then run on the code as it is, where it must be green.
+ * <p>The mutated file is compiled into its own directory, which comes first on the class path of a test process. That process stops at the first failure. It runs the last known killer, the tests of the statement's class and package, a few cluster seeds, the other tests of the module, and more seeds. A new killer must then pass on the unchanged code.
  */
 final class Marks {
   private static final String SEEDS_FIRST = "1-8";
   private static final String SEEDS = "9-400";
 
-  /** A process that waits instead of working is given this many times as long by the clock. */
+  /**
+ * The wall-clock limit of a process, as a multiple of its CPU time limit.
+ */
   private static final int WAITING = 5;
 
   private final Path root;
@@ -45,7 +44,9 @@ final class Marks {
   /** Test classes and their modules. */
   private final TreeMap<String, String> tests = new TreeMap<>();
 
-  /** What was red for the first time, by the module in whose directory it runs. */
+  /**
+ * New killers, by the module in whose directory they run.
+ */
   private final TreeMap<String, TreeSet<String>> news = new TreeMap<>();
 
   private int mutants;
@@ -53,7 +54,9 @@ final class Marks {
   private int pairs;
   private int errors;
 
-  /** Processor time it took, the test, its seed or nothing, and what it said. */
+  /**
+ * A failure: CPU time used, the test, its seed if any, and its message.
+ */
   private record Red(double seconds, String test, String seed, String text) {
     static Red of(String line) {
       String[] parts = line.split("\\|", 5);
@@ -182,7 +185,9 @@ final class Marks {
     return ToolProvider.getSystemJavaCompiler().run(null, nowhere, nowhere, arguments) == 0;
   }
 
-  /** What to run, the likeliest first. */
+  /**
+ * The candidate killers, the likeliest first.
+ */
   private List<String> killersOf(Mark mark, Optional<KillerTable.Row> known) {
     String room = mark.file().getParent().toString().replace(File.separatorChar, '.');
     Predicate<String> isNear = test -> test.substring(0, test.lastIndexOf('.')).equals(room);
@@ -202,7 +207,9 @@ final class Marks {
     return tests.keySet().stream().filter(test -> tests.get(test).equals(module));
   }
 
-  /** The argument by which what was red is run again. */
+  /**
+ * The argument that reruns a failed test or seed.
+ */
   private String again(String test, String seed) {
     String type = "." + test.replaceFirst("#.*", "");
     return type.equals(".SeedsTest")

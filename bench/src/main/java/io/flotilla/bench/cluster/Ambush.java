@@ -13,19 +13,19 @@ import io.flotilla.sim.Simulation;
 import java.util.Optional;
 
 /**
- * Waits for a step of a move and strikes once: when the step has left its leader for the first time
- * and nobody else has it yet, or when that leader has committed it. Judges look on unharmed: it
- * strikes after the event that it has seen. One thread.
+ * Injects a fault once at a chosen step of a move: when the leader first sends the step's entry, or
+ * when it has committed it. The fault runs as a separate event, so the judges still see the
+ * triggering event intact. One thread.
  */
 final class Ambush implements SimCluster.Tap, Judge {
   private final Simulation simulation;
   private Optional<Wait> wait = Optional.empty();
   private Optional<Proposed> proposed = Optional.empty();
 
-  /** What is waited for. */
+  /** The step to wait for, and the fault to inject. */
   private record Wait(MoveStep step, boolean isCommitted, int shard, Runnable strike) {}
 
-  /** The step, in the log of the leader of a group in the term of its position. */
+  /** The position of the step's entry in the log of the leader that proposed it. */
   private record Proposed(GroupId group, LogPosition position) {}
 
   Ambush(Simulation simulation) {

@@ -35,7 +35,7 @@ record ClusterConfig(
   private static final int MIB = 1 << 20;
   private static final int CONTROLLERS_MAX = 3;
 
-  /** Small segments, but a batch has room for a piece of a moving shard. */
+  /** Small segments, with batches large enough for a piece of a moving shard. */
   private static final WalConfig WAL =
       new WalConfig(
           2 * MIB, 16 * KIB, MIB, 16 * KIB, 16 * KIB, 64L * KIB, 2, 16L * MIB, 10_000_000);
@@ -55,8 +55,8 @@ record ClusterConfig(
   }
 
   /**
-   * Three to five nodes, two or three groups, checkpoints all the time, shards in many pieces,
-   * memory and files too small for all; every second time leaders answer reads by leases.
+   * A random cluster: three to five nodes, two or three groups, frequent checkpoints, small move
+   * pieces, little memory and small files. Half of the clusters use lease reads.
    */
   static ClusterConfig drawn(RandomGenerator random) {
     int nodes = 3 + random.nextInt(3);
@@ -84,7 +84,7 @@ record ClusterConfig(
     return Math.min(CONTROLLERS_MAX, nodes);
   }
 
-  /** Checkpoints so often that a log of a few kilobytes has seen some. */
+  /** Checkpoints are so frequent that a log of a few kilobytes triggers several. */
   static RaftConfig raft(long checkpointBytes, long tailBytes, boolean leases) {
     RaftConfig base = RaftConfig.DEFAULT;
     return new RaftConfig(

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** One server of a simulated cluster: what a server process assembles, over simulated seams. */
+/** One server of a simulated cluster: the components of a server process over simulated seams. */
 final class ClusterNode {
   private static final String IO_ERROR = "input/output error";
   private static final String NO_SPACE = "no space";
@@ -39,7 +39,7 @@ final class ClusterNode {
   private boolean isStarted;
   private boolean isLatched;
 
-  /** Whether it has ever started on the disk it has. */
+  /** Whether the node has ever started on its current disk. */
   private boolean hasLived;
 
   private int disks = 1;
@@ -64,7 +64,7 @@ final class ClusterNode {
     return id;
   }
 
-  /** Its replica of this number. */
+  /** The location of the given replica on this node. */
   Home home(int replica) {
     return new Home(replica, disks);
   }
@@ -78,7 +78,7 @@ final class ClusterNode {
     return process.isAlive() && isStarted;
   }
 
-  /** Whether its disk has failed in this life: it waits for an operator. */
+  /** Whether the disk has failed since the last start, so that the node needs a restart. */
   boolean isLatched() {
     return isLatched;
   }
@@ -133,7 +133,9 @@ final class ClusterNode {
     disks++;
   }
 
-  /** Replaces the disk of the dead node by a copy. Only such a node may be refused as one. */
+  /**
+   * Replaces the disk of the dead node by a copy. Only such a node may report a rollback at start.
+   */
   void restore(DiskImage image) {
     process.disk().restore(image);
     isRestored = true;
@@ -145,7 +147,7 @@ final class ClusterNode {
     settings = change;
   }
 
-  /** What it has told its operator in this life. */
+  /** The messages that the node has logged since its last start. */
   List<String> lines() {
     return lines;
   }
@@ -208,7 +210,7 @@ final class ClusterNode {
 
     @Override
     public void failed(String reason) {
-      // A failed disk is the operator's, and so is a full one for who has nothing on it yet.
+      // A start may fail on an I/O error, or on a full disk if the node is new or has no ballast.
       boolean isTheirs =
           reason.contains(IO_ERROR)
               || ((!hasLived || isOutOfBallast()) && reason.contains(NO_SPACE));

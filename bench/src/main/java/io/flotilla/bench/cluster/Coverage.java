@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Counts how often a run was where bugs live: a simulation that never gets there is hollow. */
+/** Counts how often a run reaches the rare states in which bugs are likely. */
 final class Coverage implements Judge, Truth.Listener {
-  /** A place worth reaching. */
+  /** A rare state that the simulation should reach. */
   enum Place {
     LEADER_CHANGE_WHILE_FROZEN,
     SNAPSHOT_INSTALLED_WHILE_STAGING,
@@ -39,7 +39,7 @@ final class Coverage implements Judge, Truth.Listener {
     LOST_DISK_FILLED_AGAIN,
     NEWCOMER_GIVEN_UP;
 
-    /** In words. */
+    /** The name in reports. */
     String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
@@ -62,7 +62,7 @@ final class Coverage implements Judge, Truth.Listener {
     truth.listen(this);
   }
 
-  /** How often each place was reached. */
+  /** How often each state was reached. */
   Map<Place, Long> counts() {
     counts.put(
         Place.CRASH_BETWEEN_CHECKPOINT_AND_MARK,
@@ -72,7 +72,7 @@ final class Coverage implements Judge, Truth.Listener {
     return counts;
   }
 
-  /** A call was answered from the record that its shard brought along. */
+  /** Counts a retry that was answered from a session record which had moved with its shard. */
   void answeredAcrossAMove() {
     reached(Place.RETRY_ANSWERED_ACROSS_A_MOVE);
   }
@@ -153,7 +153,7 @@ final class Coverage implements Judge, Truth.Listener {
     }
   }
 
-  /** A new leader finds copies half done. */
+  /** Records the unfinished copies that a new leader takes over. */
   private void takenOver(Truth.Group source) {
     for (int shard = 0; shard < source.shards().size(); shard++) {
       ShardState.Transit transit = source.shard(shard).transit();

@@ -5,7 +5,7 @@ import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.util.random.RandomGenerator;
 
-/** Ways in which a disk fails its node without losing what it has. */
+/** Disk faults that lose no stored data. */
 final class DiskFaults {
   private static final long MILLI = 1_000_000L;
   private static final long ENDLESS = 1L << 40;
@@ -16,7 +16,7 @@ final class DiskFaults {
     this.simulation = simulation;
   }
 
-  /** Does {@code kind} to {@code disk}; what ends by itself is scheduled to. */
+  /** Injects {@code kind} into {@code disk}, and schedules the end of a temporary fault. */
   void strike(FaultKind kind, SimDisk disk, RandomGenerator random) {
     switch (kind) {
       case SLOW_DISK -> {
@@ -40,7 +40,7 @@ final class DiskFaults {
     }
   }
 
-  /** Takes everything back that has not happened yet. */
+  /** Ends the current faults and cancels the pending ones. */
   void repair(SimDisk disk) {
     disk.slow(1);
     disk.capacity(ENDLESS);

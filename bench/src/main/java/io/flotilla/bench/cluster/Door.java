@@ -7,25 +7,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How a client reaches the cluster: by our library, or by calls as programs without it make them. A
- * call without an answer ends with a {@link io.flotilla.client.FlotillaException}, whose code says
- * whether it may have taken effect.
+ * How a client calls the cluster: through the client library or through plain gRPC. A failed call
+ * ends with a {@link io.flotilla.client.FlotillaException}, whose code says whether it may have
+ * taken effect.
  */
 interface Door {
-  /** The version of a write whose door does not tell it. */
+  /** The version in a result for which the API reports none. */
   long UNTOLD = 0;
 
   /**
-   * What a write came to.
+   * The result of a write.
    *
-   * @param hasChanged whether its condition held; of a delete, whether the key was there
-   * @param version of the key now, or {@link #UNTOLD}
+   * @param hasChanged whether its condition held; for a delete, whether the key existed
+   * @param version the key's new version, or {@link #UNTOLD}
    */
   record Written(boolean hasChanged, long version) {}
 
   CompletableFuture<Optional<VersionedValue>> get(ByteString key);
 
-  /** The value as any replica has it; its version may be {@link #UNTOLD}. */
+  /** Reads from any replica. The version may be {@link #UNTOLD}. */
   CompletableFuture<Optional<VersionedValue>> getStale(ByteString key);
 
   CompletableFuture<Written> put(ByteString key, ByteString value);

@@ -3,19 +3,19 @@ package io.flotilla.bench.cluster;
 import java.util.random.RandomGenerator;
 
 /**
- * The ways in which one client may ask.
+ * The APIs that one client can use.
  *
- * @param library ours, with a session
- * @param unary one call each, at whichever node
+ * @param library the client library, with a session
+ * @param unary unary calls to a random node
  * @param batched calls without a session on streams to leaders
  */
 record Doors(Door library, Door unary, Door batched) {
-  /** One of so many calls is made without our library. */
+  /** One in this many calls is made without the client library. */
   private static final int PLAIN_OF = 3;
 
   private static final int BATCHED_OF = 4;
 
-  /** Any of them, for a call on one key. */
+  /** A random API for a call on one key. */
   Door any(RandomGenerator random) {
     if (random.nextInt(PLAIN_OF) > 0) {
       return library;
@@ -23,7 +23,7 @@ record Doors(Door library, Door unary, Door batched) {
     return random.nextInt(BATCHED_OF) == 0 ? batched : unary;
   }
 
-  /** Any of those that merge what several groups hold. */
+  /** A random API among those that merge scans across groups. */
   Door merging(RandomGenerator random) {
     return random.nextInt(PLAIN_OF) > 0 ? library : unary;
   }

@@ -9,16 +9,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What is left out of a run that its seed would have in it: the same seed with the same drops is
- * the same run. Made by people, and by {@link Shrinker}.
+ * The parts of a seed's run that are left out, by the user or by {@link Shrinker}. The same seed
+ * with the same exclusions gives the same run.
  *
- * @param kinds faults that do not happen
- * @param clients how many lanes of clients there are at most
- * @param firstStrike faults that are done one by one happen from this number on
- * @param lastStrike and up to this one
+ * @param kinds faults that are disabled
+ * @param clients the maximum number of clients
+ * @param firstStrike the number of the first nemesis fault to inject
+ * @param lastStrike the number of the last one
  */
 public record Drops(SortedSet<FaultKind> kinds, int clients, long firstStrike, long lastStrike) {
-  /** Everything the seed says. */
+  /** Leaves nothing out. */
   public static final Drops NONE = new Drops(new TreeSet<>(), Integer.MAX_VALUE, 1, Long.MAX_VALUE);
 
   public Drops {
@@ -65,17 +65,17 @@ public record Drops(SortedSet<FaultKind> kinds, int clients, long firstStrike, l
     return Optional.of(drops);
   }
 
-  /** Leaves at most {@code most} lanes of clients. */
+  /** Keeps at most {@code most} clients. */
   public Drops clients(int most) {
     return withClients(most);
   }
 
-  /** Leaves faults numbered {@code first} to {@code last}. */
+  /** Keeps only the faults numbered {@code first} to {@code last}. */
   public Drops strikes(long first, long last) {
     return withStrikes(first, last);
   }
 
-  /** The names of all faults there are. */
+  /** The names of all kinds of faults. */
   public static String names() {
     return List.of(FaultKind.values()).stream()
         .map(FaultKind::label)

@@ -10,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What was violated in a run.
+ * A violation found in a run.
  *
- * @param rule its name, in a few words: two failures with the same one are taken for the same
- * @param text the rule, the moment, the last events of the nodes concerned, and where in the code
+ * @param rule the rule's short name; failures with the same rule count as the same failure
+ * @param text the rule, the time, the last events of the nodes concerned, and the stack trace
  */
 record Failure(String rule, String text) {
   private static final int LINES_SHOWN = 40;

@@ -2,29 +2,29 @@ package io.flotilla.bench.cluster;
 
 import java.util.Locale;
 
-/** What can go wrong in a run. A seed draws some of them; a shrinker takes them away again. */
+/** The kinds of faults. A seed selects some of them, and the shrinker disables them one by one. */
 enum FaultKind {
   /** A process is killed; what it wrote is in the page cache. */
   KILL(true),
   /** A machine loses power. */
   POWER_LOSS(true),
-  /** A process is killed in the middle of what it does to its disk. */
+  /** A process is killed during a disk operation. */
   KILL_AT_DISK(true),
-  /** A machine loses power in the middle of what it does to its disk. */
+  /** A machine loses power during a disk operation. */
   POWER_LOSS_AT_DISK(true),
   /** All machines lose power at once. */
   BLACKOUT(true),
-  /** A machine comes back with an empty disk; one a run, which a majority outlives. */
+  /** A machine restarts with an empty disk. At most once per run, so that a majority survives. */
   WIPE(true),
-  /** A process stands still, mostly for longer than an election takes. */
+  /** A process is paused, usually for longer than an election takes. */
   PAUSE(true),
-  /** The servers fall into two halves. */
+  /** The servers are split into two partitions. */
   PARTITION(true),
   /** One server is cut off from everything. */
   ISOLATE(true),
-  /** One server hears others that do not hear it. */
+  /** Links of one server fail in one direction only. */
   ONE_WAY(true),
-  /** The servers fall into two halves that only one server reaches. */
+  /** The servers are split into two partitions, and one server still reaches both. */
   BRIDGE(true),
   /** Each server reaches its two neighbours only. */
   RING(true),
@@ -50,7 +50,7 @@ enum FaultKind {
   CLOCK_RATE(true),
   /** A clock jumps forward. */
   CLOCK_JUMP(true),
-  /** A sync fails: the node promises nothing until somebody restarts it. */
+  /** An fsync fails; the node acknowledges nothing until it is restarted. */
   SYNC_ERROR(true),
   /** A write fails. */
   WRITE_ERROR(true),
@@ -58,7 +58,7 @@ enum FaultKind {
   READ_ERROR(true),
   /** Creating, renaming or deleting a file fails. */
   NAME_ERROR(true),
-  /** A process is killed, and bits of what it had written flip before it comes back. */
+  /** A process is killed, and bits on its disk flip before it restarts. */
   BIT_FLIP(true),
   /** Messages are lost. */
   LOSS(false),
@@ -70,11 +70,11 @@ enum FaultKind {
   LONG_DELAYS(false),
   /** Single disk calls are slow. */
   SLOW_CALLS(false),
-  /** A sector that was being written when the power went is a mixture of old and new. */
+  /** A power loss leaves a sector with a mixture of old and new bytes. */
   TORN_SECTORS(false),
   /** The run ends with a {@link StarvedMajority}. */
   STARVED_MAJORITY(false),
-  /** Shards, groups and members change their places. */
+  /** Shards and replicas move, and groups join and leave. */
   MOVES(false);
 
   private final boolean isStruck;
@@ -83,12 +83,14 @@ enum FaultKind {
     this.isStruck = isStruck;
   }
 
-  /** Whether a nemesis does it one by one; the others happen by themselves all the time. */
+  /**
+   * Whether the nemesis injects this kind one fault at a time. Other kinds occur in the background.
+   */
   boolean isStruck() {
     return isStruck;
   }
 
-  /** As users write it. */
+  /** The name on the command line. */
   String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

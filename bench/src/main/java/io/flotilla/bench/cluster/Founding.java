@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What stands under simulated nodes, and how they become a cluster. One thread. */
+/** Creates the seams of simulated nodes and initializes their cluster. One thread. */
 public final class Founding {
   private static final String NODE = "flotilla.internal.v1.Node/";
   private static final long SECOND = 1_000_000_000L;
@@ -26,7 +26,7 @@ public final class Founding {
   private final Simulation simulation;
   private final Rpc rpc;
 
-  /** By an operator with a machine of his own. */
+  /** Sends its requests from a separate operator machine. */
   public Founding(Simulation simulation) {
     this.simulation = simulation;
     this.rpc = simulation.network().rpc(simulation.node("operator"));
@@ -48,8 +48,8 @@ public final class Founding {
   }
 
   /**
-   * Does what {@code flotilla init} does: asks each of {@code nodes}, client addresses in the order
-   * of their ids, who it is, and has the first {@code controllers} of them hold the controller.
+   * Acts like {@code flotilla init}: fetches the identity of each of {@code nodes} (client
+   * addresses in id order) and makes the first {@code controllers} of them the controller's voters.
    */
   public void found(List<String> nodes, int controllers, InitRequest terms) {
     TreeMap<Integer, Voter> voters = new TreeMap<>();
@@ -65,7 +65,7 @@ public final class Founding {
     }
     Check.that(
         simulation.runUntil(() -> voters.size() == nodes.size(), HELLO_NANOS_MAX),
-        "no birth: not every node has answered");
+        "bootstrap: not every node has answered");
     ByteString init =
         terms.toBuilder()
             .addAllControllers(voters.headMap(controllers, true).values())
@@ -76,7 +76,7 @@ public final class Founding {
     }
   }
 
-  /** Who has answered a Hello, as a first voter of the controller. */
+  /** Converts a Hello response to an initial voter of the controller. */
   public static Voter voter(ByteString answer) {
     try {
       HelloResponse hello = HelloResponse.parseFrom(answer);

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The keys of a run: a few hot ones, the rest spread over all shards, half of which hardly anybody
- * asks for. Each key has one way of being written, because a history can be judged quickly only
- * then.
+ * The keys of a run: a few hot ones, and others spread over all shards, half of them rarely used.
+ * Each key is written in one style only, which keeps the linearizability check fast.
  */
 final class Keys {
   /** How a key is written. */
@@ -25,7 +24,7 @@ final class Keys {
       this.prefix = prefix;
     }
 
-    /** What all its keys start with, and no others. */
+    /** The prefix that identifies keys of this style. */
     String prefix() {
       return prefix + "-";
     }
@@ -66,21 +65,21 @@ final class Keys {
     return all;
   }
 
-  /** The keys in {@code shard} of so many {@code shards}; there may be none. */
+  /** The keys in {@code shard}, given the number of {@code shards}; there may be none. */
   List<Key> ofShard(int shard, int shards) {
     return all.stream()
         .filter(key -> KeySlot.shard(ByteString.copyFromUtf8(key.name()), shards) == shard)
         .toList();
   }
 
-  /** Any key, the hot ones most of the time. */
+  /** A random key, biased toward the hot ones. */
   Key draw(RandomGenerator random) {
     double share = random.nextDouble();
     List<Key> from = share < HOT_SHARE ? hot : share < 1 - COLD_SHARE ? warm : cold;
     return from.get(random.nextInt(from.size()));
   }
 
-  /** The hot key of that number, round and round. */
+  /** The hot key with this number, modulo their count. */
   Key hot(long number) {
     return hot.get((int) (number % hot.size()));
   }

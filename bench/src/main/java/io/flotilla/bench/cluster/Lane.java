@@ -19,16 +19,17 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * One client of a history: one operation at a time. After an unknown outcome it goes on under a new
- * name, because what it asked may still happen. Several lanes may share a machine and its session.
+ * One client of a history, with one operation at a time. After an unknown outcome it continues
+ * under a new name, because the operation may still take effect. Several clients may share a
+ * machine and its session.
  */
 final class Lane {
-  /** One of so many operations is a scan, which counts as a read of every key it covers. */
+  /** One in this many operations is a scan, which counts as a read of every key it covers. */
   private static final int SCANNED_OF = 60;
 
   private static final int PAGE_ROWS_MAX = 20;
 
-  /** One of so many reads is content with what any replica has. */
+  /** One in this many reads is a stale read. */
   private static final int STALE_OF = 10;
 
   private final Simulation simulation;
@@ -45,7 +46,7 @@ final class Lane {
   private boolean isBusy;
 
   /**
-   * @param keys all keys that anybody may write, in ascending order
+   * @param keys all keys of the run, in ascending order
    */
   Lane(Simulation simulation, Doors doors, Recorder recorder, List<String> keys, String name) {
     this.keys = keys;
@@ -61,12 +62,12 @@ final class Lane {
     return isBusy;
   }
 
-  /** Its process has died: what it asked may have happened, and nobody will tell. */
+  /** Ends the pending call with an unknown outcome, because the client's process has died. */
   void die() {
     waiting.completeExceptionally(new FlotillaException(Code.UNKNOWN_OUTCOME, "the client died"));
   }
 
-  /** Does something to {@code key}: about half the time it reads. */
+  /** Runs a random operation on {@code key}; about half are reads. */
   void doSomething(Keys.Key key, Runnable then) {
     if (random.nextInt(SCANNED_OF) == 0) {
       scan(key.style().prefix(), then);
@@ -79,7 +80,7 @@ final class Lane {
     }
   }
 
-  /** Writes {@code key} in one of the ways that it is written in. */
+  /** Writes {@code key} with an operation that its style allows. */
   void write(Keys.Key key, Runnable then) {
     Door door = doors.any(random);
     boolean isRare = random.nextInt(4) == 0;
@@ -103,7 +104,7 @@ final class Lane {
     }
   }
 
-  /** Reads {@code key} by our library. */
+  /** Reads {@code key} through the client library. */
   void read(String key, Runnable then) {
     read(doors.library(), key, then);
   }
@@ -154,8 +155,8 @@ final class Lane {
   }
 
   /**
-   * Puts if nobody has written since this lane looked. Each version stands for one value, and
-   * values are unique; so it is judged as a comparison with the value of that version.
+   * Puts if the key is unchanged since this client last saw it. Each version has one value and
+   * values are unique, so the history records a compare-and-set on that value.
    */
   private void putIfVersion(Door door, String key, Runnable then) {
     Optional<VersionedValue> expected = seen.getOrDefault(key, Optional.empty());
@@ -167,7 +168,7 @@ final class Lane {
         then);
   }
 
-  /** Waits for a write that leaves just the value of {@code asked}, if it changes anything. */
+  /** Waits for a write that, if it succeeds, sets the key to the value of {@code asked}. */
   private void write(Operation asked, CompletableFuture<Door.Written> answer, Runnable then) {
     start(
         asked,
@@ -187,7 +188,7 @@ final class Lane {
         then);
   }
 
-  /** What any replica has may be old; so it is no part of the history. */
+  /** A stale read may return an old value, so it is not part of the history. */
   private void readStale(String key, Runnable then) {
     await(
         doors.any(random).getStale(bytes(key)),
@@ -203,7 +204,7 @@ final class Lane {
     await(pages(doors.merging(random), place), done -> {}, code -> {}, then);
   }
 
-  /** Where a scan goes on. */
+  /** The position at which a scan continues. */
   private record Place(String prefix, String after, Optional<ByteString> token, int limit) {
     Place after(ScanPage page) {
       return new Place(prefix, PageRead.lastOf(page, after), page.next(), limit);
@@ -222,7 +223,10 @@ final class Lane {
             });
   }
 
-  /** Each row is a read by a client of its own: they happened at any moments of the call. */
+  /**
+   * Records each row as a read by a separate client, because rows are read at different times
+   * during the call.
+   */
   private void read(List<PageRead.Row> rows, long called) {
     for (PageRead.Row row : rows) {
       row.value().ifPresent(found -> saw(row.key(), row.value(), called));
@@ -285,13 +289,13 @@ final class Lane {
     return operation.unknown(simulation.now());
   }
 
-  /** Why a call failed, if a client can meet that. */
+  /** The error code of a failed call. Throws if a client must never see this failure. */
   private static Code codeOf(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof FlotillaException known && known.code() != Code.INVALID_ARGUMENT) {
       return known.code();
     }
-    throw new AssertionError("not a failure a client can have", failure);
+    throw new AssertionError("unexpected client failure", failure);
   }
 
   private String client() {

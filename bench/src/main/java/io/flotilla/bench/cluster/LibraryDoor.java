@@ -30,7 +30,7 @@ final class LibraryDoor implements Door {
     client = cluster.client(machine, deadline);
   }
 
-  /** Kills the process, whose calls are never heard of again, and starts another. */
+  /** Kills the process, so that its calls never complete, and starts a new one. */
   void die() {
     SimNode process = cluster.simulation().node(machine);
     process.crash(false);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Ways in which servers stop reaching each other. */
+/** Network faults between servers. */
 final class LinkFaults {
   private final SimNetwork network;
   private final List<SimNode> servers;
@@ -16,7 +16,7 @@ final class LinkFaults {
     this.servers = cluster.nodes().stream().map(ClusterNode::process).toList();
   }
 
-  /** Cuts some links as {@code kind} says, around {@code one} if it needs somebody. */
+  /** Cuts links according to {@code kind}. Faults that concern a single node affect {@code one}. */
   void cut(FaultKind kind, SimNode one, RandomGenerator random) {
     List<SimNode> some = new ArrayList<>();
     List<SimNode> others = new ArrayList<>();

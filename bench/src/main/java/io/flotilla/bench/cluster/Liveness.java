@@ -18,9 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a cluster owes once nothing fails any more, each within bounded virtual time: a leader in
- * every group, every shard served, and in the end no move under way and every shard held by its
- * owner alone.
+ * Checks that a cluster recovers in bounded virtual time after the faults end: every group has a
+ * leader, every shard is served, all moves finish, and only its owner holds a shard.
  */
 final class Liveness {
   private static final int LEADER_TIMEOUTS = 5;
@@ -37,7 +36,7 @@ final class Liveness {
     this.truth = truth;
   }
 
-  /** Runs until every group has had a leader and every shard was served, each in its time. */
+  /** Runs until every group has had a leader and every shard was served, each within its bound. */
   void awaitService() {
     long timeout = cluster.config().raft().electionMaxNanos();
     within(LEADER_TIMEOUTS * timeout, () -> withoutLeader(true));
@@ -45,21 +44,27 @@ final class Liveness {
     within((SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout, this::unserved);
   }
 
-  /** Runs until all is well, at most for {@code nanosMax}. */
+  /** Runs until the cluster has settled, at most for {@code nanosMax}. */
   void await(long nanosMax) {
     within(nanosMax, this::problem);
   }
 
   private void within(long nanosMax, Question question) {
     boolean isWell = cluster.simulation().runUntil(() -> question.ask().isEmpty(), nanosMax);
-    Check.that(isWell, "liveness: %s", question.ask().map(Problem::toString).orElse("only just"));
+    Check.that(
+        isWell,
+        "liveness: %s",
+        question.ask().map(Problem::toString).orElse("settled only at the deadline"));
   }
 
   private interface Question {
     Optional<Problem> ask();
   }
 
-  /** What is wrong, and with what; asked after every event, put into words only in the end. */
+  /**
+   * An unmet condition and its subject. It is computed after every event, so it is formatted
+   * lazily.
+   */
   private record Problem(String what, Object with) {
     static Optional<Problem> of(String what, Object with) {
       return Optional.of(new Problem(what, with));
@@ -71,22 +76,22 @@ final class Liveness {
     }
   }
 
-  /** What is not as it should be in the end. */
+  /** The first reason why the cluster has not settled. */
   private Optional<Problem> problem() {
     if (truth.controller().isEmpty()) {
       return withoutLeader(false);
     }
     ControllerState state = truth.controller().get();
     if (!state.moves().isEmpty()) {
-      return Problem.of("moves are under way", state.moves());
+      return Problem.of("moves are unfinished", state.moves());
     }
     if (!state.replacements().live().isEmpty()) {
-      return Problem.of("replicas are under way", state.replacements().live());
+      return Problem.of("replacements are unfinished", state.replacements().live());
     }
     for (int shard = 0; shard < state.map().shardCount(); shard++) {
       ShardEntry entry = state.map().shard(shard);
       if (entry.owner() == 0 || entry.owner() != entry.target()) {
-        return Problem.of("shard " + shard + " is not where it belongs", entry);
+        return Problem.of("shard " + shard + " has not reached its target", entry);
       }
     }
     return withoutLeader(false).or(() -> strangers(state)).or(() -> misplaced(state.map()));
@@ -126,8 +131,8 @@ final class Liveness {
   }
 
   /**
-   * @param livingOnly whether groups that have joined and never had a leader yet count for nothing:
-   *     their nodes first have to hear of them, which may need another poll of the map
+   * @param livingOnly whether to skip new groups that never had a leader; their nodes may need
+   *     another poll of the map to learn of them
    */
   private Optional<Problem> withoutLeader(boolean livingOnly) {
     if (truth.controller().isEmpty() || watch.leader(truth.controllerGroup()).isEmpty()) {
@@ -141,7 +146,7 @@ final class Liveness {
         .map(id -> new Problem("group without a leader", id));
   }
 
-  /** A shard that moves is not served for a moment; none goes without it all the time. */
+  /** Shards not served at any time during the wait. A short pause for a move is allowed. */
   private Optional<Problem> unserved() {
     for (GroupMembers group : truth.controller().orElseThrow().map().groups().values()) {
       watch
@@ -162,7 +167,7 @@ final class Liveness {
         missing.add(shard);
       }
     }
-    return missing.isEmpty() ? Optional.empty() : Problem.of("nobody serves shards", missing);
+    return missing.isEmpty() ? Optional.empty() : Problem.of("unserved shards", missing);
   }
 
   private static GroupId idOf(GroupMembers group) {

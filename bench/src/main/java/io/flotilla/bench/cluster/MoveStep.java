@@ -13,25 +13,25 @@ import io.flotilla.shardkv.group.Stamp;
  * is ready as soon as it has applied the last piece.
  */
 public enum MoveStep {
-  /** The controller begins it. */
+  /** The controller starts the move. */
   PLAN(true),
-  /** The destination prepares to take the shard in. */
+  /** The destination prepares the import. */
   BEGIN_IMPORT(false),
-  /** The source remembers changes from now on. */
+  /** The source starts to track changes. */
   BEGIN_EXPORT(false),
-  /** Rows come in at the destination. */
+  /** The destination receives rows. */
   COPY(false),
-  /** The source stands still. */
+  /** The source freezes the shard. */
   FREEZE(false),
-  /** The rest comes in: the destination is ready. */
+  /** The destination receives the last piece and is ready. */
   LAST_PIECE(false),
   /** The controller names the destination owner. */
   COMMIT(true),
   /** The destination serves. */
   ACTIVATE(false),
-  /** The source lets go. */
+  /** The source drops the shard. */
   RELEASE(false),
-  /** The controller knows of both. */
+  /** The controller records both acknowledgements. */
   DONE(true);
 
   private final boolean isOfController;
@@ -40,12 +40,12 @@ public enum MoveStep {
     this.isOfController = isOfController;
   }
 
-  /** Whether the controller's log has it, and not that of a group of shards. */
+  /** Whether the step is in the controller's log rather than a data group's. */
   boolean isOfController() {
     return isOfController;
   }
 
-  /** Whether {@code command}, as it stands in the log, is this step for {@code shard}. */
+  /** Whether the encoded {@code command} is this step for {@code shard}. */
   boolean is(ByteString command, int shard) {
     return isOfController
         ? isControllers(command, shard)
@@ -63,7 +63,7 @@ public enum MoveStep {
         default -> command instanceof CtrlCommand.Acknowledge;
       };
     } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError("a controller proposed what is no command", malformed);
+      throw new AssertionError("a controller proposed a malformed command", malformed);
     }
   }
 

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 
 /**
- * Changes who owns what and who holds it, all the time: moves of single shards, often there and
- * back, groups that join and leave, rebalances, replicas that go to other nodes, moves and
- * replacements given up. Any change may be refused or its outcome unknown.
+ * Changes the configuration continuously: moves shards (often there and back), joins and removes
+ * groups, rebalances, replaces replicas, and cancels moves and replacements. Any change may be
+ * refused or have an unknown outcome.
  */
 final class Mover {
   private static final long MILLI = 1_000_000L;
@@ -87,7 +87,7 @@ final class Mover {
     }
   }
 
-  /** Assigns {@code shard} to another group than now, if there is another. */
+  /** Assigns {@code shard} to a different group, if there is one. */
   private void move(int shard) {
     if (truth.controller().isEmpty()) {
       return;
@@ -101,7 +101,8 @@ final class Mover {
   }
 
   /**
-   * Gives any node the place of another, in the controller's group too; often it makes no sense.
+   * Replaces a random node by another, also in the controller's group. Many such requests are
+   * invalid.
    */
   private void replace(int gid) {
     int from = 1 + random.nextInt(cluster.config().nodes());
@@ -109,7 +110,7 @@ final class Mover {
     told(admin.replace(gid, from, to));
   }
 
-  /** Empties a node for a while. */
+  /** Drains a node and undrains it again. */
   private void drain() {
     int node = 1 + random.nextInt(cluster.config().nodes());
     told(admin.drain(node).thenCompose(drained -> admin.undrain(node)));

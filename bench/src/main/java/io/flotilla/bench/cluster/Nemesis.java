@@ -11,10 +11,10 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Does to a cluster what a seed says, one fault after the other, and repairs each after a while;
- * {@link #stop} repairs everything.
+ * Injects the faults of a seed one by one, and repairs each after a while; {@link #stop} repairs
+ * everything.
  *
- * <p>Each fault draws from a generator of its own, so that leaving one out changes no other.
+ * <p>Each fault has its own random generator, so leaving one out changes no other.
  */
 final class Nemesis {
   private static final long MILLI = 1_000_000L;
@@ -49,7 +49,7 @@ final class Nemesis {
     this.isComingBack = new boolean[cluster.nodes().size() + 1];
   }
 
-  /** Begins; returns at once. No pause lasts longer than {@code nanos} from now. */
+  /** Starts injecting faults and returns. All process pauses end within {@code nanos}. */
   void start(long nanos) {
     endNanos = simulation.now() + nanos;
     simulation.faults(swarm.plan());
@@ -57,7 +57,7 @@ final class Nemesis {
     watch();
   }
 
-  /** Repairs everything and does nothing more. */
+  /** Repairs everything and stops injecting faults. */
   void stop() {
     isOver = true;
     simulation.faults(FaultPlan.NONE);
@@ -78,7 +78,10 @@ final class Nemesis {
     isRestarting = false;
   }
 
-  /** Again and again: what has failed on a slow disk may be heard of only after its repair. */
+  /**
+   * Restarts failed nodes periodically. A slow disk may report an error only after its repair, and
+   * that node would otherwise stay down.
+   */
   private void startAll() {
     if (!isRestarting) {
       return;
@@ -94,12 +97,12 @@ final class Nemesis {
     simulation.at(LOOK_NANOS, "operator looks", this::startAll);
   }
 
-  /** What was done, by kind. */
+  /** The number of injected faults, by kind. */
   Map<FaultKind, Long> counts() {
     return Collections.unmodifiableMap(counts);
   }
 
-  /** The number of the last fault that was drawn, done or left out. */
+  /** The number of the last fault drawn, whether injected or left out. */
   long strikes() {
     return strikes;
   }
@@ -120,7 +123,7 @@ final class Nemesis {
         });
   }
 
-  /** Whoever died at a disk call, or has a broken disk, is started again by an operator. */
+  /** Restarts nodes that have died or whose disk has failed, as an operator would. */
   private void watch() {
     simulation.at(
         LOOK_NANOS,

@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A page of a scan taken apart into one read of each key it covers: those it shows, and those that
- * lie between them and were therefore absent. Compares keys as the store does; all keys are ASCII.
+ * Splits a scan page into one read for each key it covers: the returned keys, and the absent keys
+ * between them. All keys are ASCII, so string order equals the store's order.
  */
 final class PageRead {
   private PageRead() {}
 
-  /** What a page says of one key. */
+  /** The value of one key according to the page. */
   record Row(String key, Optional<VersionedValue> value) {}
 
   /**
@@ -52,7 +52,7 @@ final class PageRead {
         rows.add(new Row(key, Optional.ofNullable(shown.remove(key))));
       }
     }
-    Check.that(shown.isEmpty(), "scan: nobody ever wrote %s", shown.keySet());
+    Check.that(shown.isEmpty(), "scan: rows that were never written: %s", shown.keySet());
     return rows;
   }
 

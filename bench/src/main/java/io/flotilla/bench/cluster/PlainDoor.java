@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Calls as programs in other languages make them: each tried once, without a session. */
 final class PlainDoor implements Door {
-  /** How requests travel. */
+  /** Carries requests to the cluster. */
   interface Way {
     /** Sends a request about {@code key} once; the outcome is never a refusal. */
     CompletableFuture<Outcome> ask(ByteString key, Operation.Builder request);
@@ -109,7 +109,7 @@ final class PlainDoor implements Door {
 
   private static ScanPage page(ScanResponse response) {
     List<ScanPage.Row> rows = response.getRowsList().stream().map(PlainDoor::row).toList();
-    Check.that(!response.getMore() || !rows.isEmpty(), "scan: more to come, and nowhere to go on");
+    Check.that(!response.getMore() || !rows.isEmpty(), "scan: an empty page announces more rows");
     return new ScanPage(
         rows, response.getMore() ? Optional.of(rows.get(rows.size() - 1).key()) : Optional.empty());
   }

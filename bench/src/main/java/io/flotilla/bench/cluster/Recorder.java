@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What all clients of a run saw, in the order in which they heard. One thread. */
+/** Records the history of all clients of a run, in order of completion. One thread. */
 final class Recorder {
   private final List<Operation> ended = new ArrayList<>();
   private final Map<Long, Operation> open = new LinkedHashMap<>();
@@ -23,46 +23,46 @@ final class Recorder {
   private Optional<Timeline> timeline = Optional.empty();
   private long begun;
 
-  /** Tells {@code lines} of every call from now on. */
+  /** Reports every later call to {@code lines}. */
   void tell(Timeline lines) {
     timeline = Optional.of(lines);
   }
 
-  /** A client has asked; returns the number under which it will hear. */
+  /** Records the start of a call and returns its number. */
   long begin(Operation operation) {
     open.put(++begun, operation);
     timeline.ifPresent(lines -> lines.begun(operation));
     return begun;
   }
 
-  /** The client of call {@code number} has heard. */
+  /** Records the result of call {@code number}. */
   void end(long number, Operation operation) {
     open.remove(number);
     ended.add(operation);
     timeline.ifPresent(lines -> lines.ended(operation));
   }
 
-  /** Takes in a call that is known only when it is over, as the reads of a scan are. */
+  /** Records a call that is known only after its end, such as a read within a scan. */
   void add(Operation operation) {
     begun++;
     ended.add(operation);
     timeline.ifPresent(lines -> lines.ended(operation));
   }
 
-  /** What was seen of versions. */
+  /** The versions that clients have seen. */
   Versions versions() {
     return versions;
   }
 
-  /** Keeps what a client ran into that no cluster may do to it; futures swallow exceptions. */
+  /** Saves an unexpected client failure, because futures swallow exceptions. */
   void broken(Throwable cause) {
     problem = problem.or(() -> Optional.of(cause));
   }
 
-  /** Throws what {@link #broken} was told. */
+  /** Throws the failure saved by {@link #broken}, if any. */
   void check() {
     if (problem.isPresent()) {
-      throw new AssertionError("a client met what it may never meet", problem.get());
+      throw new AssertionError("a client got an unexpected failure", problem.get());
     }
   }
 
@@ -79,12 +79,12 @@ final class Recorder {
     return begun;
   }
 
-  /** How many operations had an answer. */
+  /** The number of successful operations. */
   long answered() {
     return ended.stream().filter(operation -> operation.status() == OpStatus.OK).count();
   }
 
-  /** The history so far; calls without an answer are in it as they are. */
+  /** The history so far, including pending calls. */
   List<HistoryLine> lines() {
     List<HistoryLine> lines = new ArrayList<>(ended);
     lines.addAll(open.values());

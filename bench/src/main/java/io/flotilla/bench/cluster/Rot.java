@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Flips bits on the disk of a node that was just killed, in what the node had promised to keep.
+ * Kills a node and flips bits in its durable data.
  *
- * <p>One node at a time, until it has everything back: with two, no majority of a group might
- * remember, and nobody could tell what was committed.
+ * <p>Only one node is corrupted at a time, until it has recovered. With two, a majority of a group
+ * could lose committed entries.
  */
 final class Rot {
-  /** A mark of a loss is gone, durably, a while after the replica trusts its log again. */
+  /** The lost-log marker is durably removed only some time after the replica has recovered. */
   private static final int LOOKS_UNTIL_HEALED = 10;
 
   private static final int FLIPS_MAX = 3;
@@ -30,7 +30,7 @@ final class Rot {
   /** Bytes that were durable. */
   private record Place(String file, long offset, long bytes) {}
 
-  /** Whether some node may still lack what it has promised. */
+  /** Whether a node may still lack data that it has acknowledged. */
   boolean isHealing() {
     return victim.isPresent();
   }
@@ -52,7 +52,7 @@ final class Rot {
     }
   }
 
-  /** To be called now and then: sees when the damaged node is as good as any other. */
+  /** Checks whether the corrupted node has recovered. Call periodically. */
   void look() {
     Optional<RaftHost> host = victim.flatMap(ClusterNode::host);
     boolean isWhole =
@@ -64,7 +64,8 @@ final class Rot {
   }
 
   /**
-   * Batches that another one calls synced which is called synced itself: no power loss undoes it.
+   * The batches recorded as synced by a later batch that is itself recorded as synced. No power
+   * loss can undo that record.
    */
   private static List<Place> log(SimDisk disk) {
     List<WalDump.Batch> batches = new ArrayList<>();
@@ -72,7 +73,7 @@ final class Rot {
       long store = new IdentityFile(disk).read().orElseThrow().store();
       WalDump.read(disk, "wal", store, batches::add);
     } catch (DiskException | StartFailure | WalDamage unreadable) {
-      return List.of(); // An injected error, or damage of which not all has gone yet.
+      return List.of(); // An injected error, or remains of earlier corruption.
     }
     long synced = syncedThrough(batches, Long.MAX_VALUE);
     long told = syncedThrough(batches, synced);

@@ -1,11 +1,11 @@
 package io.flotilla.bench.cluster;
 
-/** One situation, brought about on purpose; what must hold in it is checked on the way. */
+/** A scripted situation that checks its own expectations as it runs. */
 public interface Scenario {
-  /** As users write it. */
+  /** The name on the command line. */
   String name();
 
-  /** What it shows, in a sentence. */
+  /** A one-sentence description. */
   String about();
 
   /** How many nodes it needs; group n lives on node n and the two after it. */
@@ -13,11 +13,11 @@ public interface Scenario {
     return 6;
   }
 
-  /** From how many seeds, beginning with 1, it shows all that it has to show. */
+  /** The number of seeds, starting at 1, that covers all its cases. */
   default long seeds() {
     return 3;
   }
 
-  /** Plays it; throws if something does not hold. */
+  /** Runs the script; throws if an expectation fails. */
   void play(Scene scene);
 }

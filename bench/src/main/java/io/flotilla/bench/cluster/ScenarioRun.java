@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One scenario from one seed, which decides all that the scenario leaves open. */
+/** Runs one scenario with one seed, which decides everything that the script leaves open. */
 final class ScenarioRun {
   private ScenarioRun() {}
 
-  /** Plays {@code scenario} and judges it; {@code lines} hears the timeline. */
+  /** Runs and judges {@code scenario}; {@code lines} receives the timeline. */
   static SeedResult of(Scenario scenario, long seed, Optional<Consumer<String>> lines) {
     Simulation simulation = new Simulation(seed);
     Scene scene = new Scene(simulation, scenario.nodes());

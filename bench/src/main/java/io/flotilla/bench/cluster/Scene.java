@@ -17,13 +17,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A whole cluster in which a scenario does one thing after the other, with all judges looking on.
+ * A whole cluster that a scenario drives step by step, with all judges active.
  *
- * <p>Six nodes and four groups; group 1 lives on nodes 1 to 3, which also hold the controller, and
- * group 4 on nodes 4 to 6, so the two share nothing. One thread.
+ * <p>By default it has six nodes and four groups. Group 1 is on nodes 1 to 3, which also hold the
+ * controller, and group 4 is on nodes 4 to 6, so the two share no node. One thread.
  */
 public final class Scene {
-  /** Long in virtual time; whatever takes longer will never come. */
+  /** The default timeout of a wait, in virtual time. */
   public static final long LONG_NANOS = 60_000_000_000L;
 
   private static final int MACHINES = 4;
@@ -39,7 +39,7 @@ public final class Scene {
   private Optional<Workload> load = Optional.empty();
   private long operations;
 
-  /** As many groups as have all their nodes in a row. */
+  /** Creates one group for every three consecutive nodes. */
   Scene(Simulation simulation, int nodes) {
     this(simulation, ClusterConfig.smallest().with(nodes, nodes - 2));
   }
@@ -55,20 +55,20 @@ public final class Scene {
     cluster.tap(ambush);
   }
 
-  /** Tells {@code lines} what happens from now on. */
+  /** Sends the timeline to {@code lines} from now on. */
   void tell(Consumer<String> lines) {
     Timeline timeline = new Timeline(simulation, lines);
     watch.add(timeline);
     truth.listen(timeline);
   }
 
-  /** Founds the cluster and waits until it serves. */
+  /** Bootstraps the cluster and waits until it serves. */
   void begin() {
     cluster.beBorn();
     new Liveness(cluster, watch, truth).await(LONG_NANOS);
   }
 
-  /** Waits until all is well, which a scenario must leave behind, and judges what clients saw. */
+  /** Waits for the cluster to settle, which every scenario must allow, and checks the history. */
   void end() {
     settle();
     if (load.isPresent()) {
@@ -76,7 +76,7 @@ public final class Scene {
       clients.stop();
       until("every call has ended", clients::isDone);
       clients.lookAgain();
-      until("the last look is answered", clients::isRead);
+      until("the final reads are answered", clients::isRead);
       clients.recorder().judge();
     }
   }
@@ -136,12 +136,12 @@ public final class Scene {
     return cluster.client(name, deadline);
   }
 
-  /** The client of whoever looks after the cluster. */
+  /** The operator's client. */
   public FlotillaClient operator() {
     return cluster.operator();
   }
 
-  /** Lets clients work from now on, until the scenario is over; their histories are judged then. */
+  /** Runs clients until the scenario ends; their history is checked then. */
   public void load() {
     Workload clients =
         new Workload(
@@ -171,7 +171,7 @@ public final class Scene {
     new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
   }
 
-  /** Has {@code shard} moved to {@code gid}, and waits for the end of it. */
+  /** Moves {@code shard} to {@code gid} and waits until the move has finished. */
   public void moveTo(int shard, int gid) {
     if (phase(gid, shard) == Phase.SERVING) {
       return;
@@ -183,23 +183,23 @@ public final class Scene {
   }
 
   /**
-   * How group {@code gid} in its first life stands to {@code shard}, as of its furthest replica.
+   * The phase of {@code shard} on the most advanced replica of group {@code gid}, incarnation 1.
    */
   public Phase phase(int gid, int shard) {
     return truth.group(new GroupId(gid, 1)).shard(shard).phase();
   }
 
-  /** Moves under way, as far as the controller has decided. */
+  /** The number of running moves in the controller's state. */
   public int moves() {
     return truth.controller().orElseThrow().moves().size();
   }
 
-  /** Replicas on their way to other nodes, as far as the controller has decided. */
+  /** The number of running replacements in the controller's state. */
   public int replacements() {
     return truth.controller().orElseThrow().replacements().live().size();
   }
 
-  /** The node that leads group {@code gid} in its first life, if one does. */
+  /** The node that leads incarnation 1 of group {@code gid}, if any. */
   public Optional<Integer> leader(int gid) {
     return watch.leader(new GroupId(gid, 1)).map((Sight leader) -> leader.home.node());
   }
@@ -209,19 +209,19 @@ public final class Scene {
     simulation.runFor(nanos);
   }
 
-  /** Waits until {@code condition} holds, which says {@code what}. */
+  /** Waits until {@code condition} holds; {@code what} describes it in a failure. */
   public void until(String what, BooleanSupplier condition) {
     within(LONG_NANOS, what, condition);
   }
 
   /** Waits until {@code condition} holds, at most for {@code nanos}. */
   public void within(long nanos, String what, BooleanSupplier condition) {
-    Check.that(simulation.runUntil(condition, nanos), "scenario: never seen that %s", what);
+    Check.that(simulation.runUntil(condition, nanos), "scenario: timed out waiting until %s", what);
   }
 
   /** Requires that {@code claim} holds now. */
   public void require(String claim, boolean holds) {
-    Check.that(holds, "scenario: it does not hold that %s", claim);
+    Check.that(holds, "scenario: expected that %s", claim);
   }
 
   /** Waits for an answer. */

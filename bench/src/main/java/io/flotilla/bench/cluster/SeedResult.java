@@ -4,18 +4,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How one seed went.
+ * The result of one seed.
  *
- * @param scenario its name; empty if it was a random life
- * @param seed which
- * @param drops what was left out of it
- * @param failure what was violated; empty if all held
- * @param nanos virtual time it lasted
- * @param faults how many there were, by name
- * @param strikes the number of the last fault that could be left out by number
- * @param operations checked
+ * @param scenario its name; empty for a random run
+ * @param seed the seed
+ * @param drops the parts left out
+ * @param failure the violation, if any
+ * @param nanos the duration in virtual time
+ * @param faults the number of faults, by name
+ * @param strikes the number of the last nemesis fault
+ * @param operations the number of operations checked
  * @param traceHash equal for equal runs
- * @param coverage places it reached, and how often
+ * @param coverage how often each rare state was reached
  */
 record SeedResult(
     Optional<String> scenario,

@@ -15,16 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** One whole life of a cluster: birth, load under faults and moves, healing, last look, verdict. */
+/** One random run: bootstrap, load under faults and moves, repair, final reads, verdict. */
 final class SeedRun {
   private static final long SECOND = 1_000_000_000L;
   private static final int MACHINES = 8;
   private static final int LANES_EACH = 2;
 
-  /** Operations that are outstanding at most. */
+  /** The maximum number of outstanding operations. */
   static final int LANES = MACHINES * LANES_EACH;
 
-  /** One of so many seeds ends with a {@link StarvedMajority}. */
+  /** One in this many seeds ends with a {@link StarvedMajority}. */
   private static final int STARVED_EVERY = 4;
 
   private static final long OPERATIONS_MIN = 680;
@@ -76,10 +76,10 @@ final class SeedRun {
   }
 
   /**
-   * Runs {@code seed} and judges it.
+   * Runs and judges {@code seed}.
    *
-   * @param drops what is left out of it
-   * @param lines hears every line of the timeline
+   * @param drops the parts to leave out
+   * @param lines receives every line of the timeline
    */
   static SeedResult of(long seed, Drops drops, Optional<Consumer<String>> lines) {
     SeedRun run = new SeedRun(seed, drops, lines);
@@ -120,22 +120,22 @@ final class SeedRun {
     liveness.awaitService();
     liveness.await(HEAL_NANOS_MAX);
     Check.that(
-        simulation.runUntil(workload::isDone, LOAD_NANOS_MAX), "liveness: calls without an end");
+        simulation.runUntil(workload::isDone, LOAD_NANOS_MAX), "liveness: some calls never ended");
     workload.lookAgain();
     Check.that(
         simulation.runUntil(workload::isRead, HEAL_NANOS_MAX),
-        "liveness: the last look was not answered");
+        "liveness: the final reads were not answered");
     workload.recorder().judge();
     compareReplicas();
     if (simulation.seed() % STARVED_EVERY == 0 && drops.has(FaultKind.STARVED_MAJORITY)) {
-      // A late order may have begun another change, and a group that changes may need every node.
+      // A delayed request may have begun another change, during which a group may need every node.
       liveness.await(HEAL_NANOS_MAX);
       nemesis.stopRestarting();
       new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
     }
   }
 
-  /** Whatever has happened to them: replicas that can be reached hold the same, row by row. */
+  /** Checks that the reachable replicas of each group hold the same rows. */
   private void compareReplicas() {
     ShardMap map = await(cluster.operator().admin().query(-1));
     for (GroupMembers group : map.groups().values()) {
@@ -151,7 +151,7 @@ final class SeedRun {
     }
   }
 
-  /** An order to leave, given before the end, may have come late. */
+  /** A leave request sent during the run may arrive after its end. */
   private boolean hasLeft(GroupMembers group) {
     return !truth.controller().orElseThrow().map().groups().containsKey(group.gid());
   }
@@ -161,19 +161,19 @@ final class SeedRun {
     Check.that(known.size() > 1, "liveness: group %d could not be compared", group.gid());
     Check.that(
         known.stream().map(ReplicaDigest::shards).distinct().count() == 1,
-        "equal replicas: those of group %d hold different things: %s",
+        "equal replicas: the replicas of group %d differ: %s",
         group.gid(),
         known);
   }
 
   private <T> T await(CompletableFuture<T> call) {
     Check.that(
-        simulation.runUntil(call::isDone, HEAL_NANOS_MAX), "liveness: an operator has no answer");
-    Check.that(!call.isCompletedExceptionally(), "liveness: an operator was told: %s", call);
+        simulation.runUntil(call::isDone, HEAL_NANOS_MAX), "liveness: an admin call never ended");
+    Check.that(!call.isCompletedExceptionally(), "liveness: an admin call failed: %s", call);
     return call.join();
   }
 
-  /** What went wrong by itself, what was done by the nemesis, and what the mover asked for. */
+  /** The counts of background faults, nemesis faults and configuration changes. */
   private Map<String, Long> faults() {
     TreeMap<String, Long> faults = new TreeMap<>();
     for (String each : List.of("lost", "duplicated", "long_delays", "slow_io")) {

@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /**
- * Runs whole-cluster seeds and says how they went: for each failure the seed, what was violated,
- * the last events and the command that replays it; in the end one line of totals. Called from one
- * thread.
+ * Runs whole-cluster seeds and reports the results. For each failure it prints the seed, the
+ * violation, the last events and the replay command; at the end, one line of totals. Called from
+ * one thread.
  */
 public final class SeedRunner {
   private static final long HOUR = 3_600_000_000_000L;
 
-  /** Seeds that may have begun before the oldest of them has ended. */
+  /** How many seeds may be submitted while the oldest is still running. */
   private static final int AHEAD = 16;
 
   private final PrintStream out;
@@ -59,14 +59,14 @@ public final class SeedRunner {
     add(SeedRun.of(seed, drops, Optional.of(out::println)));
   }
 
-  /** Plays a scenario from seeds {@code from} to {@code to}, ending early as above. */
+  /** Runs a scenario with seeds {@code from} to {@code to}, or until {@code enough} is true. */
   public void play(Scenario scenario, long from, long to, BooleanSupplier enough) {
     runAll(from, to, enough, seed -> ScenarioRun.of(scenario, seed, Optional.empty()));
   }
 
   /**
-   * A seed runs in one thread, and as many at a time as there are threads. Results are taken in the
-   * order of seeds, so that the same seeds print the same.
+   * Runs seeds in parallel, each on one thread. Results are collected in seed order, so the output
+   * is deterministic.
    */
   private void runAll(long from, long to, BooleanSupplier enough, LongFunction<SeedResult> life) {
     Queue<FutureTask<SeedResult>> running = new ArrayDeque<>();
@@ -95,7 +95,7 @@ public final class SeedRunner {
     add(ScenarioRun.of(scenario, seed, Optional.of(out::println)));
   }
 
-  /** Runs one seed and, if it fails, looks for the least that still fails in the same way. */
+  /** Runs one seed and, if it fails, searches for a smaller run that violates the same rule. */
   public void shrink(long seed, Drops drops) {
     SeedResult result = SeedRun.of(seed, drops, Optional.empty());
     if (result.failure().isPresent()) {
@@ -109,7 +109,7 @@ public final class SeedRunner {
     return failed;
   }
 
-  /** Prints how often interesting places were reached, and what went wrong how often. */
+  /** Prints how often each rare state was reached and each fault occurred. */
   public void printCoverage() {
     coverage.forEach((place, count) -> out.println(place.label() + ": " + count));
     out.println(
@@ -151,7 +151,7 @@ public final class SeedRunner {
     return faults;
   }
 
-  /** Takes the result of a seed into the totals. */
+  /** Adds the result of a seed to the totals. */
   void add(SeedResult result) {
     seeds++;
     nanos += result.nanos();

@@ -4,9 +4,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Takes faults and clients out of a failing run for as long as it fails by the same rule: whole
- * kinds first, then clients, then the first and the last faults by halves. What is left is not the
- * least there could be, but each single step of taking more away has been tried.
+ * Removes faults and clients from a failing run while it still violates the same rule: whole kinds
+ * first, then clients, then the last and first faults by bisection. The result is a local minimum.
  */
 final class Shrinker {
   private static final int RUNS_MAX = 120;

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** A cluster in a simulation, born and joined as an operator does it. One thread. */
+/**
+ * A simulated cluster, initialized and configured with the calls an operator would use. One thread.
+ */
 final class SimCluster {
   private static final long SECOND = 1_000_000_000L;
   private static final long BIRTH_NANOS_MAX = 30 * SECOND;
@@ -39,7 +41,7 @@ final class SimCluster {
     this.operator = client("operator", Duration.ofSeconds(10));
   }
 
-  /** Lets {@code tap} hear every message between nodes when it leaves. */
+  /** Shows {@code tap} every message between nodes as it is sent. */
   void tap(Tap tap) {
     taps.add(tap);
   }
@@ -56,7 +58,7 @@ final class SimCluster {
     return nodes;
   }
 
-  /** The client of whoever looks after the cluster. */
+  /** The operator's client. */
   FlotillaClient operator() {
     return operator;
   }
@@ -89,7 +91,7 @@ final class SimCluster {
             machine.random("node to ask")));
   }
 
-  /** The newest map that any living node has heard of. */
+  /** The newest map on any running node. */
   private Optional<ShardMap> knownMap() {
     return nodes.stream()
         .flatMap(node -> node.operations().stream())
@@ -106,7 +108,7 @@ final class SimCluster {
     return replicas;
   }
 
-  /** Makes nodes into a cluster and joins its first groups, if any; faults may come after that. */
+  /** Initializes the cluster and joins its first groups, if any. Inject faults only afterwards. */
   void beBorn() {
     InitRequest terms =
         InitRequest.newBuilder()
@@ -142,7 +144,10 @@ final class SimCluster {
 
   /** Runs until {@code condition} holds, which is an invariant of a cluster without faults. */
   private void await(String what, BooleanSupplier condition) {
-    Check.that(simulation.runUntil(condition, BIRTH_NANOS_MAX), "no birth: waited for %s", what);
+    Check.that(
+        simulation.runUntil(condition, BIRTH_NANOS_MAX),
+        "bootstrap: timed out waiting for %s",
+        what);
   }
 
   private int registered() {
@@ -154,7 +159,7 @@ final class SimCluster {
         .orElse(0);
   }
 
-  /** Hears what nodes say to each other. */
+  /** Observes messages between nodes. */
   interface Tap {
     /** A message leaves {@code from}. */
     void sent(ClusterNode from, Frame.Item item);

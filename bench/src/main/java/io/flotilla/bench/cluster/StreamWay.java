@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Batched streams to the leaders of shards: what is asked at one moment leaves in one frame. */
+/** Batched streams to the leaders of shards. Requests made at the same instant share a frame. */
 final class StreamWay implements PlainDoor.Way {
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -35,13 +35,13 @@ final class StreamWay implements PlainDoor.Way {
   private final RandomGenerator random;
   private final TreeMap<String, Batches> streams = new TreeMap<>();
 
-  /** Who leads each group, as far as anybody has said. */
+  /** The last known leader of each group. */
   private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
 
   private long calls;
 
   /**
-   * @param maps say where shards are; they may be old
+   * @param maps supplies the shard map, which may be stale
    */
   StreamWay(EventLoop loop, Rpc rpc, Supplier<Optional<ShardMap>> maps, RandomGenerator random) {
     this.loop = loop;
@@ -58,7 +58,7 @@ final class StreamWay implements PlainDoor.Way {
     Optional<GroupMembers> owner =
         map.flatMap(known -> Optional.ofNullable(known.groups().get(known.shard(shard).owner())));
     if (owner.isEmpty()) {
-      fail(heard, Code.UNAVAILABLE, "nobody owns the shard");
+      fail(heard, Code.UNAVAILABLE, "the shard has no owner");
       return heard;
     }
     request
@@ -117,7 +117,7 @@ final class StreamWay implements PlainDoor.Way {
       try {
         BatchResponse.parseFrom(frame).getOutcomesList().forEach(this::heard);
       } catch (InvalidProtocolBufferException malformed) {
-        throw new AssertionError("not an answer to a batch", malformed);
+        throw new AssertionError("malformed batch response", malformed);
       }
       taken.run();
     }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The faults a seed has drawn. Some kinds are left out of each run: a little of everything never
- * reaches what a lot of one thing does (swarm testing).
+ * The faults that a seed has selected. Each run omits some kinds, because many faults of one kind
+ * reach states that a mix of all kinds does not (swarm testing).
  *
- * @param kinds done one by one
- * @param plan what happens by itself
- * @param pauseNanosMax the longest time between two of {@code kinds}
+ * @param kinds the faults that the nemesis injects
+ * @param plan the background faults
+ * @param pauseNanosMax the longest time between two nemesis faults
  */
 record Swarm(List<FaultKind> kinds, FaultPlan plan, long pauseNanosMax) {
   private static final long MILLI = 1_000_000L;
 
-  /** One of so many runs has only {@link #DELAYS}. */
+  /** One in this many runs has only {@link #DELAYS}. */
   private static final int DELAYS_ONLY_OF = 6;
 
   /**
@@ -55,7 +55,7 @@ record Swarm(List<FaultKind> kinds, FaultPlan plan, long pauseNanosMax) {
     return new Swarm(kinds, left(FaultPlan.drawn(random), drops), pauseNanosMax);
   }
 
-  /** What is left of {@code plan}. */
+  /** Removes the excluded faults from {@code plan}. */
   private static FaultPlan left(FaultPlan plan, Drops drops) {
     FaultPlan.Net net = plan.net();
     FaultPlan.Io io = plan.io();

@@ -5,12 +5,12 @@ import io.flotilla.base.rpc.Wire;
 import io.flotilla.raft.transport.Frame;
 import io.flotilla.raft.transport.LinkProbe;
 
-/** A node's wire on which somebody listens to what the node says. */
+/** A node's wire that reports each outgoing message to a tap. */
 final class TappedWire implements Wire {
   private final Wire wire;
   private final Tap tap;
 
-  /** Hears every message at the moment it leaves. */
+  /** Observes every message as it is sent. */
   interface Tap {
     /** A message leaves. */
     void sent(Frame.Item item);

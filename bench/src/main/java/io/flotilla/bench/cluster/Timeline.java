@@ -60,7 +60,7 @@ final class Timeline implements Judge, Truth.Listener {
 
   /** A call of a client has begun. */
   void begun(Operation operation) {
-    line(operation.client(), "asks " + textOf(operation));
+    line(operation.client(), "calls " + textOf(operation));
   }
 
   /** A call of a client is over. */
@@ -69,7 +69,7 @@ final class Timeline implements Judge, Truth.Listener {
         operation.status() == OpStatus.OK
             ? operation.answer().toString()
             : operation.status().toString().toLowerCase(Locale.ROOT);
-    line(operation.client(), "hears of " + textOf(operation) + ": " + outcome);
+    line(operation.client(), "completes " + textOf(operation) + ": " + outcome);
   }
 
   @Override

@@ -20,7 +20,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** One unary call for each request, at whichever node. */
+/** Sends each request as a unary call to a random node. */
 final class UnaryWay implements PlainDoor.Way {
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
@@ -28,7 +28,7 @@ final class UnaryWay implements PlainDoor.Way {
   private final int nodes;
   private final RandomGenerator random;
 
-  /** The doors of {@code nodes} nodes, as {@code rpc} reaches them. */
+  /** Calls nodes 1 to {@code nodes} through {@code rpc}. */
   UnaryWay(Rpc rpc, int nodes, RandomGenerator random) {
     this.rpc = rpc;
     this.nodes = nodes;
@@ -91,7 +91,7 @@ final class UnaryWay implements PlainDoor.Way {
       }
       return outcome.build();
     } catch (InvalidProtocolBufferException malformed) {
-      throw new AssertionError("not the answer to " + method, malformed);
+      throw new AssertionError("malformed response to " + method, malformed);
     }
   }
 }

@@ -3,8 +3,8 @@ package io.flotilla.bench.cluster;
 import java.util.random.RandomGenerator;
 
 /**
- * Values of one writer, none twice. Most are a few bytes; some are longer, so that logs grow and
- * rows of a shard need more than one piece, and a few so long that memory has no room for all.
+ * The unique values of one writer. Most are a few bytes. Some are longer, so that logs grow and a
+ * shard needs several pieces. A few are so long that the rows exceed the memory limit.
  */
 final class Values {
   private static final int LONG_OF = 4;
@@ -21,7 +21,7 @@ final class Values {
     this.random = random;
   }
 
-  /** What a key may be set to. */
+  /** The next value for a put. */
   String next() {
     String value = writer + "." + ++count;
     if (random.nextInt(HUGE_OF) == 0) {
@@ -30,7 +30,7 @@ final class Values {
     return random.nextInt(LONG_OF) == 0 ? padded(value, LONG_MAX) : value;
   }
 
-  /** What may be added to a value: always short, for nothing takes it away again. */
+  /** The next value for an append. It is short, because appended keys only grow. */
   String nextPart() {
     return "[" + writer + "." + ++count + "]";
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What clients saw of versions: one that was seen names one value for ever, and what is asked later
- * never shows an earlier one. One thread.
+ * Checks the versions that clients see: a version always has the same value, and a later call never
+ * returns an earlier version. One thread.
  */
 final class Versions {
   private final TreeMap<String, TreeMap<Long, String>> values = new TreeMap<>();
@@ -15,10 +15,10 @@ final class Versions {
   private long seen;
 
   /**
-   * A version that somebody has seen.
+   * An observed version.
    *
-   * @param ended when
-   * @param version the highest one seen of the key until then
+   * @param ended when the call ended
+   * @param version the highest version of the key seen until then
    */
   private record Seen(long ended, long version) {}
 

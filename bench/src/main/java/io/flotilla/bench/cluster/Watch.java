@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Looks after every event at the replicas of each node that has done anything, and tells the judges
- * what is different. One thread.
+ * After every event, inspects the replicas of each node that ran a task and reports changes to the
+ * judges. One thread.
  */
 final class Watch {
   private final List<Judge> judges = new ArrayList<>();
   private final List<Watched> nodes = new ArrayList<>();
 
-  /** A node, its replicas, and how many tasks it had run at the last of so many looks. */
+  /** A node, its replicas, the number of inspections, and its task count at the last one. */
   private static final class Watched {
     final ClusterNode node;
     final TreeMap<GroupId, Found> found = new TreeMap<>();
@@ -35,7 +35,7 @@ final class Watch {
       this.node = node;
     }
 
-    /** What the last look has found. */
+    /** The replica of {@code group}, if the last inspection found it. */
     Optional<Sight> sight(GroupId group) {
       Found one = found.get(group);
       return one != null && isThere(one) ? Optional.of(one.sight) : Optional.empty();
@@ -46,7 +46,7 @@ final class Watch {
     }
   }
 
-  /** A sight, and the number of the last look that found it. */
+  /** A replica, and the number of the last inspection that found it. */
   private static final class Found {
     final Sight sight;
     long lookedAt;
@@ -66,7 +66,7 @@ final class Watch {
     judges.add(judge);
   }
 
-  /** All replicas there were at the last look. */
+  /** All replicas found by the last inspection. */
   List<Sight> replicas() {
     List<Sight> all = new ArrayList<>();
     for (Watched each : nodes) {

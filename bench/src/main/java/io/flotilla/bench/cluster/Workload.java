@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What clients do during a run: a number of operations, some lanes each, then one last look. */
+/** The clients of a run: they issue concurrent operations, and finally read every key. */
 final class Workload {
   private static final int CALLS_AT_A_BEAT = 3;
   private static final int WRITES_OF_A_CHASE = 4;
@@ -32,13 +32,13 @@ final class Workload {
   private int unread;
 
   /**
-   * How much there is to do.
+   * The size of a workload.
    *
-   * @param machines client processes, each with a session of its own
-   * @param lanesEach operations a process has outstanding at most
-   * @param lanesMax operations all together have outstanding at most
-   * @param operations how many there will be at least before the last look
-   * @param thinkNanos between two operations of a lane, on average
+   * @param machines client processes, each with its own session
+   * @param lanesEach the maximum of outstanding operations per process
+   * @param lanesMax the maximum of outstanding operations in total
+   * @param operations the minimum number of operations before the final reads
+   * @param thinkNanos the mean pause between two operations of a client
    */
   record Size(int machines, int lanesEach, int lanesMax, long operations, long thinkNanos) {}
 
@@ -74,7 +74,7 @@ final class Workload {
     return recorder;
   }
 
-  /** Begins, to go on for {@code nanos} at least; at first every key is written once. */
+  /** Writes every key once, then runs the clients for at least {@code nanos}. */
   void start(long nanos) {
     endNanos = simulation.now() + nanos;
     Iterator<Keys.Key> unwritten = keys.all().iterator();
@@ -83,8 +83,8 @@ final class Workload {
   }
 
   /**
-   * Every second time, writes keys of a shard without a pause while it is copied. A copy takes a
-   * few milliseconds, so the other lanes seldom hit one.
+   * For half of the moves, writes keys of the shard back to back during its copy. A copy takes a
+   * few milliseconds, so the other clients seldom overlap with one.
    */
   void chase(List<Keys.Key> moving) {
     if (!moving.isEmpty() && random.nextBoolean()) {
@@ -102,12 +102,12 @@ final class Workload {
     }
   }
 
-  /** Nothing begins any more. */
+  /** Stops starting new operations. */
   void stop() {
     endNanos = simulation.now();
   }
 
-  /** From now on lanes pause for {@code nanos} on average. */
+  /** Sets the mean pause between a client's operations. */
   void thinkFor(long nanos) {
     thinkNanos = nanos;
   }
@@ -143,8 +143,8 @@ final class Workload {
   }
 
   /**
-   * Half of the time a lane thinks for itself. Else it waits for the next beat, at which all lanes
-   * that do ask for the same key, several times without a pause: so calls meet on their way.
+   * Half of the time a client pauses for a random time. Otherwise it waits for the next beat, when
+   * all waiting clients use the same key several times in a row, so that their calls overlap.
    */
   private void pause(Lane lane) {
     if (random.nextBoolean()) {
@@ -188,7 +188,7 @@ final class Workload {
         });
   }
 
-  /** A client process and who shares it. */
+  /** A client process and the clients that share it. */
   private record Machine(LibraryDoor door, List<Lane> lanes) {
     Machine(LibraryDoor door) {
       this(door, new ArrayList<>());

@@ -5,14 +5,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 
 /**
- * One load of a series in which one size grows. Immutable.
+ * One measurement in a series that varies one parameter. Immutable.
  *
- * @param size what grows
- * @param value how large it was
+ * @param size the name of the parameter
+ * @param value its value
  * @param workload put or get
- * @param serverMicros processor time of all servers for an operation
- * @param clientMicros the same of the client
- * @param opsPerSecond answers
+ * @param serverMicros CPU time of all servers per operation
+ * @param clientMicros CPU time of the client per operation
+ * @param opsPerSecond the throughput
  */
 record CostPoint(
     String size,

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Series of loads, each with one size growing, as tables for a document and as a page. Of loads
- * that were repeated the median is told.
+ * Renders series of measurements as Markdown tables and as an HTML page. Each series varies one
+ * parameter. Repeated measurements are reported by their median.
  */
 public final class CostReport {
   private static final int HEIGHT = 260;
@@ -73,14 +73,14 @@ public final class CostReport {
   }
 
   void write(Writer sink) throws IOException {
-    Page page = new Page("Cost grows as work grows");
-    page.head("Cost grows as work grows");
-    page.reason("Processor time of an operation, all servers and the client together.");
+    Page page = new Page("CPU cost as the load grows");
+    page.head("CPU cost as the load grows");
+    page.reason("CPU time per operation, all servers and the client together.");
     for (Map.Entry<String, List<CostPoint>> each : series.entrySet()) {
       page.figure(figure(each.getKey(), each.getValue()));
       page.table(columns(each.getKey()), rows(each.getValue()));
     }
-    page.foot("one size grows, the others stay", "bench/costs/run");
+    page.foot("each series varies one parameter", "bench/costs/run");
     page.write(sink);
   }
 
@@ -90,7 +90,7 @@ public final class CostReport {
     Figure figure =
         new Figure(
             size,
-            "CPU us an operation",
+            "CPU us per operation",
             HEIGHT,
             Axis.through(values),
             Axis.over(highest, TICKS_MAX));

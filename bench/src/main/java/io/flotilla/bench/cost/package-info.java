@@ -1,2 +1,2 @@
-/** What an operation costs in processor time as the work grows, in tables and on a page. */
+/** Reports the CPU time per operation as the load grows, in tables and on an HTML page. */
 package io.flotilla.bench.cost;

@@ -8,14 +8,14 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** Drills that change the configuration and hurt nobody. One thread. */
+/** Drills that change the configuration and inject no faults. One thread. */
 final class ConfigChanges {
   private static final long REST_MILLIS = 1_000;
   private static final int STORM_SHARDS = 12;
 
   private ConfigChanges() {}
 
-  /** A group more, its share of the shards, a rest; then all of it back. */
+  /** Repeatedly joins a group, waits until it has its shards, and removes it again. */
   static void joinLeave(Stage stage) {
     while (stage.goesOn()) {
       int gid = stage.map().groups().lastKey() + 1;
@@ -35,7 +35,7 @@ final class ConfigChanges {
     }
   }
 
-  /** Shards that go somewhere, and as soon as they are there somewhere else. */
+  /** Moves random shards to random groups, in rounds without a pause. */
   static void moveStorm(Stage stage) {
     while (stage.goesOn()) {
       ShardMap map = stage.map();
@@ -50,7 +50,7 @@ final class ConfigChanges {
     }
   }
 
-  /** Each once: a shard that is on its way already is not moved anywhere else. */
+  /** Draws distinct shards, because a moving shard cannot be redirected. */
   private static NavigableSet<Integer> drawn(RandomGenerator random, int shards) {
     TreeSet<Integer> drawn = new TreeSet<>();
     while (drawn.size() < Math.min(STORM_SHARDS, shards)) {

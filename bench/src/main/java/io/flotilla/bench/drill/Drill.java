@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The drills there are. */
+/** The available drills. */
 public enum Drill {
   JOIN_LEAVE("a group joins, and leaves again", false),
-  MOVE_STORM("shards are moved about all the time", false),
-  KILL_LEADERS("kill -9 of leaders and of any node", true),
-  MOVE_AND_KILL("shards go away and come back while any server is killed every 5 s", true),
-  KILL_ANY("kill -9 of any nodes at any moment, all at once and while they start too", true),
-  PAUSE("a node is stopped for a while and goes on as if nothing had been", true),
+  MOVE_STORM("shards are moved continuously", false),
+  KILL_LEADERS("kill -9 of leaders and of random nodes", true),
+  MOVE_AND_KILL("shards move back and forth while a random server is killed every 5 s", true),
+  KILL_ANY("kill -9 of one, some or all nodes at random times, also during startup", true),
+  PAUSE("a node is suspended for a while and then resumed", true),
   PARTITION("a node is cut off, in both directions or in one", true),
-  ROLLING_RESTART("one node after the other is restarted", true),
+  ROLLING_RESTART("the nodes are restarted one by one", true),
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
-  REPLACE_NODE("replicas of groups go to other nodes, and nodes are emptied", true);
+  REPLACE_NODE("replicas move to other nodes, and nodes are drained", true);
 
   private final String about;
   private final boolean needsProcesses;
@@ -42,19 +42,17 @@ public enum Drill {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What it does, in words. */
+  /** A one-line description. */
   public String about() {
     return about;
   }
 
-  /**
-   * Whether it can only be held on a cluster of its own, because it needs its processes or size.
-   */
+  /** Whether the drill needs its own cluster, to control the processes or the size. */
   public boolean needsProcesses() {
     return needsProcesses;
   }
 
-  /** Whether it needs to stand between the nodes. */
+  /** Whether the drill needs to cut links between nodes. */
   public boolean needsCuts() {
     return this == PARTITION;
   }
@@ -65,8 +63,8 @@ public enum Drill {
   }
 
   /**
-   * Whether clients hardly think, and now and then all meet on one key: a history is long then and
-   * has many operations at once.
+   * Whether clients barely pause and sometimes all use one key, which gives a long and highly
+   * concurrent history.
    */
   boolean isCrowded() {
     return this == MOVE_AND_KILL;

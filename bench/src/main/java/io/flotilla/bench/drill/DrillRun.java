@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Holds one drill: loads keys, lets clients run, plays the script, waits until the cluster has
- * settled, reads every key once more, judges, reports. One thread; blocks for as long as it takes.
+ * Runs one drill: loads keys, starts clients, runs the script, waits until the cluster has settled,
+ * reads every key again, checks the history and reports. One thread; blocks until done.
  */
 public final class DrillRun {
   private static final int CLIENTS = 64;
@@ -41,7 +41,7 @@ public final class DrillRun {
   private static final int IN_FLIGHT_MAX = 128;
   private static final long CALM_MILLIS = 2_000;
 
-  /** For one call that has to succeed, on a machine that is as busy as may be. */
+  /** The deadline of a call that must succeed even on a very busy machine. */
   private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
   private final Drill drill;
@@ -49,11 +49,11 @@ public final class DrillRun {
   private final Plan plan;
 
   /**
-   * How a drill is held.
+   * The settings of a drill.
    *
-   * @param seconds how long its script is played
-   * @param seed what it does follows from this, as far as clocks and processes allow
-   * @param directory where history and report go; made if it is missing
+   * @param seconds how long the script runs
+   * @param seed determines the script's choices, as far as real timing allows
+   * @param directory receives the history and the report; created if missing
    */
   public record Plan(double seconds, long seed, Path directory) {}
 
@@ -64,9 +64,9 @@ public final class DrillRun {
   }
 
   /**
-   * What keeps a cluster from being drilled; empty if nothing does.
+   * The reason why a drill cannot run on this cluster, if any.
    *
-   * @throws java.util.concurrent.CompletionException if it cannot be reached
+   * @throws java.util.concurrent.CompletionException if the cluster is unreachable
    */
   public static Optional<String> unfit(FlotillaClient client) {
     StatusResponse status = client.admin().status().join();
@@ -80,7 +80,7 @@ public final class DrillRun {
       return Optional.of("it has no groups");
     }
     if (status.getLiveMoves() > 0 || !isOwned(map)) {
-      return Optional.of("shards are on the move");
+      return Optional.of("shards are moving");
     }
     return status.getGroupsList().stream()
         .filter(group -> group.getLeader() == 0)
@@ -89,10 +89,10 @@ public final class DrillRun {
   }
 
   /**
-   * Holds it.
+   * Runs the drill.
    *
-   * @param progress hears, in a line, what is going on
-   * @throws IOException if a process or a file could not be handled: no verdict then
+   * @param progress receives progress messages
+   * @throws IOException if a process or file operation fails; there is no verdict then
    */
   public DrillReport run(Consumer<String> progress) throws IOException {
     ClientConfig config = ClientConfig.of(site.endpoints());
@@ -118,14 +118,14 @@ public final class DrillRun {
       drill.play(stage);
       stage.settle();
       requireOwned(stage);
-      progress.accept("every key is read once more, and all of them are exported");
+      progress.accept("reading and exporting all keys");
       long ended = load.stop();
       load.finish();
       LastLook last = new LastLook(stage, operator);
       long exportNanos = System.nanoTime();
       load.exported(last.export(prefix), exportNanos);
       if (!site.nodes().isEmpty()) {
-        progress.accept("replicas are compared");
+        progress.accept("comparing replicas");
         last.compareReplicas();
       }
       DrillReport report = judge(stage, load, ended);
@@ -156,7 +156,7 @@ public final class DrillRun {
     }
   }
 
-  /** Somebody else's cluster is left as it was. */
+  /** Deletes the drill's keys from an external cluster. */
   private static void clean(ClientConfig config, List<String> keys) {
     try (FlotillaClient client = FlotillaClient.connect(config.withDeadline(LOAD_MAX))) {
       all(keys, key -> client.delete(ByteString.copyFromUtf8(key)));
@@ -200,7 +200,10 @@ public final class DrillRun {
     }
   }
 
-  /** By the map and by the groups themselves; a group may be between two leaders for a moment. */
+  /**
+   * Checks ownership in the map and at the groups. It retries, because a group may be in an
+   * election.
+   */
   private static void requireOwned(Stage stage) {
     List<String> addresses =
         stage.ask(() -> stage.admin().nodes()).getNodesList().stream()

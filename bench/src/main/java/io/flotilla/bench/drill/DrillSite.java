@@ -4,12 +4,12 @@ import io.flotilla.v1.JoinGroup;
 import java.io.IOException;
 import java.util.List;
 
-/** The cluster that a drill is held on. Called by one thread. */
+/** The cluster that a drill runs on. Called by one thread. */
 public interface DrillSite {
   /** Client addresses. */
   List<String> endpoints();
 
-  /** Ids of the nodes whose processes may be ended and started; none on somebody else's cluster. */
+  /** Ids of the nodes that the drill may stop and start; empty for an external cluster. */
   List<Integer> nodes();
 
   /** A group that could join under {@code gid}. */
@@ -18,10 +18,10 @@ public interface DrillSite {
   /** Ends a server at once, as {@code kill -9} does, and returns when it is dead. */
   void kill(int node) throws IOException;
 
-  /** Lets a server stop in peace and returns when it has. */
+  /** Stops a server gracefully and waits for its exit. */
   void stop(int node) throws IOException;
 
-  /** Takes away everything that a server which has ended had on its disk. */
+  /** Deletes all data of a stopped server. */
   void wipe(int node) throws IOException;
 
   /** Starts a server that has ended. */
@@ -46,12 +46,12 @@ public interface DrillSite {
   /** Keeps a server from running, as SIGSTOP does; its connections stay open. */
   void freeze(int node) throws IOException;
 
-  /** Lets it run again. */
+  /** Resumes a frozen server. */
   void thaw(int node) throws IOException;
 
   /** From now on nothing that {@code from} sends reaches {@code to}. */
   void cut(int from, int to);
 
-  /** Every cut is healed. */
+  /** Restores all cut links. */
   void heal();
 }

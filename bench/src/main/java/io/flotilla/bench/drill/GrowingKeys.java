@@ -6,26 +6,25 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keys that are appended to, each until it is full; then another one takes its place. A read is as
- * long as its key has grown: were there no end to that, the size of a history would grow with the
- * square of its duration. One thread.
+ * Keys for appends. A full key is replaced by a new one. A read records the whole value, so without
+ * this limit a history would grow quadratically with its duration. One thread.
  */
 final class GrowingKeys {
   private static final int APPENDS_MAX = 256;
 
   private final Map<String, Integer> appends = new TreeMap<>();
 
-  /** The key that stands for {@code first} now. */
+  /** The key that currently replaces {@code first}. */
   String current(String first) {
     return name(first, appends.getOrDefault(first, 0) / APPENDS_MAX);
   }
 
-  /** The same, for an append. */
+  /** Like {@link #current}, and counts one append. */
   String grown(String first) {
     return name(first, (appends.merge(first, 1, Integer::sum) - 1) / APPENDS_MAX);
   }
 
-  /** Every key that took the place of another. */
+  /** All replacement keys so far. */
   List<String> followers() {
     List<String> followers = new ArrayList<>();
     appends.forEach(

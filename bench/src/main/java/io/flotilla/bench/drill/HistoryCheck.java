@@ -10,14 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Judges a history that somebody recorded. */
+/** Checks a recorded history for linearizability. */
 public final class HistoryCheck {
   private HistoryCheck() {}
 
   /**
-   * Judges the history in {@code source}, which the caller closes.
+   * Checks the history in {@code source}, which the caller closes.
    *
-   * @throws IOException if it cannot be read or a line, named by its number, is no history line
+   * @throws IOException if it cannot be read or a line is malformed; the message has the line
+   *     number
    */
   public static Judgement check(InputStream source) throws IOException {
     return check(source, CheckBudget.DEFAULT);

@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A history on its way to its file. Nothing of it is kept, so that it costs no memory however long
- * it is, and what was seen is there even if the drill is cut short. Owned by one thread.
+ * Streams a history to a file, so it needs no memory and survives an aborted drill. Owned by one
+ * thread.
  *
- * <p>A disk that refuses a line gets none after it; {@link #refusal} says so.
+ * <p>After a write error no more lines are written; {@link #refusal} returns the error.
  */
 final class HistoryFile implements Closeable {
   private final Writer sink;
@@ -41,7 +41,7 @@ final class HistoryFile implements Closeable {
     }
   }
 
-  /** A fault that lasts is written when it is over, or at the end. */
+  /** Starts a fault. Its line is written when the fault ends, or at the next flush. */
   void begin(FaultLine fault) {
     lasting.add(fault);
   }
@@ -52,7 +52,7 @@ final class HistoryFile implements Closeable {
     }
   }
 
-  /** Everything so far is in the file afterwards, if the disk takes it. */
+  /** Writes everything recorded so far to the file, unless the disk fails. */
   void flush() {
     lasting.forEach(this::write);
     lasting.clear();

@@ -4,13 +4,13 @@ import io.flotilla.sim.history.check.Outcome;
 import io.flotilla.sim.history.check.Verdict;
 
 /**
- * What a history says of the cluster it was seen on.
+ * The result of checking a history.
  *
  * @param kind the verdict
- * @param text the same for people, a line or more
+ * @param text its explanation, one or more lines
  */
 public record Judgement(Kind kind, String text) {
-  /** The verdicts there are. */
+  /** The possible verdicts. */
   public enum Kind {
     LINEARIZABLE,
     VIOLATION,

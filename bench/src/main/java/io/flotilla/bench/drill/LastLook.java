@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is looked at when a drill is over and nobody writes any more: what an export shows, and
- * whether every replica holds the same. One thread.
+ * The checks after a drill's writes have stopped: an export of all keys, and a comparison of the
+ * replicas. One thread.
  */
 final class LastLook {
   private static final int PAGE_ROWS = 1_000;
@@ -41,7 +41,9 @@ final class LastLook {
     return rows;
   }
 
-  /** Has the replicas of every group read all they hold; that any two differ is a problem. */
+  /**
+   * Compares all rows between the replicas of each group, and reports any difference as a problem.
+   */
   void compareReplicas() {
     for (GroupMembers group : stage.map().groups().values()) {
       stage.until(
@@ -53,7 +55,7 @@ final class LastLook {
     List<ReplicaDigest> replicas =
         stage.ask(() -> client.replicas().verify(group, (rows, shard) -> {}));
     List<ReplicaDigest> known = replicas.stream().filter(ReplicaDigest::isKnown).toList();
-    // One that differs gives itself up within seconds: the next comparison would find all equal.
+    // Report at once: a diverged replica discards its state within seconds, so a retry would pass.
     if (known.stream().map(ReplicaDigest::shards).distinct().count() > 1) {
       stage.problem("replicas of group " + group.gid() + " differ");
       return true;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Every key once more when a load has ended: that is what shows a lost write, so a key that could
- * not be read is read again, until none could be for a minute. Owned by the load's loop.
+ * Reads every key after a load has ended, to reveal lost writes. A failed read is retried until no
+ * read has succeeded for a minute. Owned by the load's loop.
  */
 final class LastReads {
   private static final long SILENCE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -24,7 +24,7 @@ final class LastReads {
     this.unread = keys.size();
   }
 
-  /** The key to read now; empty if no more will be. */
+  /** The next key to read; empty when reading is over. */
   Optional<String> next(long nowNanos) {
     return nowNanos - answeredNanos < SILENCE_NANOS_MAX
         ? Optional.ofNullable(keys.poll())
@@ -40,7 +40,7 @@ final class LastReads {
     }
   }
 
-  /** How many keys nobody could read. */
+  /** The number of keys not read successfully. */
   int unread() {
     return unread;
   }

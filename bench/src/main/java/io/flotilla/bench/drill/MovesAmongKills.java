@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shards go to another group and back again all the time, and every five seconds any one of the
- * servers is killed, whatever is under way. One thread.
+ * Moves shards to other groups and back continuously, and kills a random server every five seconds.
+ * One thread.
  */
 final class MovesAmongKills {
   private static final int TRIPS = 4;
@@ -38,7 +38,7 @@ final class MovesAmongKills {
     }
   }
 
-  /** The next one dies only when this one is back: without two of three nothing goes on. */
+  /** Kills a server and waits until it serves again, so that two of three are always up. */
   private void killOne() throws IOException {
     long begun = System.nanoTime();
     List<Integer> nodes = stage.site().nodes();
@@ -60,7 +60,7 @@ final class MovesAmongKills {
     }
   }
 
-  /** Sends every shard on that has arrived, and others in the place of those that are back. */
+  /** Sends arrived shards back, and replaces those that have returned by other shards. */
   private void travel() {
     ShardMap map = stage.map();
     for (Trip trip : List.copyOf(trips)) {

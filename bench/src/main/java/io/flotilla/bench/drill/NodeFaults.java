@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Drills that do something to one node at a time. One thread. */
+/** Drills that kill, pause, isolate or restart nodes. One thread. */
 final class NodeFaults {
   private static final long DEAD_MILLIS_MIN = 2_500;
   private static final int DEAD_MILLIS_SPREAD = 1_500;
   private static final long REST_MILLIS = 1_500;
   private static final int KILL_AGAIN_EVERY = 3;
 
-  /** About as long as a server takes to serve. */
+  /** About the startup time of a server. */
   private static final int START_MILLIS = 2_000;
 
   private static final int ALIVE_MILLIS_MAX = 8_000;
@@ -25,7 +25,7 @@ final class NodeFaults {
 
   private NodeFaults() {}
 
-  /** SIGKILL, a few seconds without the node, and it comes back with what was on its disk. */
+  /** Kills a node with SIGKILL and restarts it on its data a few seconds later. */
   static void killLeaders(Stage stage) throws IOException {
     while (stage.goesOn()) {
       int node = victim(stage);
@@ -38,7 +38,7 @@ final class NodeFaults {
     }
   }
 
-  /** SIGKILL of one node, some or all; now and then once more while they recover from it. */
+  /** Kills one, some or all nodes with SIGKILL, sometimes again during their recovery. */
   static void killAny(Stage stage) throws IOException {
     while (stage.goesOn()) {
       List<Integer> nodes = some(stage);
@@ -79,7 +79,7 @@ final class NodeFaults {
     }
   }
 
-  /** A node that does not know that time has passed. */
+  /** Suspends a node and resumes it later. */
   static void pause(Stage stage) throws IOException {
     while (stage.goesOn()) {
       int node = victim(stage);
@@ -95,12 +95,12 @@ final class NodeFaults {
     }
   }
 
-  /** One node against all others; now and then only one of the two directions. */
+  /** Isolates one node, sometimes in one direction only. */
   static void partition(Stage stage) {
     while (stage.goesOn()) {
       int node = victim(stage);
       int kind = stage.random().nextInt(4);
-      String how = kind == 0 ? "is not heard" : kind == 1 ? "hears nobody" : "is cut off";
+      String how = kind == 0 ? "cannot send" : kind == 1 ? "cannot receive" : "is cut off";
       RecordedLoad.Fault cut = stage.fault("node %d %s, %s", node, how, duties(stage, node));
       for (int other : stage.site().nodes()) {
         if (other != node && kind != 1) {
@@ -120,7 +120,7 @@ final class NodeFaults {
     }
   }
 
-  /** What an operator does for an upgrade. */
+  /** Restarts the nodes one by one, as for an upgrade. */
   static void rollingRestart(Stage stage) throws IOException {
     while (stage.goesOn()) {
       for (int node : stage.site().nodes()) {
@@ -135,7 +135,7 @@ final class NodeFaults {
     }
   }
 
-  /** A leader of a group, the controller's leader, or anybody. */
+  /** Picks a group's leader, the controller's leader, or a random node. */
   private static int victim(Stage stage) {
     List<Integer> nodes = stage.site().nodes();
     int anybody = nodes.get(stage.random().nextInt(nodes.size()));
@@ -155,7 +155,7 @@ final class NodeFaults {
     return leaders.isEmpty() ? anybody : leaders.get(stage.random().nextInt(leaders.size()));
   }
 
-  /** What would be missed. */
+  /** Describes which groups the node leads. */
   static String duties(Stage stage, int node) {
     StatusResponse status = stage.status();
     String groups =
@@ -165,7 +165,7 @@ final class NodeFaults {
             .collect(Collectors.joining(", "));
     boolean isController = status.getControllerLeader() == node;
     if (groups.isEmpty()) {
-      return isController ? "leader of the controller" : "leader of nothing";
+      return isController ? "leader of the controller" : "not a leader";
     }
     String noun = groups.contains(",") ? "groups " : "group ";
     return "leader of " + (isController ? "the controller and " : "") + noun + groups;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Who serves which shard, asked of the groups' leaders themselves. Any thread; blocks. */
+/** Asks the groups' leaders which shards they serve. Any thread; blocks. */
 final class Owners {
   private static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);

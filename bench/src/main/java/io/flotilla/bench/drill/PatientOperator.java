@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Changes a cluster and waits for it for as long as it gets on: it may be busy, or without a leader
- * just now. One thread; blocks.
+ * Makes admin calls with retries, and waits as long as the cluster makes progress. The cluster may
+ * be busy or briefly without a leader. One thread; blocks.
  */
 public final class PatientOperator {
   private static final long POLL_MILLIS = 50;
@@ -25,10 +25,7 @@ public final class PatientOperator {
     this.admin = admin;
   }
 
-  /**
-   * Asks until there is an answer, for two minutes. What is asked for must not matter if it is done
-   * twice.
-   */
+  /** Retries a call for up to two minutes. The call must be idempotent. */
   public <T> T ask(Function<AdminClient, CompletableFuture<T>> question) {
     long begunNanos = System.nanoTime();
     while (true) {
@@ -47,9 +44,9 @@ public final class PatientOperator {
   }
 
   /**
-   * Returns when {@code isSo} says yes, or when no move has come further for two minutes.
+   * Waits until {@code isSo} is true, or no move has made progress for two minutes.
    *
-   * @return what stands still; empty if {@code isSo}
+   * @return a description of the stalled work; empty if {@code isSo} became true
    */
   public Optional<String> until(BooleanSupplier isSo) {
     Standstill standstill = new Standstill(System.nanoTime());

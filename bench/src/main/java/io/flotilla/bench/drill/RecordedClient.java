@@ -16,11 +16,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One client of a history: one operation at a time, a new name after an unknown outcome. Owned by
- * the load's loop.
+ * One client of a history: one operation at a time, and a new name after an unknown outcome. Owned
+ * by the load's loop.
  *
- * <p>Values are unique ({@code client.counter}), appends delimited, and no key sees both puts and
- * appends: a history is only as strong as its values tell the writers apart.
+ * <p>Values are unique ({@code client.counter}), appends are delimited, and no key gets both puts
+ * and appends. The check is stronger when each value identifies its write.
  */
 final class RecordedClient {
   private static final String PUT_KEY = "hot-put-";
@@ -34,7 +34,7 @@ final class RecordedClient {
   private static final int HOT_APPEND_KEYS = 48;
   private static final int CAS_KEYS = 6;
 
-  /** Every so many of the loaded keys is written by append. */
+  /** One in this many loaded keys is written by append. */
   private static final int APPEND_EVERY = 5;
 
   private final FlotillaClient client;
@@ -46,7 +46,7 @@ final class RecordedClient {
   private String name;
   private long counter;
 
-  /** Where operations are written down and names come from. */
+  /** Records operations and supplies client names and keys. */
   interface Ledger {
     long nanoTime();
 
@@ -56,7 +56,7 @@ final class RecordedClient {
 
     int keys();
 
-    /** Whether all clients are to meet on one key. */
+    /** Whether all clients should now contend on one key. */
     boolean isCrowd();
 
     /** The key that stands for {@code first}, which is only appended to and read. */
@@ -73,7 +73,7 @@ final class RecordedClient {
   }
 
   /**
-   * @param hot what the names of the keys begin with that many clients meet on
+   * @param hot the prefix of the contended keys
    */
   RecordedClient(
       FlotillaClient client, Ledger ledger, RandomGenerator random, boolean isCasUser, String hot) {
@@ -85,7 +85,7 @@ final class RecordedClient {
     this.name = ledger.newName();
   }
 
-  /** The keys that many clients meet on. */
+  /** The contended keys. */
   static List<String> hotKeys(String hot) {
     List<String> keys = new ArrayList<>(List.of(hot + CROWDED_KEY));
     IntStream.range(0, HOT_PUT_KEYS).forEach(i -> keys.add(hot + PUT_KEY + i));
@@ -94,7 +94,7 @@ final class RecordedClient {
     return keys;
   }
 
-  /** Asks the next question. */
+  /** Starts the next operation. */
   void next() {
     boolean isRead = random.nextInt(100) < READ_PERCENT;
     if (ledger.isCrowd()) {
@@ -121,7 +121,7 @@ final class RecordedClient {
     }
   }
 
-  /** Another name: the operation before may still take effect, so this client is somebody else. */
+  /** Takes a new name, because the previous operation may still take effect. */
   void rename() {
     name = ledger.newName();
   }
@@ -141,7 +141,9 @@ final class RecordedClient {
         });
   }
 
-  /** Without deletes: among 64 at once, an absent key would say nothing of who did it. */
+  /**
+   * Uses no deletes: among 64 concurrent operations, an absent key would not identify its delete.
+   */
   private void meet(String key, boolean isRead) {
     if (isRead) {
       get(key);

@@ -24,24 +24,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Clients that read and write all the time and write down what they saw.
+ * Clients that read and write continuously and record their history in a file as they go.
  *
- * <p>Methods are called from one thread, which is not the load's own; they block until the load has
- * taken notice. The history goes to its file as it is seen.
+ * <p>Call the methods from one thread other than the load's loop. They block until the loop has
+ * handled them.
  */
 public final class RecordedLoad implements AutoCloseable {
-  /** At most so many clients meet on the keys of compare-and-set. */
+  /** The maximum number of clients that contend on the compare-and-set keys. */
   private static final int CAS_USERS_MAX = 12;
 
   private static final int FINAL_READERS = 64;
 
   /**
-   * Processor time: a million operations take seconds, and what takes this long is not going to be
-   * decided.
+   * The CPU time limit of the check. A million operations take seconds, so a check this long will
+   * not finish.
    */
   private static final long CHECK_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-  /** Of so many operations the first ones are a crowd's. */
+  /** Each period of this many operations starts with a burst on one key. */
   private static final int CROWD_EVERY = 8_192;
 
   private static final int CROWD_OPERATIONS = 1_024;
@@ -66,11 +66,11 @@ public final class RecordedLoad implements AutoCloseable {
   private long begun;
 
   /**
-   * A load that has not begun.
+   * Creates a load without starting it.
    *
-   * @param client stays the caller's
-   * @param loaded what the cluster holds, and nobody else writes
-   * @param file gets the history, as {@code check} reads it
+   * @param client closed by the caller
+   * @param loaded the initial rows, which no other client may write
+   * @param file receives the history, in the format that {@code check} reads
    */
   public RecordedLoad(
       FlotillaClient client, SortedMap<String, String> loaded, Habits habits, Path file)
@@ -90,16 +90,16 @@ public final class RecordedLoad implements AutoCloseable {
   /**
    * How clients behave.
    *
-   * @param pauseNanos how long each thinks between two operations
-   * @param seed what they ask for follows from it; when does not
-   * @param hot beginning of the keys that many meet on, which nobody else may use
-   * @param isCrowded whether all of them meet on one key now and then, without a pause
+   * @param pauseNanos the pause between two operations of a client
+   * @param seed determines the operations, but not their timing
+   * @param hot the prefix of the contended keys, which no other client may use
+   * @param isCrowded whether all clients sometimes contend on one key without pausing
    */
   public record Habits(long pauseNanos, long seed, String hot, boolean isCrowded) {}
 
-  /** Something that is done to the cluster; it lasts until it is over. */
+  /** A fault or change that is in progress. */
   public interface Fault {
-    /** Writes down that it ends now. */
+    /** Records its end. */
     void over();
   }
 
@@ -116,7 +116,7 @@ public final class RecordedLoad implements AutoCloseable {
         });
   }
 
-  /** What was seen since the last step; the next one begins. */
+  /** Returns the cost of the current step and starts the next. */
   public StepCost step() {
     return onLoop(
         () -> {
@@ -127,7 +127,7 @@ public final class RecordedLoad implements AutoCloseable {
         });
   }
 
-  /** Writes into the history what is done to the cluster from now on. */
+  /** Records the start of a fault or change in the history. */
   public Fault fault(String what) {
     return onLoop(
         () -> {
@@ -143,9 +143,9 @@ public final class RecordedLoad implements AutoCloseable {
   }
 
   /**
-   * The file with everything that was seen so far.
+   * The file with the history so far.
    *
-   * @throws IOException if the disk has not taken all of it
+   * @throws IOException if it could not be written completely
    */
   public Path history() throws IOException {
     Optional<IOException> refusal =
@@ -155,7 +155,7 @@ public final class RecordedLoad implements AutoCloseable {
               return history.refusal();
             });
     if (refusal.isPresent()) {
-      throw new IOException("the history could not be written down", refusal.get());
+      throw new IOException("the history could not be written", refusal.get());
     }
     return file;
   }
@@ -170,7 +170,7 @@ public final class RecordedLoad implements AutoCloseable {
     return onLoop(this::allKeys);
   }
 
-  /** Lets no client begin anything more; the result is when. */
+  /** Stops clients from starting operations, and returns the current time. */
   public long stop() {
     return onLoop(
         () -> {
@@ -179,7 +179,7 @@ public final class RecordedLoad implements AutoCloseable {
         });
   }
 
-  /** Ends the load, then reads every loaded key once more; the result is what that cost. */
+  /** Ends the load, reads every key again, and returns the cost of this step. */
   public StepCost finish() {
     stop();
     await(drained);
@@ -192,8 +192,8 @@ public final class RecordedLoad implements AutoCloseable {
   }
 
   /**
-   * Somebody has read everything between {@code begunNanos} and now, and has found {@code rows}:
-   * each key counts as read, those that are not there too.
+   * Records an export that ran from {@code begunNanos} until now as a read of every key, including
+   * those missing from {@code rows}.
    */
   void exported(SortedMap<String, String> rows, long begunNanos) {
     onLoop(
@@ -222,7 +222,7 @@ public final class RecordedLoad implements AutoCloseable {
     history.close();
   }
 
-  /** Every client goes on here when an operation of its own has ended. */
+  /** Chooses a client's next action after its operation has ended. */
   private void proceed(RecordedClient user) {
     if (lastReads.isPresent()) {
       Optional<String> key = lastReads.get().next(loop.nanoTime());
@@ -285,12 +285,12 @@ public final class RecordedLoad implements AutoCloseable {
     return await(done);
   }
 
-  /** A loop that lives answers, however long it takes; one that has died does not. */
+  /** Waits without a timeout, but fails if the loop dies. */
   private <T> T await(CompletableFuture<T> answer) {
     return CompletableFuture.anyOf(answer, died).thenCompose(first -> answer).join();
   }
 
-  /** What the clients write in; on the loop but for time. */
+  /** The clients' ledger. Used on the loop, except for reading the time. */
   private final class Book implements RecordedClient.Ledger {
     @Override
     public long nanoTime() {

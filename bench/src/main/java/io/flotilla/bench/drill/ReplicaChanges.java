@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Drills in which groups get other replicas. One thread. */
+/** Drills that replace replicas. One thread. */
 final class ReplicaChanges {
   private static final long DEAD_MILLIS = 1_000;
   private static final long REST_MILLIS = 1_500;
@@ -16,8 +16,8 @@ final class ReplicaChanges {
   private ReplicaChanges() {}
 
   /**
-   * SIGKILL, and what was on the disk is gone; every group gives the node a new replica. The next
-   * disk goes only then: nobody outlives the loss of two of three.
+   * Kills a node, deletes its data, and waits until every group has given it a new replica. Only
+   * then is the next node wiped, because a group cannot survive losing two of three disks.
    */
   static void wipeNode(Stage stage) throws IOException {
     while (stage.goesOn()) {
@@ -40,7 +40,7 @@ final class ReplicaChanges {
     }
   }
 
-  /** One replica goes to a node that had none of its group; now and then all of a node go. */
+  /** Moves one replica to a node outside its group, or sometimes drains a whole node. */
   static void replaceNode(Stage stage) {
     while (stage.goesOn()) {
       if (stage.random().nextInt(DRAIN_EVERY) == 0) {
@@ -61,9 +61,9 @@ final class ReplicaChanges {
     int from = any(stage, members);
     int to = any(stage, others);
     RecordedLoad.Fault replaced =
-        stage.fault("group %d goes from node %d to node %d", group.gid(), from, to);
+        stage.fault("group %d moves from node %d to node %d", group.gid(), from, to);
     stage.ask(() -> stage.admin().replace(group.gid(), from, to));
-    stage.until("node " + from + " has let go", () -> isQuiet(stage));
+    stage.until("node " + from + " is replaced", () -> isQuiet(stage));
     replaced.over();
   }
 
@@ -80,7 +80,7 @@ final class ReplicaChanges {
     return stage.ask(() -> stage.admin().moves(false)).getReplacementsCount() == 0;
   }
 
-  /** The disks on which the groups believe their replicas on {@code node} to be. */
+  /** The store ids that the map lists for the replicas on {@code node}. */
   private static List<Long> storesOf(ShardMap map, int node) {
     return map.groups().values().stream()
         .flatMap(group -> group.nodes().stream())

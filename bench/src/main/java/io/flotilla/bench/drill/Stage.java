@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What the script of a drill works with: the cluster, an operator's client, time, chance, and the
- * history in which it writes down what it does. One thread.
+ * The context of a drill's script: the cluster, an admin client, time, a random generator, and the
+ * history that records its actions. One thread.
  */
 final class Stage {
 
@@ -61,24 +61,24 @@ final class Stage {
     return random;
   }
 
-  /** Whether there is time for more. */
+  /** Whether the drill has time left. */
   boolean goesOn() {
     return System.nanoTime() - endNanos < 0;
   }
 
-  /** Writes down that something is done to the cluster from now on. */
+  /** Records the start of a fault or change. */
   @FormatMethod
   RecordedLoad.Fault fault(String format, Object... arguments) {
     return load.fault(String.format(Locale.ROOT, format, arguments));
   }
 
-  /** Lets clients run; at most until the end, so that no drill is much longer than asked for. */
+  /** Sleeps while clients run, at most until the drill's end time. */
   void hold(long millis) {
     long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
     sleep(Math.min(millis, left));
   }
 
-  /** Lets clients run for all of this time. */
+  /** Sleeps while clients run, even past the drill's end time. */
   void holdFully(long millis) {
     sleep(millis);
   }
@@ -101,12 +101,14 @@ final class Stage {
     until("every shard has arrived", () -> isSettled());
   }
 
-  /** Waits for what must come; that the cluster gets no further with it is a problem. */
+  /** Waits for a condition, and records a problem if the cluster stalls first. */
   void until(String what, BooleanSupplier isSo) {
-    operator.until(isSo).ifPresent(left -> problem("waited in vain until " + what + ": " + left));
+    operator
+        .until(isSo)
+        .ifPresent(left -> problem("stalled while waiting until " + what + ": " + left));
   }
 
-  /** Something did not hold. */
+  /** Records a failed expectation. */
   void problem(String what) {
     problems.add(what);
   }
@@ -121,12 +123,12 @@ final class Stage {
     return List.copyOf(moves.values());
   }
 
-  /** Asks the controller until it answers; it must not matter if that is done twice. */
+  /** Calls the controller with retries. The call must be idempotent. */
   <T> T ask(Supplier<CompletableFuture<T>> question) {
     return operator.ask(asked -> question.get());
   }
 
-  /** Asks once; that the answer is no, or missing, is no problem of the drill. */
+  /** Calls once, and ignores a refusal or timeout. */
   void attempt(Supplier<CompletableFuture<?>> question) {
     try {
       question.get().join();
@@ -144,7 +146,7 @@ final class Stage {
         && status().getLiveMoves() == 0;
   }
 
-  /** Takes notice of moves: the controller keeps a thousand, and a drill may have more. */
+  /** Saves the controller's list of moves. It keeps only a thousand, and a drill may make more. */
   void collectMoves() {
     for (MoveMessage move : ask(() -> admin.moves(true)).getMovesList()) {
       if (move.getId() > firstMove) {

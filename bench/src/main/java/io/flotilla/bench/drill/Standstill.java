@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * For how long the moves of a cluster have come no further. A busy cluster takes long and gets on
- * all the same, so a wait ends by this and not by the time it has taken. One thread.
+ * Measures how long the moves of a cluster have made no progress. A busy cluster is slow but
+ * progresses, so waits end on a stall and not on total time. One thread.
  *
- * <p>Further is: fewer shards and replicas are on their way, or more bytes have come than ever with
- * as many. A copy that fails and begins anew again and again gets nowhere.
+ * <p>Progress means that the number of moving shards and replicas has changed, or that the copied
+ * bytes have reached a new maximum. A copy that keeps failing and restarting makes no progress.
  */
 public final class Standstill {
   private MovesResponse last = MovesResponse.getDefaultInstance();
@@ -24,7 +24,7 @@ public final class Standstill {
     this.furtherNanos = nowNanos;
   }
 
-  /** Takes in what the controller says of the moves under way. */
+  /** Records the controller's current list of moves. */
   public void saw(MovesResponse moves, long nowNanos) {
     last = moves;
     long bytes = moves.getMovesList().stream().mapToLong(MoveMessage::getBytes).sum();
@@ -36,18 +36,18 @@ public final class Standstill {
     }
   }
 
-  /** How long it has lasted. */
+  /** The time since the last progress. */
   public long nanos(long nowNanos) {
     return nowNanos - furtherNanos;
   }
 
-  /** Names what was on its way when last seen. */
+  /** Describes the moves that were last seen running. */
   public String text() {
     String others = count() > 1 ? ", and " + (count() - 1) + " more" : "";
-    return first().map(move -> move + others).orElse("nothing is on its way");
+    return first().map(move -> move + others).orElse("no move is running");
   }
 
-  /** A move that is being aborted and the one that comes after it are one. */
+  /** Counts an aborting move and its successor as one. */
   private long count() {
     return last.getMovesList().stream().mapToInt(MoveMessage::getShard).distinct().count()
         + last.getReplacementsCount();
@@ -63,7 +63,7 @@ public final class Standstill {
   private static String text(MoveMessage move) {
     return String.format(
         Locale.ROOT,
-        "shard %d on its way from group %d to group %d is in %s with %d rows%s",
+        "shard %d moving from group %d to group %d is in %s with %d rows%s",
         move.getShard(),
         move.getFrom(),
         move.getTo(),
@@ -75,7 +75,7 @@ public final class Standstill {
   private static String text(ReplacementMessage replica) {
     return String.format(
         Locale.ROOT,
-        "the replica of group %d on its way from node %d to node %d is in %s%s",
+        "the replica of group %d moving from node %d to node %d is in %s%s",
         replica.getGid(),
         replica.getFrom(),
         replica.getTo(),

@@ -1,15 +1,15 @@
 package io.flotilla.bench.drill;
 
 /**
- * What one step of a drill cost the clients that ran meanwhile.
+ * The cost of one drill step to the clients.
  *
- * @param seconds how long it was watched
- * @param operations acknowledged
+ * @param seconds the step's duration
+ * @param operations acknowledged operations
  * @param errors operations that never took effect
  * @param unknown operations that may have taken effect
- * @param p99Millis latency that 99 of 100 acknowledged operations stayed below
- * @param withoutServiceMillis the longest any operation waited for its acknowledgement: so long did
- *     its shard go without service
+ * @param p99Millis p99 latency of acknowledged operations
+ * @param withoutServiceMillis their maximum latency, which is the longest time a shard was
+ *     unavailable
  */
 public record StepCost(
     double seconds,

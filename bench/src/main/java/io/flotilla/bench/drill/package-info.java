@@ -1,4 +1,5 @@
 /**
- * Clients that record what they saw while a cluster is changed and hurt, and the judgement of it.
+ * Drills on real processes: clients record a history during faults and configuration changes, and
+ * the history is then checked.
  */
 package io.flotilla.bench.drill;

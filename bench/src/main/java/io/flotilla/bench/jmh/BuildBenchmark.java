@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a row costs when 100,000 are written into a new sorted file, synced. */
+/** The cost per row of writing and syncing a new sorted file of 100,000 rows. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -35,7 +35,7 @@ public class BuildBenchmark {
     store.put(SHARD, 1);
   }
 
-  /** Takes its files away. */
+  /** Deletes the files. */
   @TearDown
   public void close() {
     store.close();

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Puts into a store of a million rows, while all of them are written out and while none is. */
+/** Puts into a store of a million rows, with and without a concurrent full checkpoint. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -43,7 +43,7 @@ public class CheckpointBenchmark {
     }
   }
 
-  /** Takes its files away. */
+  /** Deletes the files. */
   @TearDown
   public void close() {
     store.close();

@@ -55,7 +55,7 @@ public class ClusterBenchmark {
     answer();
   }
 
-  /** Takes it away. */
+  /** Stops the cluster and deletes its files. */
   @TearDown
   public void stop() {
     cluster.ifPresent(RealCluster::close);

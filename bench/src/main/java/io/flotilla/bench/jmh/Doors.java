@@ -14,14 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** What a node answers: by hand until it has started, then on a port. Any thread. */
+/**
+ * A node's RPC handlers. They are called directly until the node has started, and then served on a
+ * port. Any thread.
+ */
 final class Doors implements RpcServer {
   private static final long ASK_SECONDS = 30;
 
   private final Map<String, RpcHandler> handlers = new ConcurrentHashMap<>();
   private final Map<String, StreamHandler> streams = new ConcurrentHashMap<>();
 
-  /** Binding replaces what was bound: a node that is born has other answers. */
+  /** Replaces an earlier binding, because a node rebinds its handlers after bootstrap. */
   @Override
   public void bind(String method, RpcHandler handler) {
     handlers.put(method, handler);
@@ -32,13 +35,13 @@ final class Doors implements RpcServer {
     streams.put(method, handler);
   }
 
-  /** Lets {@code port}, which is not open yet, answer as well. */
+  /** Binds all handlers to {@code port}, which must not be open yet. */
   void connect(GrpcServerHost port) {
     handlers.forEach(port::bind);
     streams.forEach(port::bindStream);
   }
 
-  /** Asks here and now, and waits for the answer. */
+  /** Calls a handler directly and waits for the response. */
   ByteString ask(String method, ByteString request) throws Exception {
     CompletableFuture<ByteString> answer = new CompletableFuture<>();
     Objects.requireNonNull(handlers.get(method), method)

@@ -16,7 +16,7 @@ import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
 import java.util.List;
 
-/** A store on the real disk that does its work on files at once, and waits for it. One thread. */
+/** A store on the real disk whose file operations run synchronously. One thread. */
 final class FiledStore implements AutoCloseable {
   private final List<ByteString> keys = Payloads.keys();
   private final Scratch scratch = new Scratch();
@@ -26,7 +26,7 @@ final class FiledStore implements AutoCloseable {
     return store;
   }
 
-  /** Puts every so many of the {@link Payloads#KEYS} rows. */
+  /** Puts every {@code step}th of the {@link Payloads#KEYS} rows. */
   void put(Namespace namespace, int step) {
     for (int i = 0; i < Payloads.KEYS; i += step) {
       store.put(namespace, RowKind.DATA, keys.get(i), Row.of(Payloads.value(i), i + 1));

@@ -13,19 +13,19 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What a replica of a group that sleeps holds in memory: what is left of three nodes with many
- * groups after a garbage collection, without what is left of three nodes with one.
+ * The heap size of a quiescent replica: the live heap of three nodes with many groups, minus that
+ * of three nodes with one group.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@Warmup(iterations = 0) // its nodes could still be there when the next are weighed
-@Measurement(iterations = 1) // of several, the sum would be told
-@Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC") // which leaves no gaps
+@Warmup(iterations = 0) // nodes of a warmup could still be on the heap
+@Measurement(iterations = 1) // JMH would report the sum of several
+@Fork(value = 1, jvmArgsAppend = "-XX:+UseSerialGC") // compacts the heap fully
 public class FootprintBenchmark {
   private static final int GROUPS = 1_000;
 
-  /** Told beside the time, which nobody asks for. */
+  /** The result. JMH reports it beside the time, which is irrelevant here. */
   @AuxCounters(AuxCounters.Type.EVENTS)
   @State(Scope.Thread)
   public static class Footprint {
@@ -34,7 +34,7 @@ public class FootprintBenchmark {
 
   @Benchmark
   public Object sleepingReplica(Footprint footprint) {
-    IdleNodes first = new IdleNodes(1); // brings what is loaded only once
+    IdleNodes first = new IdleNodes(1); // loads classes and other one-time state
     long empty = used();
     IdleNodes few = new IdleNodes(1);
     long base = used();

@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** A turn's entries on their way to one follower: into a frame, and out of it again. */
+/** Encodes one turn's entries for a follower into a frame, and decodes them. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -94,7 +94,7 @@ public class FrameBenchmark {
 
   private ByteString filled() {
     send();
-    // What arrives is one piece, whatever it was made of.
+    // A received frame is contiguous, even if it was sent in parts.
     return ByteString.copyFrom(wire.sent.toByteArray());
   }
 

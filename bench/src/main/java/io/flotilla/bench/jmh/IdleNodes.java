@@ -22,7 +22,7 @@ final class IdleNodes {
   private final Simulation simulation = new Simulation(1);
   private final List<Node> nodes = new ArrayList<>();
 
-  /** Returns when all of {@code groups} sleep. */
+  /** Returns when all {@code groups} are quiescent. */
   IdleNodes(int groups) {
     for (int id = 1; id <= NODES; id++) {
       nodes.add(node(id, groups));
@@ -31,7 +31,7 @@ final class IdleNodes {
     InitRequest terms = InitRequest.newBuilder().setCluster("idle").setShards(16).build();
     List<String> addresses = IntStream.rangeClosed(1, NODES).mapToObj(IdleNodes::client).toList();
     new Founding(simulation).found(addresses, NODES, terms);
-    Check.that(simulation.runUntil(() -> sleep(groups), 60 * SECOND), "groups stay awake");
+    Check.that(simulation.runUntil(() -> sleep(groups), 60 * SECOND), "not all are quiescent");
   }
 
   /** Lets time pass on all nodes. */

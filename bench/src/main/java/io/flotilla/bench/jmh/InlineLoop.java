@@ -3,7 +3,7 @@ package io.flotilla.bench.jmh;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 
-/** Runs a task where it is submitted: the hand-over is no part of what is measured. One thread. */
+/** Runs each task on the calling thread, so that thread handoffs are not measured. One thread. */
 final class InlineLoop implements EventLoop {
   @Override
   public long nanoTime() {
@@ -15,7 +15,7 @@ final class InlineLoop implements EventLoop {
     task.run();
   }
 
-  /** What has time never comes: a merge that rests after its first slice stays as it is. */
+  /** Timers never fire, so a merge that pauses after its first slice does not continue. */
   @Override
   public Timeout schedule(long delayNanos, Runnable task) {
     return () -> {};

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A store of a million rows on the real disk, which writes its files while others go on. The thread
- * that uses it is its loop.
+ * A store of a million rows on the real disk that writes its files in the background. The calling
+ * thread is its loop.
  */
 final class LargeStore implements AutoCloseable {
   static final int ROWS = 1_000_000;
@@ -79,7 +79,7 @@ final class LargeStore implements AutoCloseable {
         });
   }
 
-  /** Takes in what the files' thread has to say; whether a checkpoint is still being written. */
+  /** Runs pending file callbacks, and returns whether a checkpoint is still being written. */
   boolean isWriting() {
     loop.poll();
     return isWriting;
@@ -90,7 +90,7 @@ final class LargeStore implements AutoCloseable {
     return store.stats().liveBytes();
   }
 
-  /** What is left of the disk for everybody on this machine. */
+  /** The free space of the file system, which other processes share. */
   long freeBytes() {
     return Scratch.made(disk::freeSpace);
   }

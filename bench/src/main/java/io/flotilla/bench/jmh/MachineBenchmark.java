@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Puts of one session applied to the state machine of a group. Encoding new ones is included, as no
- * command may come twice; one that does is a retry, which only looks up what its session did.
+ * Applies puts of one session to a group's state machine. Encoding is included, because each
+ * command must be new; a repeated one is a retry, which only looks up its stored result.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -36,7 +36,7 @@ public class MachineBenchmark {
   private static final long SESSION = 1L << OpId.OFFSET_BITS;
   private static final long OTHER_SESSION = SESSION + 1;
 
-  /** Operations the session has under way in the shard, whose answers are all kept. */
+  /** The session's outstanding operations in the shard; all their results are kept. */
   @Param({"1", "64"})
   public int outstanding;
 
@@ -46,7 +46,7 @@ public class MachineBenchmark {
   private List<ByteString> retries = List.of();
   private long lastSeq;
 
-  /** Lets another session do what it will ask for again. */
+  /** Applies the puts that another session will retry. */
   @Setup
   public void prepareRetries() {
     List<KvCommand> puts = new ArrayList<>();
@@ -61,13 +61,13 @@ public class MachineBenchmark {
     }
   }
 
-  /** Takes its files away. */
+  /** Deletes the files. */
   @TearDown
   public void close() {
     machine.close();
   }
 
-  /** What is left of this without {@link #encodePuts} is the machine's. */
+  /** Subtract {@link #encodePuts} to get the state machine's cost. */
   @Benchmark
   @OperationsPerInvocation(Payloads.BATCH)
   public long encodeAndApplyPuts() {

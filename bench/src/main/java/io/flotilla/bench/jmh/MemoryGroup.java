@@ -46,7 +46,7 @@ final class MemoryGroup {
     long before = applied;
     for (ByteString command : commands) {
       Check.that(
-          leading.propose(command) instanceof ProposeOutcome.Accepted, "refused in quiet times");
+          leading.propose(command) instanceof ProposeOutcome.Accepted, "a proposal was refused");
     }
     settle();
     Check.that(applied == before + commands.size(), "%d applied", applied - before);

@@ -15,7 +15,7 @@ final class Payloads {
 
   private Payloads() {}
 
-  /** Cheap enough to be made within a measurement: a list of all would take cache from it. */
+  /** Cheap enough to call during a measurement. A list of all keys would pollute the CPU cache. */
   static ByteString key(int number) {
     byte[] digits = new byte[KEY_BYTES];
     int rest = number;

@@ -29,7 +29,7 @@ final class PolledLoop implements EventLoop {
 
   @Override
   public Timeout schedule(long delayNanos, Runnable task) {
-    throw new UnsupportedOperationException("nothing here waits");
+    throw new UnsupportedOperationException("timers are not supported");
   }
 
   @Override

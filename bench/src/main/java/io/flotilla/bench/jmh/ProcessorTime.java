@@ -12,8 +12,9 @@ import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.ScalarResult;
 
 /**
- * What an operation costs in processor time, all threads of the process together: {@code -prof
- * io.flotilla.bench.jmh.ProcessorTime}. Other work on the machine disturbs it less than the clock.
+ * A profiler for the CPU time per operation, over all threads: {@code -prof
+ * io.flotilla.bench.jmh.ProcessorTime}. Other load on the machine affects it less than wall-clock
+ * time.
  */
 public final class ProcessorTime implements InternalProfiler {
   private final OperatingSystemMXBean system =

@@ -87,11 +87,11 @@ final class RealCluster implements AutoCloseable {
           return;
         }
       } catch (CompletionException notYet) {
-        // A cluster that is being born refuses much.
+        // Many calls fail during bootstrap.
       }
       Thread.sleep(PAUSE_MILLIS);
     }
-    throw new IllegalStateException("the cluster does not come to life");
+    throw new IllegalStateException("the cluster did not start");
   }
 
   private static List<Integer> freePorts() throws Exception {

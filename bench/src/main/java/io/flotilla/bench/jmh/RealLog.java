@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A node's log on the real disk. One thread, which waits for the log's own. */
+/** A node's log on the real disk. Used by one thread, which waits for the log's thread. */
 final class RealLog implements AutoCloseable {
   private static final long STORE = 7;
   private static final long STEP_SECONDS_MAX = 60;
@@ -35,7 +35,7 @@ final class RealLog implements AutoCloseable {
     durable.await();
   }
 
-  /** Closes the log and reads it back, as the next life of the node does. */
+  /** Closes the log and recovers it, as after a restart. */
   WalRecovery.Result reopen() {
     onLoop(
         () -> {

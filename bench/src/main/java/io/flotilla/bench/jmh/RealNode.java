@@ -42,9 +42,9 @@ final class RealNode implements AutoCloseable {
   private final Node node;
 
   /**
-   * Starts node {@code id}, which waits to be born.
+   * Starts node {@code id}, which then waits to be initialized.
    *
-   * @param ports client ports of all nodes in the order of their ids, all of them controllers
+   * @param ports client ports of all nodes in id order; all are controllers
    */
   RealNode(int id, List<Integer> ports, Path directory) throws Exception {
     loop = new NetworkLoop("node" + id, Scratch.BROKEN);
@@ -88,7 +88,7 @@ final class RealNode implements AutoCloseable {
     return doors.ask(FirstVoters.HELLO, ByteString.EMPTY);
   }
 
-  /** Gives it its cluster, and clients a port. */
+  /** Initializes the node and opens its client port. */
   void beBorn(ByteString init) throws Exception {
     doors.ask(FirstVoters.INIT, init);
     await(started);

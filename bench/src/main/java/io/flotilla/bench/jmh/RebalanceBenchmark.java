@@ -47,7 +47,7 @@ public class RebalanceBenchmark {
     return targets.stream().map(gid -> new Place(gid, Place.Hold.HOME)).toList();
   }
 
-  /** Most shards idle a little, some are busy. */
+  /** Most shards have little load, and a few are busy. */
   private static List<Load> loads() {
     SplittableRandom random = new SplittableRandom(7);
     List<Load> loads = new ArrayList<>();

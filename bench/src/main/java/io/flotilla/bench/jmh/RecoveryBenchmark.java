@@ -33,7 +33,7 @@ public class RecoveryBenchmark {
   private static final int ENTRIES = 200_000;
   private static final int BATCH = 1_000;
 
-  /** Whose entries they are. */
+  /** The number of groups that share the entries. */
   @Param({"1", "100"})
   public int groups;
 
@@ -56,7 +56,7 @@ public class RecoveryBenchmark {
     }
   }
 
-  /** Takes it away. */
+  /** Deletes the log. */
   @TearDown
   public void close() {
     log.close();

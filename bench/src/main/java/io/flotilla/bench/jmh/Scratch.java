@@ -10,12 +10,12 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A directory for files that go with the benchmark. */
+/** A temporary directory for a benchmark's files. */
 final class Scratch {
-  /** A loop or a disk has failed: the figures would be of nothing. */
+  /** Aborts when a loop or disk fails, because the results would be meaningless. */
   static final Consumer<Throwable> BROKEN =
       failure -> {
-        throw new IllegalStateException("the benchmark's ground has failed", failure);
+        throw new IllegalStateException("a loop or disk of the benchmark failed", failure);
       };
 
   private final Path directory;
@@ -43,12 +43,12 @@ final class Scratch {
     }
   }
 
-  /** Makes what a benchmark stands on; without it there is nothing to measure. */
+  /** Runs a setup step; any failure aborts the benchmark. */
   static <T> T made(Callable<T> making) {
     try {
       return making.call();
     } catch (Exception failure) {
-      throw new IllegalStateException("the benchmark's ground cannot be made", failure);
+      throw new IllegalStateException("the benchmark's setup failed", failure);
     }
   }
 }

@@ -41,8 +41,8 @@ final class ServingMachine implements AutoCloseable {
   }
 
   /**
-   * Applies commands as the next entries of the log, as a group does: the machine is asked first
-   * what it needs from files. How many were answered in all.
+   * Applies commands as the next log entries, after a prefetch as in a real group. Returns the
+   * total number of results so far.
    */
   long apply(List<ByteString> commands) {
     List<Entry> entries = new ArrayList<>(commands.size());

@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A tick of a node whose groups all sleep, with the frames that nodes exchange meanwhile; what the
- * simulator costs is included.
+ * One tick of a node whose groups are all quiescent, including the frames between nodes and the
+ * simulator's overhead.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -34,7 +34,7 @@ public class SleepBenchmark {
 
   private Optional<IdleNodes> nodes = Optional.empty();
 
-  /** Brings them to sleep. */
+  /** Waits until all groups are quiescent. */
   @Setup
   public void sleep() {
     nodes = Optional.of(new IdleNodes(groups));

@@ -12,8 +12,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The disk that a store of a million rows takes while all of them are overwritten ten times, for
- * each byte of live data. As df sees it, so java.io.tmpdir must be where nobody else writes.
+ * Disk use per live byte while a store of a million rows is overwritten ten times. It measures free
+ * space as df does, so nothing else may write to the file system of java.io.tmpdir.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -26,15 +26,15 @@ public class SpaceBenchmark {
   private final LargeStore store = new LargeStore();
   private final long freeBefore = store.freeBytes();
 
-  /** Told beside the time. */
+  /** The result, which JMH reports beside the time. */
   @State(Scope.Thread)
   @AuxCounters(AuxCounters.Type.EVENTS)
   public static class Space {
-    /** At the worst moment, which is when a checkpoint is there and the last one not yet gone. */
+    /** The peak, when a new checkpoint exists and the previous one is not yet deleted. */
     public double mostForALiveByte;
   }
 
-  /** Takes its files away. */
+  /** Deletes the files. */
   @TearDown
   public void close() {
     store.close();

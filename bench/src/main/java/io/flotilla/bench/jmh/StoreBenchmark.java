@@ -24,10 +24,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/**
- * Reads of 100,000 rows, one or all: still in memory, and from the five layers that there are at
- * most.
- */
+/** Gets and scans over 100,000 rows, from memory and from the maximum of five layers. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -43,8 +40,8 @@ public class StoreBenchmark {
   private final FiledStore store = new FiledStore();
 
   /**
-   * Fills one namespace and checkpoints it, changes less and less of it, so little each time that
-   * no layer is taken into the next, then fills another.
+   * Writes five layers in one namespace, each small enough to avoid a merge. Then fills another
+   * namespace in memory.
    */
   @Setup
   public void fill() {
@@ -57,7 +54,7 @@ public class StoreBenchmark {
     Check.that(rows > 2L * Payloads.KEYS, "%d rows", rows);
   }
 
-  /** Takes its files away. */
+  /** Deletes the files. */
   @TearDown
   public void close() {
     store.close();

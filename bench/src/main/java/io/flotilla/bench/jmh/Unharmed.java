@@ -2,7 +2,7 @@ package io.flotilla.bench.jmh;
 
 import io.flotilla.raft.host.NodeListener;
 
-/** Whatever goes wrong with a node here: the figures would be of nothing. */
+/** Aborts on any node failure, because the results would be meaningless. */
 class Unharmed implements NodeListener {
   @Override
   public void waiting() {}

@@ -25,8 +25,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What an entry costs in the log on the real disk, synced, 300 in a batch and one batch at a time;
- * and what the disk alone takes for as many bytes, which is the least it can cost.
+ * The cost per entry of appending and syncing batches of 300 on the real disk, one batch at a time.
+ * A raw write and sync of as many bytes gives the lower bound.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -37,15 +37,15 @@ import org.openjdk.jmh.annotations.Warmup;
 public class WalBenchmark {
   private static final int ENTRIES = 300;
 
-  /** Batches after which the log before them may go, so that the disk does not fill up. */
+  /** The log is compacted after this many batches, so that the disk does not fill up. */
   private static final long KEPT_BATCHES = 500;
 
   private static final int RAW_BYTES = 64 << 20;
 
-  /** What 300 entries of as many groups take in the log. */
+  /** The size in the log of 300 entries from 300 groups. */
   private static final int BATCH_BYTES = 123 * 512;
 
-  /** How many groups have something to say in a batch. */
+  /** The number of groups with entries in a batch. */
   @Param({"1", "300"})
   public int groups;
 
@@ -63,7 +63,7 @@ public class WalBenchmark {
     return file;
   }
 
-  /** Takes the log away. */
+  /** Deletes the log. */
   @TearDown
   public void close() {
     raw.close();
@@ -92,7 +92,7 @@ public class WalBenchmark {
     return last;
   }
 
-  /** The same bytes, nothing else. */
+  /** Writes and syncs as many bytes without the log. */
   @Benchmark
   @OperationsPerInvocation(ENTRIES)
   public int writeAndSync() throws DiskException {

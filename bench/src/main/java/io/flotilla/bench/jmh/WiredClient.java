@@ -7,7 +7,7 @@ import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.rpc.WireLimits;
 import java.util.concurrent.Semaphore;
 
-/** Asks a {@link WiredServer} one thing after the other, each when it has the answer before. */
+/** Sends requests to a {@link WiredServer}, one at a time. */
 final class WiredClient implements Wire.Listener, AutoCloseable {
   private final NetworkLoop loop = new NetworkLoop("wired-client", Scratch.BROKEN);
   private final GrpcWire wire =
@@ -26,7 +26,7 @@ final class WiredClient implements Wire.Listener, AutoCloseable {
     return wire.address();
   }
 
-  /** Blocks until {@code times} questions have been answered. */
+  /** Blocks until {@code times} requests have been answered. */
   void ask(int times) throws InterruptedException {
     loop.execute(
         () -> {

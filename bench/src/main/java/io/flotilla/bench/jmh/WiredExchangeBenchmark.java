@@ -17,8 +17,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The messages and syncs of one put, as in {@link ExchangeBenchmark}, but sent over gRPC as nodes
- * send them: while they do, no put is answered sooner.
+ * Only the gRPC messages and fsyncs of one put, without a store: a client calls a leader, which
+ * responds when it and one of two followers have synced. This is the lower bound for the latency of
+ * a put on this machine.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
@@ -27,7 +28,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 2)
 @Fork(1)
 public class WiredExchangeBenchmark {
-  /** So many a sample: the thread that measures is woken for the last one only. */
+  /** Exchanges per sample. The measuring thread is woken only after the last one. */
   private static final int EXCHANGES = 10;
 
   private final Scratch scratch = new Scratch();
@@ -37,14 +38,14 @@ public class WiredExchangeBenchmark {
   private final WiredServer leader = new WiredServer(disk, "leader");
   private final WiredClient client = new WiredClient(leader.address());
 
-  /** Lets them know each other. */
+  /** Connects the servers and the client. */
   public WiredExchangeBenchmark() {
     first.serve(leader.address(), List.of());
     second.serve(leader.address(), List.of());
     leader.serve(client.address(), List.of(first.address(), second.address()));
   }
 
-  /** Ends everything and takes the files away. */
+  /** Stops everything and deletes the files. */
   @TearDown
   public void close() {
     client.close();
@@ -52,7 +53,7 @@ public class WiredExchangeBenchmark {
     scratch.delete();
   }
 
-  /** From the question to the answer. */
+  /** The time from request to response. */
   @Benchmark
   @OperationsPerInvocation(EXCHANGES)
   public void exchange() throws InterruptedException {

@@ -12,9 +12,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What {@link BareServer} does, with the frames that nodes send each other: passes each message on
- * to its followers, writes and syncs it, and answers when one of them has too. All of it happens on
- * one thread.
+ * A server that does the minimum for a put: it forwards each message to its followers, writes and
+ * syncs it, and responds when one follower has done so too. One thread.
  */
 final class WiredServer implements Wire.Listener, AutoCloseable {
   private static final int NUMBER_BYTES = Long.BYTES;
@@ -23,7 +22,7 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
   private final GrpcWire wire;
   private final DiskFile file;
   private List<String> followers = List.of();
-  private String asker = "";
+  private String replyTo = "";
   private int position;
   private long written;
   private long acknowledged;
@@ -40,10 +39,10 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
     return wire.address();
   }
 
-  /** Begins to answer {@code whoAsks}; whatever it says goes to {@code whoFollows} too. */
-  void serve(String whoAsks, List<String> whoFollows) {
-    asker = whoAsks;
-    followers = whoFollows;
+  /** Starts to serve {@code caller} and to forward its messages to {@code peers}. */
+  void serve(String caller, List<String> peers) {
+    replyTo = caller;
+    followers = peers;
     wire.listen(this);
   }
 
@@ -52,7 +51,7 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
     return frame.substring(0, NUMBER_BYTES).asReadOnlyByteBuffer().getLong();
   }
 
-  /** A frame of {@code length} bytes that says {@code number}. */
+  /** A frame of {@code length} bytes that starts with {@code number}. */
   static ByteString frameOf(long number, int length) {
     byte[] bytes = new byte[length];
     ByteBuffer.wrap(bytes).putLong(number);
@@ -68,11 +67,11 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
       return;
     }
     followers.forEach(follower -> wire.send(follower, frame));
-    // As a task of its own: what was sent leaves before the disk is busy.
+    // A separate task, so that the frames are sent before the write blocks.
     loop.execute(() -> write(frame));
   }
 
-  /** At the end they are closed one after the other. */
+  /** Expected at teardown, when the servers close one by one. */
   @Override
   public void onDown(String address) {}
 
@@ -99,7 +98,7 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
   private void answer() {
     if (written > answered && (followers.isEmpty() || acknowledged >= written)) {
       answered = written;
-      wire.send(asker, frameOf(written, NUMBER_BYTES));
+      wire.send(replyTo, frameOf(written, NUMBER_BYTES));
     }
   }
 }

@@ -1,7 +1,6 @@
 /**
- * What the pieces of the write path cost one by one, measured by JMH: {@code java -jar
- * bench/target/benchmarks.jar}. Figures are for the pieces alone; what a cluster does is measured
- * by {@link io.flotilla.bench.load}.
+ * JMH microbenchmarks of the components of the write path: {@code java -jar
+ * bench/target/benchmarks.jar}. Whole clusters are measured by {@link io.flotilla.bench.load}.
  *
  * <pre>
  * (consensus)

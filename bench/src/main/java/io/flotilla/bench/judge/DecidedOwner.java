@@ -20,7 +20,7 @@ final class DecidedOwner implements Truth.Listener {
       if (state.phase() == Phase.SERVING) {
         Check.that(
             truth.isDecided(new Truth.Ownership(shard, state.epoch(), group.id.gid())),
-            "decided owner: group %s serves shard %d under epoch %d, which nobody decided",
+            "decided owner: group %s serves shard %d under epoch %d, which was never assigned",
             group.id,
             shard,
             state.epoch());

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * I8: of the keys its cursor is past, a destination holds what the source held when it had changed
- * as often as the cursor says, and of other keys nothing: so no deletion is forgotten on the way. A
- * key that has changed since may be there as it was before, until a later piece brings it.
+ * I8: for keys up to its cursor, a destination holds what the source held at the cursor's
+ * modification counter. It holds no other keys, so no deletion is lost. A key changed since then
+ * may have its old value until a later piece arrives.
  */
 final class ExactCopy implements Truth.Listener {
   private static final Comparator<ByteString> ORDER =
@@ -25,12 +25,12 @@ final class ExactCopy implements Truth.Listener {
 
   private final TreeMap<Long, Source> sources = new TreeMap<>();
 
-  /** A shard on its way out, as it was at the last look. */
+  /** The last observed state of an exported shard. */
   private static final class Source {
     private long counter;
     private SortedMap<ByteString, Row> rows = Collections.emptySortedMap();
 
-    /** Keys that are gone, with the counter at the first look without them. */
+    /** Deleted keys, with the counter at which each was first seen absent. */
     private final TreeMap<ByteString, Long> deleted = new TreeMap<>(ORDER);
 
     void see(long changes, SortedMap<ByteString, Row> now) {
@@ -44,7 +44,7 @@ final class ExactCopy implements Truth.Listener {
       rows = now;
     }
 
-    /** Whether {@code key} was gone for good when there had been {@code changes}. */
+    /** Whether {@code key} was deleted by counter {@code changes} and not written since. */
     boolean isGoneAt(ByteString key, long changes) {
       return !rows.containsKey(key) && deleted.getOrDefault(key, counter) <= changes;
     }

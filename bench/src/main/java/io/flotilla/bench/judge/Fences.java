@@ -4,7 +4,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.group.ShardState;
 import java.util.List;
 
-/** I5: fences never go back, and no shard is owned above its fence. */
+/** I5: fences never decrease, and a shard's epoch never exceeds its fence. */
 final class Fences implements Truth.Listener {
   @Override
   public void advanced(Truth.Group group, List<ShardState> before) {

@@ -18,7 +18,7 @@ final class FrozenStill implements Truth.Listener {
               && was.transit().move() == is.transit().move();
       Check.that(
           !isSameFreeze || was.tally().equals(is.tally()),
-          "frozen still: shard %d of group %s went from %s to %s",
+          "frozen unchanged: shard %d of group %s went from %s to %s",
           shard,
           group.id,
           was.tally(),

@@ -3,14 +3,14 @@ package io.flotilla.bench.judge;
 import io.flotilla.raft.ReplicaNumber;
 
 /**
- * Who makes promises in a group. A node that has lost its disk keeps none of those the old one
- * made, and one that was taken out and comes back is another replica.
+ * The identity under which a replica votes and acknowledges entries. It changes when the node loses
+ * its disk, or is removed and added again.
  *
- * @param replica its number
- * @param disk how many disks its node has had, this one included
+ * @param replica the replica number
+ * @param disk how many disks its node has had, including this one
  */
 public record Home(int replica, int disk) implements Comparable<Home> {
-  /** Where it is. */
+  /** The id of its node. */
   public int node() {
     return ReplicaNumber.node(replica);
   }

@@ -12,30 +12,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** A replica seen from closer than its status. Looks at the living thing; costs what it copies. */
+/** A view of a live replica's internal state. Calls may copy data. */
 public interface Insight {
-  /** A number over all effects applied; 0 for the controller's group. */
+  /** A hash over all applied effects; 0 for the controller's group. */
   long chain();
 
-  /** How the group stands to each shard it has heard of; empty for the controller's group. */
+  /** The state of each shard known to the group; empty for the controller's group. */
   List<ShardState> shards();
 
-  /** The data rows of a shard as they stand here, served or not, by key. */
+  /** This replica's data rows of a shard by key, whether or not it is served. */
   SortedMap<ByteString, Row> rows(int shard);
 
   /** The generations of shards of which there may be rows here. */
   List<Namespace> namespaces();
 
-  /** Highest block below which it was told that sessions are over. */
+  /** Sessions of blocks below this one have expired. */
   long expireBefore();
 
   /** The controller's state as applied here; empty for groups of shards. */
   Optional<ControllerState> controller();
 
-  /** The position of the checkpoint its machine began with. */
+  /** The position of the checkpoint that the state machine started from. */
   LogPosition recovered();
 
-  /** Its log, and what only the core knows; empty once it is closed. */
+  /** The log and the core's internal state; empty once the replica is closed. */
   Optional<GroupProbe> probe();
 
   /** Adds a listener to clients' operations that are applied here. */

@@ -5,11 +5,11 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.core.message.Message;
 
 /**
- * One rule that holds at every step of every run; it throws if it does not. Called between events,
- * so what it sees is never half done; only {@link #sent} is called in the middle of one.
+ * An invariant that holds at every step of every run; a judge throws on a violation. It is called
+ * between events, so it sees consistent state. Only {@link #sent} is called during an event.
  */
 public interface Judge {
-  /** A replica was opened: created, or recovered by a new life of its node. */
+  /** A replica was created, or recovered after a restart. */
   default void opened(Sight replica) {}
 
   /** Role, term or a position of a replica has changed; {@code replica} has the new status. */

@@ -2,15 +2,15 @@ package io.flotilla.bench.judge;
 
 import java.util.List;
 
-/** All rules there are, and the truth they are about. */
+/** Assembles all judges. */
 public final class Judges {
   private Judges() {}
 
   /**
-   * The judges of a run, in the order in which they are to be called.
+   * The judges of a run, in calling order.
    *
-   * @param truth of the run; it is among them, before those who ask it
-   * @param crossed called when an answer is given again by a group that its shard came to later
+   * @param truth the committed state; it comes first in the list, because other judges read it
+   * @param crossed called when a retry is answered by the group that its shard has moved to
    */
   public static List<Judge> of(Truth truth, Runnable crossed) {
     for (Truth.Listener listener : moves(truth)) {
@@ -20,8 +20,8 @@ public final class Judges {
   }
 
   /**
-   * Adds the judge that reads the rows of replicas, and so their disks: for runs in which no read
-   * fails by chance, because it would be the judge that meets the failure.
+   * Adds the judge that reads replicas' rows, and therefore their disks. Use it only in runs
+   * without injected read errors, which would hit the judge.
    */
   public static void readRows(Truth truth) {
     truth.listen(new ExactCopy());

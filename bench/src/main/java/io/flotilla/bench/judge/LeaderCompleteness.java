@@ -19,9 +19,9 @@ final class LeaderCompleteness implements Logs.Reader {
   /**
    * A committed entry.
    *
-   * @param term of the entry
-   * @param seenIn the term of the first replica known to call it committed: it was committed by
-   *     then. Only leaders of later terms must have it: an old one may still win a late election
+   * @param term the entry's term
+   * @param seenIn the term of the first replica seen to commit it. Only leaders of later terms must
+   *     have it, because an election for an older term may finish late
    */
   private record Committed(long term, long seenIn) {}
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Asks judges about groups only as long as these exist. One that has left has no log to keep: its
- * nodes delete it, and one with an old map may even create it again, empty and for nobody.
+ * Applies judges only to groups that still exist. The nodes of a group that has left delete its
+ * log, and a node with a stale map may even recreate it empty.
  */
 final class LivingGroups implements Judge {
   private final Predicate<GroupId> isGone;

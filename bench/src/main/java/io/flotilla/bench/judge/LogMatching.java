@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class LogMatching implements Logs.Reader {
   private final TreeMap<GroupId, TreeMap<Long, TreeMap<Long, Known>>> groups = new TreeMap<>();
 
-  /** What stands at an index and term. */
+  /** The entry at an index and term. */
   private record Known(long previousTerm, Entry.Kind kind, int digest) {}
 
   @Override

@@ -5,7 +5,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import java.util.List;
 
-/** Reads the log of a replica whenever it may have changed, and tells the judges of logs. */
+/** Reads a replica's log whenever it may have changed, and passes it to the judges of logs. */
 final class Logs implements Judge {
   private final List<Reader> readers;
 
@@ -14,9 +14,9 @@ final class Logs implements Judge {
     /**
      * A log has changed.
      *
-     * @param before how the replica stood before; as now if it was just opened
+     * @param before the replica's previous status; the current one if it was just opened
      * @param log the part of the log that is in memory, read between two events
-     * @param known no entry up to here is new
+     * @param known entries up to this index are unchanged
      */
     void changed(Sight replica, GroupStatus before, GroupProbe log, long known);
   }

@@ -5,9 +5,8 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.core.message.Message;
 
 /**
- * What a leader or a candidate says carries the term its sender is in when it leaves. An answer may
- * have waited for its frame while the term moved on: it is still true of the term it names, and
- * never of a later one.
+ * A request carries the term that its sender is in when it is sent. A reply may wait for its frame
+ * while the term advances, so it may carry an earlier term, but never a later one.
  */
 final class MessageTerm implements Judge {
   @Override

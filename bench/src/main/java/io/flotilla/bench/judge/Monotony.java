@@ -4,8 +4,8 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupStatus;
 
 /**
- * Within a life of a replica its term, what it knows committed and what it has applied never go
- * back; applied is committed, and committed is in its log.
+ * While a replica is open, its term, commit index and applied index never decrease. Applied entries
+ * are committed, and committed entries are in its log.
  */
 final class Monotony implements Judge {
   @Override
@@ -16,12 +16,12 @@ final class Monotony implements Judge {
   @Override
   public void changed(Sight replica, GroupStatus before) {
     GroupStatus now = replica.status();
-    Check.that(now.term() >= before.term(), "monotony: the term of %s went back", replica);
+    Check.that(now.term() >= before.term(), "monotonicity: the term of %s went back", replica);
     Check.that(
-        now.commitIndex() >= before.commitIndex(), "monotony: commit of %s went back", replica);
+        now.commitIndex() >= before.commitIndex(), "monotonicity: commit of %s went back", replica);
     Check.that(
         now.applied().index() >= before.applied().index(),
-        "monotony: applied of %s went back",
+        "monotonicity: applied of %s went back",
         replica);
     check(replica);
   }
@@ -30,11 +30,11 @@ final class Monotony implements Judge {
     GroupStatus now = replica.status();
     Check.that(
         now.applied().index() <= now.commitIndex(),
-        "monotony: %s applied what is not committed",
+        "monotonicity: %s applied what is not committed",
         replica);
     Check.that(
         now.commitIndex() <= now.last().index(),
-        "monotony: %s committed what it does not have",
+        "monotonicity: %s committed what it does not have",
         replica);
   }
 }

@@ -6,7 +6,7 @@ import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.shardkv.store.Namespace;
 import java.util.List;
 
-/** I10: of a shard that has gone there is nothing left, not a row and not a count. */
+/** I10: a released shard leaves neither rows nor counts behind. */
 final class NothingLeft implements Truth.Listener {
   @Override
   public void advanced(Truth.Group group, List<ShardState> before) {

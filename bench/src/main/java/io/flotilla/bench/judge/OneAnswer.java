@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * An operation has one answer, wherever and however often it is applied: on every replica, in every
- * group that its shard has been to.
+ * An operation has the same result each time it is applied, on every replica and in every group
+ * that its shard moves to.
  */
 final class OneAnswer implements Judge {
-  /** Names an operation for ever. */
+  /** The unique id of an operation. */
   private record Name(long session, int shard, long seq) implements Comparable<Name> {
     @Override
     public int compareTo(Name other) {
@@ -28,7 +28,7 @@ final class OneAnswer implements Judge {
   private final Runnable crossed;
 
   /**
-   * @param crossed called when an answer is given again by a group that its shard came to later
+   * @param crossed called when a retry is answered by the group that its shard has moved to
    */
   OneAnswer(Runnable crossed) {
     this.crossed = crossed;

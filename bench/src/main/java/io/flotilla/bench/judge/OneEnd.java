@@ -5,7 +5,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import java.util.TreeMap;
 
-/** I4: a move is committed or aborted, never both and never undone. */
+/** I4: a move is committed or aborted, never both, and the decision is final. */
 final class OneEnd implements Truth.Listener {
   private final TreeMap<Long, Move.Phase> ends = new TreeMap<>();
   private long rebuilds;

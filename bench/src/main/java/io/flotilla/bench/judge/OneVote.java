@@ -5,7 +5,9 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.core.message.Message;
 import java.util.TreeMap;
 
-/** A replica votes for one candidate a term, over all its lives; a candidate for itself (5.2). */
+/**
+ * A replica votes for one candidate per term, across restarts. A candidate votes for itself (5.2).
+ */
 final class OneVote implements Judge {
   private final TreeMap<GroupId, TreeMap<Home, TreeMap<Long, Integer>>> votes = new TreeMap<>();
 

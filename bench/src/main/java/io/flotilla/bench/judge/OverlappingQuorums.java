@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Each quorum of a membership has somebody in common with each of the one before it in the log, or
- * two leaders could be elected while members change (section 6).
+ * Every quorum of a membership overlaps every quorum of the previous one in the log. Otherwise two
+ * leaders could be elected during a change (section 6).
  */
 final class OverlappingQuorums implements Logs.Reader {
   @Override
   public void changed(Sight replica, GroupStatus before, GroupProbe log, long known) {
-    // Of a log that may be new as a whole, nobody knows what was in force before its first word.
+    // If the whole log may be new, the membership before its first entry is unknown.
     Membership last = known == 0 ? Membership.NONE : before.membership();
     int first = (int) Math.max(0, known - log.windowBase().index());
     for (Entry entry : log.window().subList(first, log.window().size())) {
@@ -33,7 +33,10 @@ final class OverlappingQuorums implements Logs.Reader {
     }
   }
 
-  /** A quorum holds a majority of each half: one pair of halves that always meet is enough. */
+  /**
+   * A quorum holds a majority of each voter set, so one pair of sets whose majorities overlap is
+   * enough.
+   */
   private static boolean overlap(Membership one, Membership other) {
     return halves(one).stream()
         .anyMatch(half -> halves(other).stream().anyMatch(each -> meet(half, each)));
@@ -45,7 +48,7 @@ final class OverlappingQuorums implements Logs.Reader {
         : List.of(membership.voters());
   }
 
-  /** Whether two majorities are together more than there are voters. */
+  /** Whether any majority of one set overlaps any majority of the other. */
   private static boolean meet(List<Integer> one, List<Integer> other) {
     TreeSet<Integer> all = new TreeSet<>(one);
     all.addAll(other);

@@ -6,8 +6,8 @@ import io.flotilla.raft.core.message.Message;
 import java.util.TreeMap;
 
 /**
- * What a replica has told others survives its crashes: the term it spoke in, and the entries it
- * called durable, unless a leader of a later term has replaced them since.
+ * A replica's promises survive its crashes: the term it voted or acknowledged in, and the entries
+ * it acknowledged, unless a leader of a later term has replaced them.
  */
 final class PromisesKept implements Judge {
   private final TreeMap<GroupId, TreeMap<Home, Promise>> promises = new TreeMap<>();

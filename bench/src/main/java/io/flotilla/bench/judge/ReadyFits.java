@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * I3: when a destination becomes READY, the source is frozen in the same move and what came in
- * counts as what is there: rows, bytes, sessions, changes. A move that was given up meanwhile may
- * become READY in vain.
+ * I3: when a destination becomes READY, the source is frozen in the same move, and both have the
+ * same counts of rows, bytes, sessions and changes. A move that was aborted meanwhile is exempt.
  */
 final class ReadyFits implements Truth.Listener {
   private final Truth truth;
@@ -43,7 +42,7 @@ final class ReadyFits implements Truth.Listener {
   private void check(Truth.Group group, int shard, ShardState ready) {
     Optional<Move> move = moves.apply(ready.transit().move());
     if (move.isEmpty()) {
-      return; // Over, and forgotten: this replica came late to what the group did long ago.
+      return; // The move is long over; this replica is only catching up.
     }
     GroupId from = new GroupId(move.get().from(), move.get().fromIncarnation());
     ShardState source = truth.group(from).shard(shard);
@@ -52,7 +51,7 @@ final class ReadyFits implements Truth.Listener {
         source.phase() == Phase.FROZEN && source.transit().move() == ready.transit().move();
     Check.that(
         isBurnt || (isFrozen && source.tally().equals(ready.tally())),
-        "ready fits: shard %d of group %s is ready with %s, group %s is %s with %s",
+        "ready matches source: shard %d of group %s is ready with %s, group %s is %s with %s",
         shard,
         group.id,
         ready.tally(),

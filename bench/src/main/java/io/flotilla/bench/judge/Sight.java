@@ -4,18 +4,18 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.state.Seats;
 
-/** One replica as it was last seen, in one life of its node. Mutable, owned by who looks. */
+/** The last observed state of a replica since its node started. Mutable; owned by the observer. */
 public final class Sight {
-  /** Where it is. */
+  /** Its identity. */
   public final Home home;
 
-  /** Which life of the node, from 1. */
+  /** How many times the node has started. */
   public final int life;
 
-  /** Which group. */
+  /** Its group. */
   public final GroupId group;
 
-  /** A closer look at it. */
+  /** Its internal state. */
   public final Insight insight;
 
   private GroupStatus status;
@@ -29,12 +29,12 @@ public final class Sight {
     this.status = status;
   }
 
-  /** How it stood when it was last seen. */
+  /** The last observed status. */
   public GroupStatus status() {
     return status;
   }
 
-  /** Takes in how it stands now; returns how it stood before. */
+  /** Records the current status and returns the previous one. */
   public GroupStatus see(GroupStatus now) {
     GroupStatus before = status;
     status = now;

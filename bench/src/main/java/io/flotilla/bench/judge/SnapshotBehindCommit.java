@@ -4,7 +4,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
 
-/** A checkpoint stands for committed entries only (section 7). */
+/** A checkpoint covers only committed entries (section 7). */
 final class SnapshotBehindCommit implements Logs.Reader {
   @Override
   public void changed(Sight replica, GroupStatus before, GroupProbe log, long known) {

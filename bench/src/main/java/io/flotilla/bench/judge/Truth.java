@@ -17,9 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What is committed as far as any replica has ever applied it: the state of every group at its
- * furthest replica, and everything the controller has ever decided. It survives all crashes, as the
- * cluster's own must.
+ * The committed state of the cluster: each group as applied by its most advanced replica, and every
+ * decision of the controller. It survives all crashes, as the cluster's state must.
  */
 public final class Truth implements Judge {
   /** A shard owned by a group under an epoch. */
@@ -32,9 +31,9 @@ public final class Truth implements Judge {
     }
   }
 
-  /** The furthest state of one group. */
+  /** The most advanced state of one group. */
   public static final class Group {
-    /** Which. */
+    /** The group's id. */
     public final GroupId id;
 
     final List<ShardState> shards = new ArrayList<>();
@@ -51,28 +50,28 @@ public final class Truth implements Judge {
       return applied > 0;
     }
 
-    /** All shards it has heard of, with how it stands to them. */
+    /** The state of each shard known to the group. */
     public List<ShardState> shards() {
       return Collections.unmodifiableList(shards);
     }
 
-    /** A closer look at the replica that has come furthest, while a listener hears of it. */
+    /** The internals of the most advanced replica. Valid only during a listener call. */
     Insight furthest() {
       return furthest.orElseThrow();
     }
 
-    /** How it stands to {@code shard}. */
+    /** The group's state of {@code shard}. */
     public ShardState shard(int shard) {
       return shard < shards.size() ? shards.get(shard) : ShardState.UNKNOWN;
     }
   }
 
-  /** Hears of every step of the truth of a group. */
+  /** Observes every change of the committed state. */
   public interface Listener {
-    /** The controller has decided more. */
+    /** The controller has applied more entries. */
     default void decided(ControllerState controller) {}
 
-    /** {@code group} has applied more; {@code before} is how it stood to each shard. */
+    /** {@code group} has applied more entries; {@code before} has its previous shard states. */
     default void advanced(Group group, List<ShardState> before) {}
   }
 
@@ -109,9 +108,7 @@ public final class Truth implements Judge {
     return controller;
   }
 
-  /**
-   * Whether {@code group} has left: the controller knows it no more, or only a later life of it.
-   */
+  /** Whether {@code group} has left: the map lacks it, or has a later incarnation. */
   public boolean isGone(GroupId group) {
     if (controller.isEmpty() || group.gid() == Seats.GID) {
       return false;
@@ -120,7 +117,7 @@ public final class Truth implements Judge {
     return known == null || known.incarnation() > group.incarnation();
   }
 
-  /** Whether the controller has ever decided that. */
+  /** Whether the controller has ever decided this ownership. */
   public boolean isDecided(Ownership ownership) {
     return decided.contains(ownership);
   }

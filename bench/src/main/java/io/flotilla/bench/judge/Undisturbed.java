@@ -5,7 +5,7 @@ import io.flotilla.shardkv.group.Phase;
 import io.flotilla.shardkv.group.ShardState;
 import java.util.List;
 
-/** I11: a shard that is in no move goes on being served, whatever moves around it. */
+/** I11: a shard that is in no move stays in service while others move. */
 final class Undisturbed implements Truth.Listener {
   private final Truth truth;
 

@@ -7,7 +7,10 @@ import io.flotilla.shardkv.group.ShardState;
 import java.util.List;
 import java.util.TreeMap;
 
-/** E7: a session that is over never comes back: what a group and a shard it serves expire grows. */
+/**
+ * E7: an expired session stays expired: the expiry bounds of groups and served shards never
+ * decrease.
+ */
 final class Watermarks implements Truth.Listener {
   private final TreeMap<GroupId, Long> groups = new TreeMap<>();
   private final TreeMap<Integer, Long> served = new TreeMap<>();

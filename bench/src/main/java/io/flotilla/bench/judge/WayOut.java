@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * I9, as far as one state shows it: there is a way to one owner. Whatever is on its way belongs to
- * a move that the controller still drives, and what was decided can be done: the target of a
- * committed move has all of the shard, the source of an aborted one has it still. That the way is
- * gone is for whoever awaits that all is well.
+ * I9: every move can still end with one owner. A shard in transit belongs to a move that the
+ * controller still drives, the destination of a committed move has the whole shard, and the source
+ * of an aborted move still has it. The liveness check verifies that moves do end.
  */
 final class WayOut implements Truth.Listener {
   private final Truth truth;
@@ -42,7 +41,7 @@ final class WayOut implements Truth.Listener {
       Optional<Move> move = controller.move(state.transit().move());
       Check.that(
           !isOnItsWay || move.isPresent(),
-          "way out: shard %d is %s at group %s for move %d, which nobody drives",
+          "move can finish: shard %d is %s at group %s for move %d, which is not running",
           shard,
           state.phase(),
           group.id,
@@ -56,12 +55,12 @@ final class WayOut implements Truth.Listener {
     boolean isTarget = group.equals(new GroupId(live.to(), live.toIncarnation()));
     Check.that(
         live.phase() != Move.Phase.COMMITTED || !isTarget || state.phase() != Phase.STAGING,
-        "way out: move %d is committed and its target %s lacks rows",
+        "move can finish: move %d is committed and its target %s lacks rows",
         live.id(),
         group);
     Check.that(
         live.phase() != Move.Phase.ABORTED || isTarget || state.phase() != Phase.ABSENT,
-        "way out: move %d is aborted and its source %s has let the shard go",
+        "move can finish: move %d is aborted and its source %s has dropped the shard",
         live.id(),
         group);
   }

@@ -1,9 +1,8 @@
 /**
  * The rules that hold at every step of every run of a simulated cluster, one small class each.
  *
- * <p>A judge sees replicas as {@link io.flotilla.bench.judge.Sight}s and never touches them, so it
- * can be shown states that no cluster should ever be in. All of it belongs to the simulation's one
- * thread.
+ * <p>A judge only reads replicas, through {@link io.flotilla.bench.judge.Sight}, so tests can show
+ * it invalid states. Everything runs on the simulation's thread.
  *
  * <pre>
  * Judges, Judge                all rules; one rule

@@ -2,10 +2,7 @@ package io.flotilla.bench.lab;
 
 import java.util.random.RandomGenerator;
 
-/**
- * Chance of one replica, which a scenario may take away: the core draws its election timeout from
- * here, so whoever may not be random waits exactly as long as the scenario says.
- */
+/** A replica's random generator, which a scenario can restrict to control the election timeout. */
 final class Draws implements RandomGenerator {
   private final RandomGenerator free;
   private long from;
@@ -15,12 +12,12 @@ final class Draws implements RandomGenerator {
     this.free = free;
   }
 
-  /** From now on nothing but this is drawn, as far as the bound allows. */
+  /** Returns only this value from now on, capped by the bound. */
   void always(long value) {
     between(value, value);
   }
 
-  /** From now on numbers in this range are drawn, as far as the bound allows. */
+  /** Returns only values in this range from now on, capped by the bound. */
   void between(long low, long high) {
     from = low;
     to = high;

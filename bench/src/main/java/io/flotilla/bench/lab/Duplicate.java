@@ -17,16 +17,16 @@ import java.util.function.Supplier;
 /** A retry can be in the log twice; sessions make it count once. */
 final class Duplicate implements Scenario {
   /**
-   * What came out.
+   * The result.
    *
    * @param copiesInLog how often the client's append is in the log
-   * @param naive the value after both, without sessions
-   * @param withSession the value after both, with the session's record of what was done
-   * @param sameAnswer the retry got the first one's answer
+   * @param naive the final value without sessions
+   * @param withSession the final value with sessions
+   * @param sameAnswer whether the retry got the first attempt's response
    */
   record Outcome(int copiesInLog, String naive, String withSession, boolean sameAnswer) {}
 
-  /** A group's log and what its machine made of it. */
+  /** The result of one run. */
   private record End(int copies, String value, boolean sameAnswer) {}
 
   @Override
@@ -48,11 +48,11 @@ final class Duplicate implements Scenario {
     story.part("Without sessions: the machine appends whatever the log says");
     End naive = retry(story, seed, PlainText::new, List.of(), ByteString.copyFromUtf8("x"));
     story.because(
-        "The client asked once and the value is \"%s\". The log may not drop the second copy: to"
-            + " it, they are two commands.",
+        "The client asked once and the value is \"%s\". The log cannot drop the second copy,"
+            + " because it sees two separate commands.",
         naive.value());
 
-    story.part("With sessions: the store of this product, the same log");
+    story.part("With sessions: Flotilla's state machine, the same log");
     ByteString command =
         KvCommandCodec.encode(
             new KvCommand.Mutate(

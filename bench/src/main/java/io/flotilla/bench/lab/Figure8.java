@@ -13,14 +13,14 @@ final class Figure8 implements Scenario {
   private static final LogPosition OF_TERM_2 = new LogPosition(2, 2);
 
   /**
-   * What came out.
+   * The result.
    *
-   * @param holders servers with the entry of term 2 when its leader of term 4 was asked
-   * @param commitThen the commit index of that leader at that moment
-   * @param overwritten the entry was overwritten everywhere in (d)
+   * @param holders the number of servers with the entry of term 2, in (c)
+   * @param commitThen the leader's commit index in (c)
+   * @param overwritten whether the entry was overwritten everywhere in (d)
    * @param commitWithOwn the commit index once an entry of term 4 was on a majority, in (e)
-   * @param couldWin S5 came to lead in (e)
-   * @param kept the entry was still there in the end of (e)
+   * @param couldWin whether S5 became leader in (e)
+   * @param kept whether the entry survived (e)
    */
   record Outcome(
       long holders,
@@ -37,7 +37,7 @@ final class Figure8 implements Scenario {
 
   @Override
   public String claim() {
-    return "an old entry on a majority can still go, so counting never commits it";
+    return "an old entry on a majority can still be lost, so counting never commits it";
   }
 
   @Override
@@ -48,18 +48,18 @@ final class Figure8 implements Scenario {
   Outcome play(Story story, long seed) {
     story.say(
         "Five servers. An entry appears in the log as its term; every leader's first entry of its"
-            + " term is a no-op. One entry a message, so that the network can lose them one by"
-            + " one.");
+            + " term is a no-op. Each message carries one entry, so that the network can lose"
+            + " them one by one.");
     story.gap();
     LabGroup group = toC(story, seed);
     long holders = group.replicas().stream().filter(replica -> has(replica, OF_TERM_2)).count();
     long commitThen = group.replica(1).status().commitIndex();
     story.because(
-        "Entry 2 is on %d of 5 servers, and its leader still says commit %d: an entry of an earlier"
-            + " term is never committed by counting. The next two parts say why.",
+        "Entry 2 is on %d of 5 servers, and its leader's commit index is still %d: an entry of an"
+            + " earlier term is never committed by counting. The next two parts say why.",
         holders, commitThen);
 
-    story.part("(d) S1 crashes before its own entry gets anywhere");
+    story.part("(d) S1 crashes before its own entry is replicated");
     group.restart(5);
     group.elect(5, () -> group.crash(1));
     group.loses(Loss.NONE);
@@ -72,8 +72,8 @@ final class Figure8 implements Scenario {
         "S5's last entry is of term 3, later than 2: S2, S3 and S4 vote for it. It overwrites entry"
             + " 2 everywhere.");
     story.because(
-        "Had S1 called entry 2 committed when three servers had it, a client would now miss what it"
-            + " was promised.");
+        "If S1 had committed entry 2 when three servers had it, an acknowledged write would now"
+            + " be lost.");
 
     LabGroup other = toC(Story.untold(), seed);
     story.part("(e) instead: S1's own entry of term 4 reaches S2 and S3");
@@ -90,13 +90,13 @@ final class Figure8 implements Scenario {
     boolean couldWin = other.replica(5).leads();
     story.step(other, "S1 crashes, S5 asks for votes.");
     story.because(
-        "Only S4 would vote for S5. S2 and S3 have an entry of term 4, and S5 has none: nobody"
+        "Only S4 would vote for S5. S2 and S3 have an entry of term 4, and S5 has none: no server"
             + " without entry 3 can get a majority any more.");
     other.loses(Loss.NONE);
     other.restart(1);
     other.until(10_000, other::isSettled);
     other.runMillis(150);
-    story.step(other, "The network heals, everybody is back.");
+    story.step(other, "The network heals, and all servers are back.");
     boolean kept = other.replicas().stream().allMatch(replica -> has(replica, OF_TERM_2));
     return new Outcome(holders, commitThen, overwritten, commitWithOwn, couldWin, kept);
   }
@@ -110,14 +110,14 @@ final class Figure8 implements Scenario {
     group.elect(1, () -> group.crash(3));
     group.restart(3);
     group.runMillis(150);
-    story.step(group, "(a) S1 leads term 2 and appends entry 2. It reaches S2, and nobody else.");
+    story.step(group, "(a) S1 leads term 2 and appends entry 2. It reaches only S2.");
     group.loses((from, to, message) -> TermThree.carriesEntries(message));
     group.elect(5, () -> group.crash(1));
     group.runMillis(5);
     story.step(
         group,
         "(b) S1 crashes. S5 wins term 3 with the votes of S3, S4 and itself, and appends another"
-            + " entry 2. It reaches nobody.");
+            + " entry 2. It reaches no follower.");
     group.restart(1);
     group.elect(1, () -> group.crash(5));
     group.loses(
@@ -128,8 +128,8 @@ final class Figure8 implements Scenario {
     group.runMillis(20);
     story.step(
         group,
-        "(c) S1 is back, S5 crashes. S1 wins term 4 and goes on with entry 2: it reaches S3. The"
-            + " leader's own first entry, 3, reaches nobody.");
+        "(c) S1 is back, S5 crashes. S1 wins term 4 and resumes replicating entry 2: it reaches"
+            + " S3. The leader's own first entry, 3, reaches no follower.");
     return group;
   }
 
@@ -138,7 +138,10 @@ final class Figure8 implements Scenario {
         && append.entries().stream().anyMatch(entry -> entry.term() > term);
   }
 
-  /** Whether this log has what the message starts from; if not, it asks for earlier entries. */
+  /**
+   * Whether the log has the message's previous entry. If not, the follower asks for earlier
+   * entries.
+   */
   private static boolean fits(LabReplica replica, Message message) {
     return message instanceof AppendEntries append && has(replica, append.previous());
   }

@@ -38,7 +38,7 @@ final class KvText implements LabMachine {
             MoveSizes.DEFAULT);
   }
 
-  /** What makes the group serve its shard. */
+  /** The commands that make the group serve its shard. */
   static List<ByteString> serving() {
     Stamp first = new Stamp(1, SHARD, 1, GROUP);
     return List.of(

@@ -3,7 +3,7 @@ package io.flotilla.bench.lab;
 import java.util.List;
 import java.util.Optional;
 
-/** All scenarios, in the order in which a lecture would come to them. */
+/** All lab scenarios, in teaching order. */
 public final class Lab {
   private static final List<Scenario> SCENARIOS =
       List.of(

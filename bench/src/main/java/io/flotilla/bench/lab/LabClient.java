@@ -4,7 +4,7 @@ import io.flotilla.raft.LogPosition;
 import java.util.List;
 import java.util.Optional;
 
-/** A client that knows some servers, and asks the one of them that leads. */
+/** A client that knows some servers and calls the leader among them. */
 final class LabClient {
   private final LabGroup group;
   private final List<Integer> servers;
@@ -15,13 +15,13 @@ final class LabClient {
   }
 
   /**
-   * How a call ended.
+   * The result of a call.
    *
-   * @param server who was asked, 0 if nobody led
-   * @param answer empty if there was none within the deadline
+   * @param server the server called, or 0 if there was no leader
+   * @param answer empty if the deadline passed
    */
   record Reply(int server, Optional<String> answer) {
-    /** Whether it may take effect all the same. */
+    /** Whether the call may still take effect. */
     boolean isUnknown() {
       return server != 0 && answer.isEmpty();
     }
@@ -31,7 +31,7 @@ final class LabClient {
       if (answer.isPresent()) {
         return answer.get();
       }
-      return isUnknown() ? "no answer: outcome unknown" : "no answer: nobody leads";
+      return isUnknown() ? "no answer: outcome unknown" : "no answer: no leader";
     }
   }
 

@@ -20,9 +20,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * A group of servers S1, S2, ... under a scenario's hand: the production core on each, time and
- * network of a {@link Simulation}. No server ever applies another entry at an index than the first
- * one did, and no term has two leaders: that is checked throughout. One thread.
+ * A scripted group of servers S1, S2, ..., each with the production core, in a {@link Simulation}.
+ * State machine safety and election safety are checked throughout. One thread.
  */
 final class LabGroup {
   static final long MILLI = 1_000_000;
@@ -45,7 +44,7 @@ final class LabGroup {
   private long delayMax = MILLI;
   private long alarms;
 
-  /** Logs only. */
+  /** A group without a state machine. */
   LabGroup(Simulation simulation, int size, CoreConfig config) {
     this(simulation, size, config, () -> LabMachine.NOTHING);
   }
@@ -82,7 +81,7 @@ final class LabGroup {
     return simulation.now();
   }
 
-  /** How often a server has lost patience with its leader and asked around. */
+  /** How often a follower has timed out and started a pre-vote. */
   long alarms() {
     return alarms;
   }
@@ -96,14 +95,14 @@ final class LabGroup {
     loss = rule;
   }
 
-  /** How long messages take, and how many are lost by chance. */
+  /** Sets the message delay and the rate of random loss. */
   void network(long delayMinNanos, long delayMaxNanos, double rate) {
     delayMin = delayMinNanos;
     delayMax = delayMaxNanos;
     lossRate = rate;
   }
 
-  /** {@code id} has the shortest timeout from the next reset on, everybody else the longest. */
+  /** Gives {@code id} the shortest timeout and the others the longest, from the next reset on. */
   void favour(int id) {
     for (LabReplica replica : replicas) {
       replica.draws().always(replica.id() == id ? 0 : Long.MAX_VALUE);
@@ -126,14 +125,14 @@ final class LabGroup {
     return simulation.runUntil(condition, millis * MILLI);
   }
 
-  /** Has {@code id} lead next, once {@code change} has made room for it. */
+  /** Makes {@code id} the next leader, after {@code change} has removed the current one. */
   void elect(int id, Runnable change) {
     favour(id);
-    // Two heartbeats of the present leader, if there is one: everybody draws anew.
+    // Wait for two heartbeats, so that every follower draws a new timeout.
     runMillis(2 * config.heartbeatNanos() / MILLI + 1);
     change.run();
     boolean leads = until(ELECTION_MILLIS_MAX, () -> leader().filter(led -> led == id).isPresent());
-    Check.that(leads, "S%d does not come to lead", id);
+    Check.that(leads, "S%d was not elected", id);
   }
 
   /** The leader of the highest term. */
@@ -156,7 +155,7 @@ final class LabGroup {
     return propose(id, ByteString.copyFromUtf8(command));
   }
 
-  /** Everybody who is up has applied everything, and all logs are the same. */
+  /** Whether all running servers have the same log and have applied all of it. */
   boolean isSettled() {
     List<LabReplica> up = replicas.stream().filter(LabReplica::isUp).toList();
     LogPosition last = up.get(0).status().last();

@@ -2,7 +2,7 @@ package io.flotilla.bench.lab;
 
 import io.flotilla.raft.Entry;
 
-/** What a group of a scenario replicates. */
+/** The state machine that a lab group replicates. */
 interface LabMachine {
   /** Remembers nothing: for scenarios that look at logs only. */
   LabMachine NOTHING =
@@ -21,6 +21,6 @@ interface LabMachine {
   /** Applies a command and answers it. */
   String apply(Entry command);
 
-  /** Its state, for people. */
+  /** Its state as text. */
   String state();
 }

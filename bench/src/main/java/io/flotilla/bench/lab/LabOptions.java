@@ -3,10 +3,10 @@ package io.flotilla.bench.lab;
 import java.util.Optional;
 
 /**
- * What a listener may choose.
+ * The user's options.
  *
- * @param seed from which everything random is drawn
- * @param policy the one policy of two servers to show; empty for all of them
+ * @param seed the random seed
+ * @param policy the only two-server policy to show; empty for all
  */
 public record LabOptions(long seed, Optional<Policy> policy) {
   /** Seed 1, everything shown. */

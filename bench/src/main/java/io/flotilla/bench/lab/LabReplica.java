@@ -68,7 +68,7 @@ final class LabReplica {
     return machine;
   }
 
-  /** What was answered to the command at this position, if it has been applied here. */
+  /** The results of the commands applied here, by log position. */
   Map<LogPosition, String> answers() {
     return answers;
   }
@@ -78,7 +78,7 @@ final class LabReplica {
     return hardState;
   }
 
-  /** The log: what is on disk if it is down, else what it has. */
+  /** The log: on disk if the server is down, otherwise in memory. */
   List<Entry> log() {
     return isUp ? core.probe().window() : List.copyOf(durable.values());
   }
@@ -105,7 +105,7 @@ final class LabReplica {
     turn();
   }
 
-  /** Carries out what the core asks for, in the order a host keeps. */
+  /** Carries out the core's output in the same order as a host. */
   void turn() {
     while (isUp && core.hasReady()) {
       Ready ready = core.ready();
@@ -162,20 +162,20 @@ final class LabReplica {
     group.applied(id, entry);
   }
 
-  /** Role as people say it. */
+  /** The role as printed. */
   String role() {
     if (!isUp) {
       return "down";
     }
     return switch (core.status().role()) {
       case FOLLOWER -> "follower";
-      case PRE_CANDIDATE -> "asks first";
+      case PRE_CANDIDATE -> "pre-candidate";
       case CANDIDATE -> "candidate";
       case LEADER -> "LEADER";
     };
   }
 
-  /** How far it knows the log to be committed; a server that is down knows nothing. */
+  /** The commit index; 0 while the server is down. */
   long commitIndex() {
     return isUp ? core.status().commitIndex() : 0;
   }

@@ -5,11 +5,11 @@ import java.util.List;
 /** S1: 3; S2: 3 3; S3: 3 3. A lost packet is enough. */
 final class LogsA implements Scenario {
   /**
-   * What came out.
+   * The result.
    *
-   * @param tails the logs from index 10 on, S1 first, at the moment of interest
-   * @param committedWithout entry 11 was committed though S1 lacked it
-   * @param repaired S1's log from index 10 on afterwards
+   * @param tails the logs from index 10 on after the loss, S1 first
+   * @param committedWithout whether entry 11 was committed although S1 lacked it
+   * @param repaired S1's final log from index 10 on
    */
   record Outcome(List<List<Long>> tails, boolean committedWithout, List<Long> repaired) {}
 
@@ -36,7 +36,7 @@ final class LogsA implements Scenario {
     LabGroup group = TermThree.begin(seed);
     story.gap();
     story.step(
-        group, "Terms 1 and 2 have come and gone; S3 leads term 3, everybody has entries 1 to 9.");
+        group, "Terms 1 and 2 are over. S3 leads term 3, and all servers have entries 1 to 9.");
     group.propose(3, "a");
     group.runMillis(250);
     story.step(group, "S3 appends entry 10 and sends it to both.");
@@ -58,8 +58,8 @@ final class LogsA implements Scenario {
         "Heartbeats still pass. S3 sees that S1 answers but has not acknowledged entry 11, asks it"
             + " where its log ends, and sends what is missing.");
     story.because(
-        "The leader never changes its own log; it makes the others' like it. S1 learns that 11 is"
-            + " committed from a message after the one that brought it.");
+        "The leader never changes its own log; it makes the followers' logs match. S1 learns that"
+            + " 11 is committed from a later message.");
     return new Outcome(tails, committed, LogTails.of(group, 1, 10));
   }
 }

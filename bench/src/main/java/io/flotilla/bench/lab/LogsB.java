@@ -2,21 +2,21 @@ package io.flotilla.bench.lab;
 
 import java.util.List;
 
-/** S1: 3; S2: 3 3 4; S3: 3 3 5. Two leaders that crashed before they said anything. */
+/** S1: 3; S2: 3 3 4; S3: 3 3 5. Two leaders crash before they replicate anything. */
 final class LogsB implements Scenario {
   /**
-   * How it ends if one server comes to lead.
+   * The result when a given server campaigns first.
    *
-   * @param wins whether it can
-   * @param log everybody's entries from 10 on afterwards; empty if it cannot
+   * @param wins whether it becomes leader
+   * @param log the common log from index 10 on; empty if it does not win
    */
   record Ending(boolean wins, List<Long> log) {}
 
   /**
-   * What came out.
+   * The result.
    *
-   * @param tails the logs from index 10 on, S1 first, at the moment of interest
-   * @param endings what happens if S1, S2 or S3 is the first to ask for votes
+   * @param tails the diverged logs from index 10 on, S1 first
+   * @param endings the results when S1, S2 or S3 campaigns first
    */
   record Outcome(List<List<Long>> tails, List<Ending> endings) {}
 
@@ -47,8 +47,8 @@ final class LogsB implements Scenario {
     LabGroup group = build(story, seed);
     List<List<Long>> tails = LogTails.from(group, 10);
     story.because(
-        "POSSIBLE. Nobody has voted twice and nobody was lied to. S2 and S3 both appended an entry"
-            + " 12 of their own term; neither told anybody.");
+        "POSSIBLE. No server has voted twice or broken a promise. S2 and S3 both appended an"
+            + " entry 12 of their own term; neither replicated it.");
     List<Ending> endings =
         List.of(endsWith(story, seed, 1), endsWith(story, seed, 2), endsWith(story, seed, 3));
     story.gap();
@@ -77,14 +77,14 @@ final class LogsB implements Scenario {
     story.step(
         group,
         "S3 crashes. S2 wins term 4 with the vote of S1, whose log is shorter, and appends its"
-            + " first entry at 12, a no-op. Nothing of it arrives anywhere.");
+            + " first entry at 12, a no-op. It reaches no follower.");
     group.restart(3);
     group.elect(3, () -> group.crash(2));
     group.runMillis(5);
     story.step(
         group,
-        "S3 is back, S2 crashes. S3 wins term 5 with the vote of S1 (its log ends in term 3, entry"
-            + " 11), and appends its own entry 12. Nothing of it arrives either.");
+        "S3 is back, S2 crashes. S3 wins term 5 with the vote of S1 (its log ends in term 3,"
+            + " entry 11), and appends its own entry 12. It reaches no follower either.");
     group.crash(3);
     story.step(group, "S3 crashes.");
     return group;
@@ -92,11 +92,11 @@ final class LogsB implements Scenario {
 
   private static Ending endsWith(Story story, long seed, int next) {
     LabGroup group = build(Story.untold(), seed);
-    story.part("Everybody comes back, and S%d is the first to ask for votes", next);
+    story.part("All servers restart, and S%d is the first to ask for votes", next);
     group.loses(Loss.NONE);
     group.favour(next);
     if (next == 1) {
-      // Long enough for S1 to ask, too short for anybody else.
+      // Long enough for S1 to time out, too short for the others.
       group.crash(1);
       group.replicas().forEach(replica -> group.restart(replica.id()));
       group.runMillis(600);
@@ -112,7 +112,7 @@ final class LogsB implements Scenario {
     group.until(10_000, group::isSettled);
     group.runMillis(150);
     int leader = group.leader().orElseThrow();
-    story.step(group, "S%d wins; the others take over its log.", leader);
+    story.step(group, "S%d wins; the others adopt its log.", leader);
     story.because(
         "Entry 11 is there as it was; entry 12 is the one of term %d; entry 13 is the new leader's"
             + " first, and commits all before it.",

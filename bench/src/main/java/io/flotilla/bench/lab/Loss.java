@@ -11,7 +11,7 @@ interface Loss {
   /** Whether this message never arrives. */
   boolean loses(int from, int to, Message message);
 
-  /** Only servers of one side hear each other. */
+  /** Loses all messages between the two sides. */
   static Loss partition(List<Integer> one, List<Integer> other) {
     return (from, to, message) ->
         (one.contains(from) && other.contains(to)) || (other.contains(from) && one.contains(to));

@@ -6,20 +6,20 @@ import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 
-/** A leader on the wrong side of a partition commits nothing, and is told so when it is back. */
+/** A leader in a minority partition commits nothing, and steps down when the partition heals. */
 final class MinorityLeader implements Scenario {
   private static final List<Integer> MINORITY = List.of(1, 2);
   private static final List<Integer> MAJORITY = List.of(3, 4, 5);
 
   /**
-   * What came out.
+   * The result.
    *
-   * @param leadersAtOnce servers that believed to lead at one moment, in different terms
-   * @param minorityCommitted the old leader committed what it was given while cut off
-   * @param majorityCommitted the new leader committed what it was given
-   * @param deposedByTerm the old leader stepped down when it heard of the new term
-   * @param steppedDownAlone a leader that stays cut off stepped down by itself
-   * @param sameLogs everybody had the new leader's log in the end
+   * @param leadersAtOnce the number of simultaneous leaders, in different terms
+   * @param minorityCommitted whether the old leader committed its entry while cut off
+   * @param majorityCommitted whether the new leader committed its entry
+   * @param deposedByTerm whether the old leader stepped down on seeing the new term
+   * @param steppedDownAlone whether a leader that stayed cut off stepped down by itself
+   * @param sameLogs whether all servers ended with the new leader's log
    */
   record Outcome(
       int leadersAtOnce,
@@ -57,12 +57,12 @@ final class MinorityLeader implements Scenario {
     group.runMillis(50);
     story.step(
         group,
-        "The network splits: S1 and S2 here, S3, S4 and S5 there. A client that sits with S1 writes"
-            + " entry %d.",
+        "The network splits: S1 and S2 are cut off from S3, S4 and S5. A client on S1's side"
+            + " writes entry %d.",
         lost.index());
     story.because(
         "Two of five have it. A majority of ALL servers is three: it is not committed, and the"
-            + " client is told nothing.");
+            + " client gets no response.");
     group.until(5_000, () -> group.replica(3).leads());
     LogPosition won = group.propose(3, "won");
     group.runMillis(30);
@@ -71,22 +71,23 @@ final class MinorityLeader implements Scenario {
     boolean majority = group.replica(3).status().commitIndex() >= won.index();
     story.step(
         group,
-        "S3 hears no leader, wins term 2 with S4 and S5, and commits entries %d and %d.",
+        "S3 times out, wins term 2 with S4 and S5, and commits entries %d and %d.",
         lost.index(),
         won.index());
     story.because(
-        "%d servers believe to lead, in different terms, and only one of them can commit: any two"
-            + " majorities share a server, and each server votes once a term.",
+        "%d servers act as leader, in different terms, and only one of them can commit: any two"
+            + " majorities share a server, and each server votes once per term.",
         leaders);
     group.loses(Loss.NONE);
     group.until(2_000, () -> !group.replica(1).leads());
     boolean deposed = !group.replica(1).leads() && group.replica(1).status().term() == 2;
     story.step(
-        group, "The network heals. S1's next heartbeat says term 1 and is answered: term 2.");
-    story.because("S1 steps down at once; nothing it said in term 1 counts any more.");
+        group,
+        "The network heals. S1's next heartbeat carries term 1 and is rejected with term 2.");
+    story.because("S1 steps down at once; its messages of term 1 are now ignored.");
     group.until(5_000, group::isSettled);
     group.runMillis(150);
-    story.step(group, "S3 makes the logs of S1 and S2 like its own; entry 'lost' is gone.");
+    story.step(group, "S3 makes the logs of S1 and S2 match its own; entry 'lost' is gone.");
     boolean same =
         group.replicas().stream()
             .allMatch(replica -> replica.commands().equals(List.of("before", "won")));
@@ -106,8 +107,8 @@ final class MinorityLeader implements Scenario {
         "S1 steps down by itself after %d ms in which no majority answered.",
         (group.nowNanos() - cut) / LabGroup.MILLI);
     story.because(
-        "It has lost nothing by that, it could commit nothing; but its clients are sent elsewhere"
-            + " instead of waiting (thesis 6.2).");
+        "It could not commit anyway, and now its clients are sent elsewhere instead of waiting"
+            + " (thesis 6.2).");
     return stepped;
   }
 

@@ -2,11 +2,9 @@ package io.flotilla.bench.lab;
 
 import java.util.Locale;
 
-/**
- * Which of two servers, that know nothing of each other, a client has to hear before it goes on.
- */
+/** Which of two independent servers must respond before a client continues. */
 public enum Policy {
-  /** Whoever answers. */
+  /** Either one. */
   ANY,
   /** Both. */
   ALL;

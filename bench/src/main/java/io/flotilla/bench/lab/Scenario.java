@@ -1,13 +1,13 @@
 package io.flotilla.bench.lab;
 
-/** One situation: stateless, the same story for the same options every time. */
+/** One lab scenario. It is stateless: the same options give the same output. */
 public interface Scenario {
-  /** What it is called on the command line. */
+  /** The name on the command line. */
   String name();
 
   /** What it shows, in a sentence. */
   String claim();
 
-  /** Plays it and tells {@code story} what happens. */
+  /** Runs the scenario and narrates it to {@code story}. */
   void tell(Story story, LabOptions options);
 }

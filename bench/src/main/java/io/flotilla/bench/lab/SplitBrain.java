@@ -20,11 +20,11 @@ final class SplitBrain implements Scenario {
   private static final double UP = 0.99;
 
   /**
-   * What came out under the partition.
+   * The result under the partition.
    *
-   * @param winners clients that were told the old value was 0
-   * @param answered clients that were told anything
-   * @param isLinearizable the verdict on what the clients saw
+   * @param winners clients that got the old value 0
+   * @param answered clients that got a response
+   * @param isLinearizable the verdict on their history
    */
   record Ending(int winners, int answered, boolean isLinearizable) {}
 
@@ -64,7 +64,7 @@ final class SplitBrain implements Scenario {
 
   @Override
   public String claim() {
-    return "two copies of a decider both say yes, or both wait; three decide once";
+    return "two naive copies of a lock both say yes, or both wait; three decide once";
   }
 
   @Override
@@ -74,10 +74,10 @@ final class SplitBrain implements Scenario {
 
   Outcome play(Story story, LabOptions options) {
     story.say(
-        "A lock: test-and-set(1) returns the old value, and whoever gets 0 has it. One server is a"
-            + " single point of failure, so there are two now. The network splits: client C1"
-            + " reaches S1 only, client C2 reaches S2 only. Neither can tell a dead server from a"
-            + " dead wire.");
+        "A lock: test-and-set(1) returns the old value, and the client that gets 0 holds the"
+            + " lock. One server is a single point of failure, so there are two now. The network"
+            + " splits: client C1 reaches S1 only, client C2 reaches S2 only. Neither can tell a"
+            + " dead server from a broken link.");
     Map<Policy, Ending> naive = new EnumMap<>(Policy.class);
     for (Policy policy : Policy.values()) {
       if (options.policy().isEmpty() || options.policy().get() == policy) {
@@ -95,7 +95,7 @@ final class SplitBrain implements Scenario {
   private static Ending naive(Story story, Policy policy) {
     story.part(
         "Two servers, policy '%s': %s",
-        policy, policy == Policy.ANY ? "talk to whoever you reach" : "talk to both or wait");
+        policy, policy == Policy.ANY ? "use any server you reach" : "talk to both or wait");
     TwoServers servers = new TwoServers(policy);
     Seen seen = new Seen();
     for (int client = 1; client <= 2; client++) {
@@ -107,7 +107,7 @@ final class SplitBrain implements Scenario {
           call * LabGroup.MILLI,
           "C%d: test-and-set -> %s      (S1 %s, S2 %s)",
           client,
-          answer.orElse("no answer, it goes on waiting"),
+          answer.orElse("no answer, still waiting"),
           servers.state(1),
           servers.state(2));
     }
@@ -115,8 +115,8 @@ final class SplitBrain implements Scenario {
       story.because("SPLIT BRAIN: both were told 0, both have the lock.");
     } else {
       story.because(
-          "Safe, and worse than one server: now two have to be up. Any one failure stops"
-              + " everybody.");
+          "Safe, and worse than one server: now two have to be up. Any one failure blocks all"
+              + " clients.");
     }
     return seen.end(story);
   }
@@ -136,7 +136,7 @@ final class SplitBrain implements Scenario {
     LabClient.Reply first = new LabClient(group, List.of(1)).call("C1", 300);
     seen.add("C1", firstCall, group.nowNanos(), first.answer());
     story.step(group, "The network splits. C1 asks S1: test-and-set -> %s", first);
-    story.because("S1 has it in its log and nobody to agree: no majority, no answer.");
+    story.because("S1 has logged the request but reaches no follower: no majority, no answer.");
     long secondCall = group.nowNanos();
     LabClient.Reply second = new LabClient(group, List.of(2, 3)).call("C2", 5_000);
     seen.add("C2", secondCall, group.nowNanos(), second.answer());
@@ -148,7 +148,7 @@ final class SplitBrain implements Scenario {
     LabClient.Reply third = new LabClient(group, List.of(1, 2, 3)).call("C1 again", 5_000);
     seen.add("C1 again", thirdCall, group.nowNanos(), third.answer());
     group.runMillis(150);
-    story.step(group, "The network heals, S1 takes over S2's log. C1 asks again -> %s", third);
+    story.step(group, "The network heals, S1 adopts S2's log. C1 asks again -> %s", third);
     story.because("Exactly one winner. Of S1's side and S2's side only one can be a majority.");
     return seen.end(story);
   }

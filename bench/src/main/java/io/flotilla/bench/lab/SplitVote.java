@@ -19,11 +19,11 @@ final class SplitVote implements Scenario {
   private static final int BAR_MAX = 50;
 
   /**
-   * What came out.
+   * The result.
    *
-   * @param equalTerms terms that ended without a winner while timeouts were equal
-   * @param equalLeader whether somebody won all the same
-   * @param termsToLeader how many groups with random timeouts needed how many terms
+   * @param equalTerms terms without a winner while timeouts were equal
+   * @param equalLeader whether a leader was elected anyway
+   * @param termsToLeader the number of groups with random timeouts, by terms needed
    */
   record Outcome(int equalTerms, boolean equalLeader, NavigableMap<Long, Integer> termsToLeader) {}
 
@@ -53,11 +53,10 @@ final class SplitVote implements Scenario {
       story.step(equal, "All three time out at once, and each votes for itself in term %d.", term);
       equal.runMillis(10);
       story.because(
-          "Each server has one vote a term and has spent it: two refusals for everybody, nobody"
-              + " has two of three.");
+          "Each server has used its one vote of the term, so no candidate gets two of three.");
     }
     boolean leader = equal.leader().isPresent();
-    story.because("Nothing here ever changes: the next timeout is as equal as the last.");
+    story.because("This repeats for ever, because the next timeouts are equal too.");
 
     story.part(
         "Three servers, timeouts drawn from 150 to 300 ms at every reset, messages of 5 to 40 ms");
@@ -72,10 +71,10 @@ final class SplitVote implements Scenario {
     story.say("%d groups, terms until there was a leader:", GROUPS);
     story.table(List.of("terms", "groups", ""), histogram(terms));
     story.because(
-        "Whoever draws the shortest time asks while the others still wait. It has to be shorter by"
-            + " a round trip, so that the votes are in before the next one wakes: the range has to"
-            + " be wide against the time of a message. Drawn anew each time, because two that"
-            + " collided once would else collide for ever.");
+        "The server with the shortest timeout campaigns while the others still wait. It needs a"
+            + " lead of one round trip to collect its votes, so the range must be much wider than"
+            + " the message delay. Timeouts are redrawn each time; otherwise two servers that"
+            + " collide once would collide for ever.");
     return new Outcome(ROUNDS, leader, terms);
   }
 

@@ -11,14 +11,14 @@ final class Spof implements Scenario {
   private static final long DEADLINE_MILLIS = 5_000;
 
   /**
-   * What came out.
+   * The result.
    *
    * @param oneServed a group of one answered while its server was up
    * @param noneServed a group of one answered while its server was down
    * @param twoServed three servers answered with one down
-   * @param gapMillis from the crash of the leader of three to the next answer
+   * @param gapMillis from the leader's crash to the next answer
    * @param oneOfThreeServed three servers answered with two down
-   * @param kept the decision survived everything
+   * @param kept the decision survived all crashes
    */
   record Outcome(
       boolean oneServed,
@@ -46,7 +46,8 @@ final class Spof implements Scenario {
   Outcome play(Story story, long seed) {
     story.say(
         "MapReduce has one master, GFS one master that picks primaries, VM-FT one test-and-set"
-            + " server. While it is up nobody disagrees; when it is down nobody decides.");
+            + " server. While it is up, all decisions are consistent; while it is down, none are"
+            + " made.");
     LabGroup one = group(1, seed);
     story.part("One server");
     boolean served = call(story, one, "C1").answer().isPresent();
@@ -56,8 +57,8 @@ final class Spof implements Scenario {
     one.restart(1);
     boolean back = call(story, one, "C2").answer().stream().allMatch(TestAndSet.LOST::equals);
     story.because(
-        "One machine's failures are everybody's failures. The decision itself was on disk, so it"
-            + " came back with the server: %s.",
+        "One machine's failure stops every client. The decision itself was on disk, so it came"
+            + " back with the server: %s.",
         one.replica(1).machine().state());
 
     LabGroup three = group(3, seed);
@@ -93,7 +94,7 @@ final class Spof implements Scenario {
   private static LabClient.Reply call(Story story, LabGroup group, String client) {
     List<Integer> all = IntStream.rangeClosed(1, group.replicas().size()).boxed().toList();
     LabClient.Reply reply = new LabClient(group, all).call(client, DEADLINE_MILLIS);
-    story.step(group, "%s asks: set it, what was it before? -> %s", client, reply);
+    story.step(group, "%s calls test-and-set -> %s", client, reply);
     return reply;
   }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Tells a scenario to people, in lines of at most 100 columns. One thread. */
+/** Prints the narrative of a scenario in lines of at most 100 columns. One thread. */
 public final class Story {
   static final int COLUMNS = 100;
 
@@ -18,18 +18,18 @@ public final class Story {
   private final PrintStream out;
   private int steps;
 
-  /** Tells it to {@code out}. */
+  /** Prints to {@code out}. */
   public Story(PrintStream out) {
     this.out = out;
   }
 
-  /** A story nobody reads, for whoever wants the outcome only. */
+  /** A story that discards its output. */
   static Story untold() {
     return new Story(
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
   }
 
-  /** A part of its own; steps count from 1 again. */
+  /** Starts a section; steps count from 1 again. */
   @FormatMethod
   void part(String format, Object... arguments) {
     String title = text(format, arguments);
@@ -44,26 +44,26 @@ public final class Story {
     out.println();
   }
 
-  /** Plain words. */
+  /** Prints a paragraph. */
   @FormatMethod
   void say(String format, Object... arguments) {
     wrapped("", "", text(format, arguments));
   }
 
-  /** Something happens, and this is how all servers stand afterwards. */
+  /** Prints an event and the state of all servers after it. */
   @FormatMethod
   void step(LabGroup group, String format, Object... arguments) {
     event(group.nowNanos(), text(format, arguments));
     stands(group);
   }
 
-  /** Something happens that changes no log. */
+  /** Prints an event that changes no log. */
   @FormatMethod
   void event(long nowNanos, String format, Object... arguments) {
     event(nowNanos, text(format, arguments));
   }
 
-  /** Why it came out so. */
+  /** Prints an explanation. */
   @FormatMethod
   void because(String format, Object... arguments) {
     wrapped(INDENT + "=> ", INDENT + "   ", text(format, arguments));
@@ -89,7 +89,7 @@ public final class Story {
     }
   }
 
-  /** Lines that come from elsewhere, as they are. */
+  /** Quotes the output of another component. */
   void quote(String lines) {
     lines.lines().forEach(line -> wrapped(INDENT + "| ", INDENT + "|   ", line));
   }
@@ -104,7 +104,10 @@ public final class Story {
         String.format(Locale.ROOT, "%d.%03d s: %s", millis / 1000, millis % 1000, text));
   }
 
-  /** Role, term, vote, commit and log of each; an entry is its term, committed ones have a star. */
+  /**
+   * Prints each server's role, term, vote, commit index and log. An entry is shown as its term,
+   * with a star if committed.
+   */
   private void stands(LabGroup group) {
     long last = 0;
     for (LabReplica replica : group.replicas()) {

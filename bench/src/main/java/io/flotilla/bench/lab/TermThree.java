@@ -8,7 +8,7 @@ import io.flotilla.sim.Simulation;
 
 /** Where the lecture's log tables begin: three servers, S3 leads term 3, the log ends at 9. */
 final class TermThree {
-  /** The last entry everybody has. */
+  /** The last entry that all servers have. */
   static final long COMMON = 9;
 
   /** No entry arrives anywhere. */
@@ -26,7 +26,7 @@ final class TermThree {
     group.elect(3, () -> group.crash(2));
     group.restart(2);
     group.until(5_000, group::isSettled);
-    // So that the heartbeats have told everybody what is committed.
+    // Let heartbeats carry the commit index to all followers.
     group.runMillis(2 * RaftConfig.DEFAULT.heartbeatNanos() / LabGroup.MILLI);
     return group;
   }

@@ -3,7 +3,7 @@ package io.flotilla.bench.lab;
 import io.flotilla.raft.Entry;
 import java.util.Optional;
 
-/** Decides once: tells the first who asks 0, and everybody else 1. */
+/** Returns 0 to the first caller and 1 to all later ones. */
 final class TestAndSet implements LabMachine {
   static final String WON = "0";
   static final String LOST = "1";

@@ -22,9 +22,8 @@ final class Timeouts implements Scenario {
    *
    * @param medianMillis from a leader's crash to the next leader
    * @param worstMillis the longest of these
-   * @param alarms followers that lost patience in a minute, while messages are slow and lost and
-   *     nobody fails
-   * @param elections new terms in that minute
+   * @param alarms follower timeouts per minute, with slow and lost messages but no crash
+   * @param elections new terms per minute
    */
   record Setting(
       long heartbeat,
@@ -43,10 +42,10 @@ final class Timeouts implements Scenario {
    */
   record Width(long widthMillis, long medianMillis, long worstMillis, long splits) {}
 
-  /** What came out, and whether an election timeout below three heartbeats is refused. */
+  /** The measurements, and whether an election timeout below three heartbeats is refused. */
   record Outcome(List<Setting> settings, List<Width> widths, boolean shortIsRefused) {}
 
-  /** How long each trial took, sorted, and how many terms went by. */
+  /** The sorted durations of the trials, and how many needed more than one term. */
   private record Failovers(List<Long> millis, int split) {
     long median() {
       return millis.get(millis.size() / 2);
@@ -64,7 +63,7 @@ final class Timeouts implements Scenario {
 
   @Override
   public String claim() {
-    return "too short elects for nothing, too long stands still, too equal collides";
+    return "short timeouts cause needless elections, long ones outages, equal ones ties";
   }
 
   @Override
@@ -74,9 +73,9 @@ final class Timeouts implements Scenario {
 
   Outcome play(Story story, long seed) {
     story.say(
-        "There are two timers: a leader speaks every heartbeat, and a follower that hears nothing"
-            + " for its election timeout asks for votes. Five servers; every message takes 5 to 40"
-            + " ms and %d %% are lost.",
+        "There are two timers: a leader sends periodic heartbeats, and a follower that receives"
+            + " none for its election timeout asks for votes. Five servers; every message takes 5"
+            + " to 40 ms and %d %% are lost.",
         Math.round(LOSS * 100));
     story.part("How long the timeout is");
     List<Setting> settings = new ArrayList<>();
@@ -106,10 +105,10 @@ final class Timeouts implements Scenario {
             "new terms/min"),
         rows);
     story.because(
-        "Too short, and lost or late heartbeats look like a death; whoever is alarmed asks around"
-            + " before it starts a term (pre-vote), so most alarms end there. Too long, and a real"
-            + " death is a long silence. A round trip has to be small against the timeout, the"
-            + " timeout small against the time between failures.");
+        "With a short timeout, lost or late heartbeats look like a crash. A follower holds a"
+            + " pre-vote before it starts a term, so most false alarms end there. With a long"
+            + " timeout, a real crash causes a long outage. The timeout must be much longer than"
+            + " a round trip and much shorter than the time between failures.");
     boolean refused = isRefused();
     story.because(
         "A timeout below three heartbeats is %s as a setting: one lost heartbeat must never be"
@@ -132,7 +131,8 @@ final class Timeouts implements Scenario {
     }
     story.table(List.of("range", "without leader: median", "worst", "more than one term"), lines);
     story.because(
-        "Narrower than a round trip, and the second one wakes before the first has its votes.");
+        "If the range is narrower than a round trip, a second server times out before the first"
+            + " has its votes.");
     return new Outcome(settings, widths, refused);
   }
 

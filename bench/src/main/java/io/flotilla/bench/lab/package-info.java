@@ -1,5 +1,5 @@
 /**
- * The situations in which consensus is usually explained, played on the production core in
- * simulation: step by step, log table by log table, with the reason for each outcome.
+ * The textbook situations of consensus for {@code flotilla lab}. They run on the production core in
+ * the simulator, and print each step with the logs and an explanation.
  */
 package io.flotilla.bench.lab;

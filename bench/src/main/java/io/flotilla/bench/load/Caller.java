@@ -8,8 +8,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * One client as a history knows it: calls one thing at a time and records how it ended. Handed from
- * thread to thread by the answers it waits for.
+ * One client of a history: makes one call at a time and records its outcome. It continues on the
+ * thread that completes each call.
  */
 final class Caller {
   private final Target target;
@@ -59,17 +59,17 @@ final class Caller {
                 record(failure == null ? operation::done : ended(operation, failure)));
   }
 
-  /** Histories have no word for a scan. */
+  /** Scans are not recorded, because the history format has none. */
   CompletableFuture<?> scan(ByteString prefix, int limit) {
     return target.scan(prefix, limit);
   }
 
-  /** Whether a call that ended like this may have taken effect all the same. */
+  /** Whether a call with this failure may still have taken effect. */
   boolean isUnknown(Throwable failure) {
     return target.isUnknown(failure);
   }
 
-  /** Records the call that was never answered as it stands: without a return. */
+  /** Records the pending call without a return time. */
   void abandon() {
     open.ifPresent(recording::write);
   }

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A cluster, reached as any application reaches it.
+ * A cluster called through the client library.
  *
- * @param client stays the caller's
+ * @param client closed by the caller
  */
 record ClientTarget(FlotillaClient client) implements Target {
   @Override

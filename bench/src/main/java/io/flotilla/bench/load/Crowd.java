@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Clients that share a thread and nothing else: to the servers each is a machine of its own, with
- * its own connections and session. Open and close from one thread.
+ * Clients that share only a thread; each has its own connections and session. Open and close from
+ * one thread.
  */
 public final class Crowd implements AutoCloseable {
   private final NetworkLoop loop = new NetworkLoop("flotilla-crowd", Crowd::broken);

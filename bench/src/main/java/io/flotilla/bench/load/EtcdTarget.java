@@ -65,7 +65,7 @@ record EtcdTarget(UnaryCalls calls) implements Target {
           UnknownFieldSet.parseFrom(row).getField(ROW_VALUE).getLengthDelimitedList();
       return values.isEmpty() ? ByteString.EMPTY : values.get(0);
     } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalStateException("etcd sent a row that is none", malformed);
+      throw new IllegalStateException("etcd sent a malformed row", malformed);
     }
   }
 

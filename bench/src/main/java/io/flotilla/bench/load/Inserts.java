@@ -3,8 +3,8 @@ package io.flotilla.bench.load;
 import java.util.TreeSet;
 
 /**
- * Numbers of the keys that a load adds. A reader must only choose a key whose insert was
- * acknowledged, so what counts is the end of the unbroken row of acknowledged ones. Any thread.
+ * Numbers the keys that a load inserts. Readers may choose only acknowledged keys, so this tracks
+ * the end of the contiguous acknowledged range. Any thread.
  */
 final class Inserts {
   private final TreeSet<Long> ahead = new TreeSet<>();

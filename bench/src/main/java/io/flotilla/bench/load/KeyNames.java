@@ -13,7 +13,7 @@ final class KeyNames {
     this.keyBytes = keyBytes;
   }
 
-  /** Inserted keys that outgrow the length are longer rather than the same as others. */
+  /** An inserted key whose number needs more digits gets longer, so that keys stay unique. */
   ByteString key(long number) {
     int digits = digits(number);
     byte[] name = new byte[Math.max(keyBytes, digits)];
@@ -25,7 +25,7 @@ final class KeyNames {
     return UnsafeByteOperations.unsafeWrap(name);
   }
 
-  /** What a key and its up to 99 neighbours have in common. */
+  /** The prefix that a key shares with up to 99 neighbours. */
   ByteString neighbourhood(long number) {
     ByteString key = key(number);
     return key.substring(0, Math.max(0, key.size() - SCANNED_DIGITS));

@@ -6,23 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One load: what is asked, by how many at once, for how long. Immutable, any thread.
+ * The settings of one load. Immutable, any thread.
  *
- * <p>Every value outside its bounds is an {@link IllegalArgumentException} with one line that names
- * the option.
+ * <p>A value out of range causes an {@link IllegalArgumentException} with one line that names the
+ * option.
  *
  * @param workload the mix
- * @param concurrency operations under way at one time, 1 to 16,384
- * @param seconds how long is measured, above 0, at most a day
- * @param warmupSeconds how long the same load runs before, 0 to a day
- * @param rate operations started a second, whether or not earlier ones were answered; 0 for a
- *     closed loop, in which each answer starts the next operation
- * @param keys how many keys are loaded before and used, 1 to 100 million
+ * @param concurrency outstanding operations, 1 to 16,384
+ * @param seconds the measured time, above 0, at most a day
+ * @param warmupSeconds the warm-up time, 0 to a day
+ * @param rate operations started per second, regardless of responses; 0 for a closed loop, in which
+ *     each response starts the next operation
+ * @param keys the number of preloaded keys, 1 to 100 million
  * @param keyBytes length of a key
  * @param valueBytes length of a value
- * @param history where to record every operation, if wanted
- * @param timeout how long the client tries before an operation ends without an answer
- * @param servers processes on this machine whose processor time is told beside that of the client
+ * @param history the file that records every operation, if any
+ * @param timeout the deadline of an operation
+ * @param servers local processes whose CPU time is reported beside the client's
  */
 public record LoadConfig(
     Workload workload,
@@ -50,7 +50,7 @@ public record LoadConfig(
   private static final int KEY_BYTES_MAX = 4 << 10;
   private static final int VALUE_BYTES_MAX = 1 << 20;
 
-  /** Room for {@code client.counter}, which a history needs whole to tell values apart. */
+  /** Enough for the whole {@code client.counter}, which makes the values of a history unique. */
   private static final int RECORDED_VALUE_BYTES_MIN = 20;
 
   public LoadConfig {

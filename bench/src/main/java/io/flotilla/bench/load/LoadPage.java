@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/**
- * Loads of one kind on a page for people: what throughput costs in latency as more is outstanding.
- */
+/** An HTML page of latency over throughput for one workload at several concurrencies. */
 public final class LoadPage {
   private static final int HEIGHT = 420;
   private static final int TICKS_MAX = 8;
@@ -22,10 +20,10 @@ public final class LoadPage {
   private LoadPage() {}
 
   /**
-   * Writes the page to {@code sink}, which stays the caller's.
+   * Writes the page to {@code sink}, which the caller closes.
    *
-   * @param loads what was asked for, at least one
-   * @param reports what came of each
+   * @param loads the settings, at least one
+   * @param reports the result of each load
    */
   public static void write(List<LoadConfig> loads, List<LoadReport> reports, Writer sink)
       throws IOException {
@@ -36,18 +34,18 @@ public final class LoadPage {
     page.reason(conditions(load));
     page.tiles(tiles(reports));
     page.figure(curves(reports));
-    page.section("Each load", "latencies of acknowledged answers");
+    page.section("Each load", "latencies of acknowledged operations");
     page.table(
         List.of(
             "outstanding",
-            "a second",
+            "per second",
             "p50",
             "p99",
             "p99.9",
             "longest",
             "errors",
             "unknown",
-            "CPU an operation"),
+            "CPU per operation"),
         reports.stream().map(LoadPage::row).toList());
     page.foot(
         String.format(
@@ -62,7 +60,7 @@ public final class LoadPage {
             ? "Closed loop: each answer starts the next operation."
             : String.format(
                 Locale.ROOT,
-                "Open loop at %,.0f a second; latencies count from the intended start.",
+                "Open loop at %,.0f per second; latencies count from the intended start.",
                 load.rate());
     return String.format(
         Locale.ROOT,
@@ -81,10 +79,12 @@ public final class LoadPage {
     String unknown = count(sum(reports, LoadReport::unknown)) + " of unknown outcome";
     return List.of(
         new Tile(
-            "answers a second", count(Math.round(busiest.opsPerSecond())), outstanding(busiest)),
-        new Tile("p99 then", millis(busiest.p99Micros()), "p50 " + millis(busiest.p50Micros())),
-        new Tile("CPU an operation then", micros(busiest.cpu().micros()), share(busiest)),
-        new Tile("quickest p50", millis(quickest.p50Micros()), outstanding(quickest)),
+            "operations per second",
+            count(Math.round(busiest.opsPerSecond())),
+            outstanding(busiest)),
+        new Tile("p99 at peak", millis(busiest.p99Micros()), "p50 " + millis(busiest.p50Micros())),
+        new Tile("CPU per operation at peak", micros(busiest.cpu().micros()), share(busiest)),
+        new Tile("lowest p50", millis(quickest.p50Micros()), outstanding(quickest)),
         new Tile("errors", count(sum(reports, LoadReport::errors)), unknown));
   }
 
@@ -94,7 +94,8 @@ public final class LoadPage {
     long longest = reports.stream().mapToLong(LoadReport::p99Micros).max().orElse(1);
     return new Figure(
             "Latency over throughput",
-            "ms, logarithmic, over answers a second; the numbers say how many are outstanding",
+            "ms, logarithmic, over operations per second; the numbers say how many are"
+                + " outstanding",
             HEIGHT,
             Axis.over(most, TICKS_MAX),
             Axis.powers(Math.max(1, least) / MICROS_A_MILLI, longest / MICROS_A_MILLI))

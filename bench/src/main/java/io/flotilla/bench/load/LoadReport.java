@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a load measured. Immutable, any thread.
+ * The result of a load. Immutable, any thread.
  *
  * @param workload its name
- * @param concurrency operations under way at one time
- * @param seconds how long was measured
- * @param ops acknowledged answers
- * @param p50Micros latency of an acknowledged answer; in an open loop from its intended start
+ * @param concurrency outstanding operations
+ * @param seconds the measured time
+ * @param ops acknowledged operations
+ * @param p50Micros their median latency; in an open loop from the intended start
  * @param errors operations that never took effect
  * @param unknown operations that may have taken effect
- * @param missed starts of an open loop that fell due and were never made, as all slots were taken
- * @param cpu processor time an acknowledged answer
+ * @param missed operations of an open loop that never started, because all slots were busy
+ * @param cpu CPU time per acknowledged operation
  */
 public record LoadReport(
     String workload,
@@ -47,12 +47,12 @@ public record LoadReport(
           "unknown",
           "cpu us/op");
 
-  /** Acknowledged answers a second. */
+  /** Acknowledged operations per second. */
   public double opsPerSecond() {
     return ops / seconds;
   }
 
-  /** One line for programs. */
+  /** The report as one line of JSON. */
   public String json() {
     return String.format(
         Locale.ROOT,
@@ -76,7 +76,7 @@ public record LoadReport(
             : "");
   }
 
-  /** A few lines for people, ended by a line break: a row for each report. */
+  /** A text table with a row for each report, ending in a line break. */
   public static String table(List<LoadReport> reports) {
     StringBuilder table = new StringBuilder(HEAD);
     reports.forEach(report -> table.append(report.row()));

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class LoadRun {
   /**
-   * What is due begins together, this often: a thread that wakes for every operation takes so much
-   * of a small machine that the servers wait for it.
+   * Due operations start in batches at this interval. Waking for each one would take CPU from the
+   * servers on a small machine.
    */
   private static final long PARK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -41,15 +41,14 @@ public final class LoadRun {
   private record Course(LoadConfig config, long startNanos, Pace pace, Tally tally, Slots slots) {}
 
   /**
-   * Runs {@code loads}, which differ in their concurrency only, one after the other. Blocks for as
-   * long as they take.
+   * Runs {@code loads}, which differ only in concurrency, in sequence. Blocks until done.
    *
-   * @param clients of one cluster, at least one; they stay the caller's, and their deadline should
+   * @param clients at least one client of one cluster, closed by the caller; their deadline should
    *     be {@link LoadConfig#timeout}
    * @throws io.flotilla.client.FlotillaException if the keys cannot be loaded
    * @throws IOException if the history cannot be written
-   * @throws InterruptedException if the calling thread is interrupted; what is under way ends by
-   *     itself, and the history holds what was answered before
+   * @throws InterruptedException if the calling thread is interrupted; pending operations end by
+   *     themselves, and the history holds the completed ones
    */
   public static List<LoadReport> run(Crowd clients, List<LoadConfig> loads, Progress progress)
       throws IOException, InterruptedException {

@@ -3,11 +3,10 @@ package io.flotilla.bench.load;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * When operations are meant to start. Any thread.
+ * Schedules the starts of operations. Any thread.
  *
- * <p>In an open loop each start has its time before the run begins. One that comes late because all
- * slots are taken keeps that time, and its latency is counted from it: a cluster that stalls cannot
- * hide the wait of those who would have asked meanwhile.
+ * <p>In an open loop all start times are fixed in advance. An operation delayed by busy slots
+ * counts its latency from its intended start, so a stall is not hidden (coordinated omission).
  */
 final class Pace {
   /** Nothing is to be started now. */
@@ -21,7 +20,7 @@ final class Pace {
   private final AtomicLong taken = new AtomicLong();
 
   /**
-   * @param rate starts a second; 0 for a closed loop, in which every moment is a good one
+   * @param rate starts per second; 0 for a closed loop, which may start at any time
    */
   Pace(long startNanos, long endNanos, double rate) {
     this.startNanos = startNanos;
@@ -49,7 +48,7 @@ final class Pace {
     }
   }
 
-  /** How long nothing will be due, as seen now. */
+  /** The time until the next start is due. */
   long idleNanos(long nowNanos) {
     return rate == 0 ? 0 : Math.max(0, due(taken.get()) - nowNanos);
   }

@@ -37,7 +37,7 @@ final class Preload {
     this.keys = config.keys();
   }
 
-  /** Completes when all keys are there, or with why one of them cannot be put. */
+  /** Completes when all keys are written, or fails with the error of one put. */
   CompletableFuture<Void> start() {
     for (int lane = 0; lane < OUTSTANDING; lane++) {
       advance();
@@ -49,7 +49,7 @@ final class Preload {
     return done.get();
   }
 
-  /** A loop, not a recursion, over answers that are there at once. */
+  /** Loops over calls that complete immediately, to avoid deep recursion. */
   private void advance() {
     while (!loaded.isDone()) {
       long number = next.getAndIncrement();

@@ -11,13 +11,13 @@ import java.util.List;
  * @param serverMicros of all servers in sum; 0 if none was named
  */
 public record ProcessorTime(double clientMicros, double serverMicros) {
-  /** Spent until now. */
+  /** The CPU time used so far. */
   static ProcessorTime now(List<ProcessHandle> servers) {
     return new ProcessorTime(
         micros(ProcessHandle.current()), servers.stream().mapToDouble(ProcessorTime::micros).sum());
   }
 
-  /** What was spent since {@code earlier}, for each of so many operations. */
+  /** The CPU time per operation since {@code earlier}. */
   ProcessorTime since(ProcessorTime earlier, long operations) {
     double each = Math.max(1, operations);
     return new ProcessorTime(
@@ -30,7 +30,7 @@ public record ProcessorTime(double clientMicros, double serverMicros) {
     return clientMicros + serverMicros;
   }
 
-  /** A process that has ended has spent nothing: its share is missing rather than made up. */
+  /** Returns 0 for a process that has exited. */
   private static double micros(ProcessHandle process) {
     return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e3;
   }

@@ -1,8 +1,8 @@
 package io.flotilla.bench.load;
 
-/** Hears how far a load is, about once a second, on the thread that runs it. */
+/** Receives a load's progress about once a second, on the thread that runs it. */
 public interface Progress {
-  /** Tells nobody. */
+  /** Ignores progress. */
   Progress NONE =
       new Progress() {
         @Override

@@ -7,16 +7,16 @@ public enum Protocol {
   /** By the client library: routed, batched, and retried without a second execution. */
   LIBRARY,
 
-  /** By a plain gRPC call for each operation, to one node after the other. */
+  /** By a plain gRPC call for each operation, round-robin over the nodes. */
   UNARY,
 
-  /** The same with the calls of etcd 3, whose servers can so be measured beside these. */
+  /** Like {@link #UNARY} with the API of etcd 3, for comparisons. */
   ETCD;
 
   /**
    * The protocol that {@code word} names.
    *
-   * @throws IllegalArgumentException with one line that lists what there is
+   * @throws IllegalArgumentException with one line that lists the valid names
    */
   public static Protocol named(String word) {
     for (Protocol protocol : values()) {

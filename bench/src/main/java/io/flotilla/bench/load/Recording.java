@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The history of a run, or none. Any thread; lines are written one at a time.
+ * The optional history of a run. Any thread; lines are written one at a time.
  *
- * <p>Lines come from the client's loop, where nobody could handle a full disk: the first failure is
- * kept and thrown by {@link #close}. Nothing is written after that, so an answer that comes after
- * the end cannot contradict its line.
+ * <p>Lines come from the client's loop, which cannot handle a full disk, so the first failure is
+ * kept and thrown by {@link #close}. Nothing is written after closing, so a late response cannot
+ * contradict its recorded line.
  */
 final class Recording implements AutoCloseable {
   private static final int BUFFER_CHARS = 1 << 20;
@@ -55,7 +55,7 @@ final class Recording implements AutoCloseable {
     return lines.isPresent();
   }
 
-  /** A name nobody had before: of a slot when it begins, and after each unknown outcome. */
+  /** A new client number, for a new slot and after each unknown outcome. */
   long newClient() {
     return lastClient.incrementAndGet();
   }

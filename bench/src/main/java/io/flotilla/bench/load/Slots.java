@@ -12,9 +12,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * The operations that may be under way at one time, spread evenly over the targets. Any thread; an
- * answer starts the next operation on the thread that brought it, so there is no thread an
- * operation.
+ * The slots for outstanding operations, spread evenly over the targets. Any thread. A response
+ * starts the next operation on its own thread, so operations need no threads.
  */
 final class Slots {
   private static final int SCAN_ROWS_MAX = 100;
@@ -53,7 +52,7 @@ final class Slots {
     idle.addAll(all);
   }
 
-  /** Starts what is due, as far as slots are free. */
+  /** Starts due operations while slots are free. */
   void poke() {
     while (true) {
       Slot slot = idle.poll();
@@ -75,14 +74,14 @@ final class Slots {
     return busy.get() == 0;
   }
 
-  /** Gives up on what is still under way: counted and recorded as it stands. */
+  /** Counts and records all pending operations as unknown. */
   void abandon() {
     for (Slot slot : all) {
       slot.abandon();
     }
   }
 
-  /** Handed from thread to thread by the answers it waits for. */
+  /** One slot. It continues on the thread that completes each call. */
   private final class Slot {
     private static final long NO_INSERT = -1;
 
@@ -98,7 +97,7 @@ final class Slots {
       this.random = random;
     }
 
-    /** A loop, not a recursion, over answers that are there at once. */
+    /** Loops over calls that complete immediately, to avoid deep recursion. */
     void run(long firstIntended) {
       long intended = firstIntended;
       while (intended != Pace.NONE) {

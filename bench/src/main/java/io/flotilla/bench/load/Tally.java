@@ -4,11 +4,10 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Counts how operations ended, those that were begun while it is measured. Any thread.
+ * Counts the outcomes of operations that start in the measured interval. Any thread.
  *
- * <p>What counts is the time an operation was begun: one that is under way when the warm-up ends is
- * not measured, one that is under way at the end is, so the two borders even out, and the slow ones
- * at the end are not lost.
+ * <p>An operation pending at the end of the warm-up is excluded, and one pending at the end of the
+ * run is included. The two boundaries cancel out, and slow final operations are not lost.
  */
 final class Tally {
   private static final long LATENCY_NANOS_MAX = TimeUnit.HOURS.toNanos(2);
@@ -46,7 +45,7 @@ final class Tally {
     return answersInAll;
   }
 
-  /** Acknowledged answers that count. */
+  /** Acknowledged operations in the measured interval. */
   synchronized long answers() {
     return latencies.getTotalCount();
   }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** What a load is driven against. Any thread; every future is completed some day. */
+/** The system under load. Any thread; every future completes eventually. */
 interface Target {
   CompletableFuture<Optional<ByteString>> get(ByteString key);
 
@@ -15,7 +15,7 @@ interface Target {
   /** Reads the first {@code limit} keys that start with {@code prefix}; answers how many. */
   CompletableFuture<Integer> scan(ByteString prefix, int limit);
 
-  /** Whether a call that ended like this may have taken effect all the same. */
+  /** Whether a call with this failure may still have taken effect. */
   default boolean isUnknown(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Plain calls, each tried once, to one server after the other. Any thread. */
+/** Unary calls without retries, round-robin over the servers. Any thread. */
 final class UnaryCalls {
   private final Rpc rpc;
   private final List<String> addresses;
@@ -27,7 +27,7 @@ final class UnaryCalls {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Asks the next server, and makes of its answer what {@code meaning} says. */
+  /** Calls the next server and maps its response with {@code meaning}. */
   <M extends MessageLite, T> CompletableFuture<T> ask(
       String method, MessageLite request, Parser<M> parser, Function<M, T> meaning) {
     CompletableFuture<T> answered = new CompletableFuture<>();

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Values of one length, each written once in a run: {@code client.counter}, filled up. */
+/** Unique values of a fixed length: {@code client.counter} with padding. */
 final class Values {
   private static final byte FILLER = '.';
 

@@ -1,5 +1,5 @@
 /**
- * Drives a cluster with a chosen mix of operations and says how many were answered, and how soon.
+ * Drives a cluster with a chosen mix of operations and measures throughput and latency.
  *
  * <pre>
  * LoadRun, LoadConfig               preload, warm up, measure; the options

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How values become places along an axis. Immutable.
+ * Maps values to positions on an axis. Immutable.
  *
- * @param from the value at its beginning
+ * @param from the value at its start
  * @param to the value at its end
- * @param isLogarithmic whether equal steps multiply
- * @param ticks values that are written beside it
- * @param unit follows each of them; may be empty
+ * @param isLogarithmic whether the scale is logarithmic
+ * @param ticks the labelled values
+ * @param unit the suffix of each label; may be empty
  */
 public record Axis(double from, double to, boolean isLogarithmic, List<Double> ticks, String unit) {
   public Axis {
@@ -45,7 +45,7 @@ public record Axis(double from, double to, boolean isLogarithmic, List<Double> t
     return new Axis(values.get(0), values.get(values.size() - 1), true, values, "");
   }
 
-  /** Where {@code value} is, from 0 to 1; what is outside is at the nearer end. */
+  /** The position of {@code value}, clamped to the range 0 to 1. */
   double place(double value) {
     double length = scaled(to) - scaled(from);
     double place = length == 0 ? 0.5 : (scaled(value) - scaled(from)) / length;
@@ -64,7 +64,9 @@ public record Axis(double from, double to, boolean isLogarithmic, List<Double> t
     return ticks;
   }
 
-  /** The next of 1, 2, 5, 10, 20, ... that leads to the end in so many steps. */
+  /**
+   * The smallest of 1, 2, 5, 10, 20, ... that reaches {@code end} within {@code ticksMax} steps.
+   */
   private static double step(double end, int ticksMax) {
     double least = Math.max(1e-9, end / ticksMax);
     double power = Math.pow(10, Math.floor(Math.log10(least)));

@@ -51,10 +51,10 @@ public final class Figure {
   }
 
   /**
-   * Marks a stretch, the next one to the right.
+   * Highlights an interval. Add bands from left to right.
    *
-   * @param name stands above it if there is room
-   * @param what is seen by who points at it
+   * @param name shown above the band if it fits
+   * @param what the tooltip
    */
   public Figure band(double from, double to, String name, String what) {
     double width = Math.max(1.5, x(to) - x(from));
@@ -73,8 +73,8 @@ public final class Figure {
   }
 
   /**
-   * Draws a line, interrupted where a point has no value (NaN), and fills it down to the axis if
-   * that is zero: below a logarithm there is no amount to be seen.
+   * Draws a line with gaps at NaN values. The area below is filled on a linear axis only, because
+   * it has no meaning on a logarithmic one.
    */
   public Figure area(List<Point> points) {
     List<Point> stretch = new ArrayList<>();
@@ -139,7 +139,7 @@ public final class Figure {
     }
     Point last = stretch.get(stretch.size() - 1);
     String path = path(stretch);
-    // The last point twice: a stretch of one is a dot, and not nothing.
+    // Repeat the last point, so that a single point shows as a dot.
     draw("<polyline class=\"line\" points=\"%s %s\"/>%n", path, path(List.of(last)));
     if (!up.isLogarithmic()) {
       draw(

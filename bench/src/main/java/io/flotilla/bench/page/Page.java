@@ -15,10 +15,10 @@ public final class Page {
   private final StringBuilder text = new StringBuilder();
 
   /**
-   * One figure among others.
+   * One headline number.
    *
-   * @param note in small print below it
-   * @param isBad whether it should not be what it is
+   * @param note small print below it
+   * @param isBad whether to highlight it as a failure
    */
   public record Tile(String name, String value, String note, boolean isBad) {
     public Tile(String name, String value, String note) {
@@ -46,22 +46,22 @@ public final class Page {
     add("<p class=\"verdict %s\">%s</p></header>%n", tone, escaped(verdict));
   }
 
-  /** Why the headline is what it is. */
+  /** Adds an explanation of the headline. */
   public void reason(String why) {
     add("<p class=\"why\">%s</p>%n", escaped(why));
   }
 
-  /** Something that should not be. */
+  /** Adds a highlighted problem. */
   public void problem(String what) {
     add("<p class=\"problem\">%s</p>%n", escaped(what));
   }
 
-  /** What there is to say. */
+  /** Adds a paragraph. */
   public void paragraph(String what) {
     add("<p>%s</p>%n", escaped(what));
   }
 
-  /** Figures side by side. */
+  /** Adds a row of headline numbers. */
   public void tiles(List<Tile> tiles) {
     add("<dl class=\"tiles\">%n");
     for (Tile tile : tiles) {
@@ -112,7 +112,7 @@ public final class Page {
     add("</tr>%n");
   }
 
-  /** Numbers are compared digit below digit. */
+  /** Whether a column is numeric, and therefore right-aligned. */
   private static boolean isOfNumbers(List<List<String>> rows, int column) {
     return rows.stream()
         .map(row -> row.get(column))
@@ -124,7 +124,7 @@ public final class Page {
     add("<footer>%s; <code>%s</code></footer>%n</main>%n", escaped(note), escaped(command));
   }
 
-  /** Writes the page to {@code sink}, which stays the caller's. */
+  /** Writes the page to {@code sink}, which the caller closes. */
   public void write(Writer sink) throws IOException {
     sink.write(text.toString());
   }

@@ -1,2 +1,2 @@
-/** The look of reports for people: one page that needs nothing besides itself, and its figures. */
+/** Self-contained HTML pages with SVG charts, shared by all reports. */
 package io.flotilla.bench.page;

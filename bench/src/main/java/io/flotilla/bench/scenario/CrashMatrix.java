@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 /**
- * Every step of a move with everything that can happen to one of its three sides, just before the
- * step is committed and just after, while clients work. A seed takes one mishap through all steps;
- * as many seeds as there are mishaps see every cell, and the next ones see them at other moments.
+ * Combines every step of a move with every fault of its source, destination or controller, just
+ * before and just after the step commits, under load. A seed takes one fault through all steps. One
+ * seed per fault covers the matrix, and further seeds vary the timing.
  */
 final class CrashMatrix implements Scenario {
   private static final long MILLI = 1_000_000L;
@@ -32,7 +32,7 @@ final class CrashMatrix implements Scenario {
   private static final int ONE = 4;
   private static final int OTHER = 7;
 
-  /** What goes wrong. */
+  /** The fault to inject. */
   private enum Mishap {
     SOURCE_LEADER_DIES,
     SOURCE_DIES,
@@ -55,7 +55,7 @@ final class CrashMatrix implements Scenario {
 
   @Override
   public String about() {
-    return "a crash, cut or pause at every step of a move; 12 seeds see every cell";
+    return "a crash, cut or pause at every step of a move; 12 seeds cover all cases";
   }
 
   @Override
@@ -85,7 +85,7 @@ final class CrashMatrix implements Scenario {
     }
   }
 
-  /** Moves the shard to where it is not, and has {@code mishap} happen at {@code step}. */
+  /** Moves the shard to the other group and injects {@code mishap} at {@code step}. */
   private static void meet(Scene scene, Mishap mishap, MoveStep step, boolean isCommitted) {
     int shard = KeySlot.shard(BUSY_KEY, scene.shards());
     int source = scene.phase(ONE, shard) == Phase.SERVING ? ONE : OTHER;
@@ -99,7 +99,7 @@ final class CrashMatrix implements Scenario {
           happen(scene, mishap, source, destination);
           hasHappened.set(true);
         });
-    // It may come back without an answer: the controller may be what dies.
+    // The call may fail, because the fault may hit the controller.
     var unused = scene.operator().admin().move(shard, destination);
     scene.until(step + " is reached", hasHappened::get);
     scene.pass(random(scene).nextLong(MISHAP_NANOS_MAX));

@@ -9,8 +9,8 @@ import io.flotilla.v1.LeaveRequest;
 import java.time.Duration;
 
 /**
- * A client that slept while a group left asks nodes on which nothing of the group is left: they
- * cannot say who leads it, and that makes the client ask for a new map.
+ * A client is paused while a group leaves, and then calls the group's former nodes. They know no
+ * leader, which must make the client fetch a new map.
  */
 final class GroupGone implements Scenario {
   private static final long SECOND = 1_000_000_000L;
@@ -34,7 +34,7 @@ final class GroupGone implements Scenario {
     scene.moveTo(shard, LEAVING);
     scene.await(client.put(KEY, ByteString.copyFromUtf8("v")));
 
-    // Its long poll stands still with it, and what it knows grows old.
+    // Its long poll is paused too, so its map becomes stale.
     scene.simulation().node("client").pause(20 * SECOND);
     scene.await(scene.operator().admin().leave(LeaveRequest.newBuilder().addGids(LEAVING).build()));
     scene.until("no move is under way", () -> scene.moves() == 0);

@@ -79,7 +79,7 @@ final class HotShards implements Scenario {
     }
   }
 
-  /** What part of all operations the busiest group has. */
+  /** The busiest group's share of all operations. */
   private static double share(StatusResponse status) {
     List<Long> operations =
         status.getGroupsList().stream().map(GroupStatusMessage::getOperations).toList();

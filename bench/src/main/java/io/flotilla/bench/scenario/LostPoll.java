@@ -7,7 +7,7 @@ import io.flotilla.bench.cluster.Scene;
 import io.flotilla.client.FlotillaClient;
 import java.time.Duration;
 
-/** A node whose long polls lose their answers has the new map within seconds all the same. */
+/** A node gets the new map within seconds even if the responses to its long polls are lost. */
 final class LostPoll implements Scenario {
   private static final long SECOND = 1_000_000_000L;
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
@@ -30,7 +30,7 @@ final class LostPoll implements Scenario {
     FlotillaClient client = scene.client("client", Duration.ofSeconds(40));
     scene.moveTo(shard, FROM);
     scene.await(client.put(KEY, ByteString.copyFromUtf8("v")));
-    // What the controllers say reaches nobody, what they are asked reaches them: polls hang.
+    // Requests reach the controllers but their responses are lost, so polls hang.
     for (int controller = 1; controller <= 3; controller++) {
       for (int node = 4; node <= 6; node++) {
         scene.simulation().network().oneWay(scene.node(controller), scene.node(node));

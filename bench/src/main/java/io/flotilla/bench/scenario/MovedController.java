@@ -7,10 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * All three seats of the controller go to other nodes, one after the other, while clients work and
- * its leaders are killed; the last one leaves a node that dies. Then those who held it at first,
- * the only ones that anybody's configuration names, are all gone, and everybody finds it all the
- * same.
+ * All three controller replicas move to other nodes in turn, under load and while leaders are
+ * killed; the last moves off a node that dies. Then the original nodes, the only ones in any
+ * configuration, are all stopped. Nodes and clients must still find the controller.
  */
 final class MovedController implements Scenario {
   private static final int CONTROLLER = 0;
@@ -24,7 +23,7 @@ final class MovedController implements Scenario {
 
   @Override
   public String about() {
-    return "other nodes take every seat of the controller, and the first holders go";
+    return "all controller replicas move to other nodes, and the original nodes stop";
   }
 
   @Override
@@ -63,6 +62,6 @@ final class MovedController implements Scenario {
 
   private static void arrive(Scene scene, int seat) {
     scene.until("the seat of node " + seat + " is taken", () -> scene.replacements() == 0);
-    scene.pass(2 * SECOND); // Who led may have gone with the seat.
+    scene.pass(2 * SECOND); // The removed replica may have been the leader.
   }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * While one replica is cut off, a node leaves its group and comes back. To the one that slept it
- * still is the old member; with that one's vote it could lead without what was written meanwhile.
+ * While one replica is cut off, a node leaves the group and rejoins. The stale replica still takes
+ * it for the old member, and with its vote could become leader without the newer writes.
  */
 final class ReturnedNode implements Scenario {
   private static final long SECOND = 1_000_000_000L;
@@ -49,7 +49,7 @@ final class ReturnedNode implements Scenario {
     scene.simulation().network().heal();
     scene.pass(3 * SECOND);
     scene.require(
-        "who came back has everything, and leads",
+        "the returned node has all entries and leads",
         scene.leader(GROUP).equals(Optional.of(returning)));
     scene.require(
         "nothing is lost", scene.await(client.get(KEY)).equals(Optional.of(VALUE.concat(VALUE))));

@@ -4,7 +4,7 @@ import io.flotilla.bench.cluster.Scenario;
 import java.util.List;
 import java.util.Optional;
 
-/** All scenarios there are. */
+/** The list of scenarios. */
 public final class Scenarios {
   private static final List<Scenario> ALL =
       List.of(

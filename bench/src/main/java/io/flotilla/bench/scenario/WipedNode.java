@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A node that comes back with an empty disk is somebody else: with one survivor of its group it
- * makes no majority, because what it once acknowledged is gone. Once there is a majority again, the
- * group fills the disk, and only then does the node count.
+ * A node that restarts with an empty disk has lost what it acknowledged, so it must not form a
+ * majority with one survivor. Once a majority is back, the group refills the node, and only then
+ * does its vote count.
  */
 final class WipedNode implements Scenario {
   private static final long SECOND = 1_000_000_000L;
@@ -43,7 +43,7 @@ final class WipedNode implements Scenario {
     scene.wipe(wiped);
     scene.restart(wiped);
     scene.pass(8 * SECOND);
-    scene.require("one of three and a stranger are no majority", scene.leader(GROUP).isEmpty());
+    scene.require("one survivor and a wiped node are no majority", scene.leader(GROUP).isEmpty());
     scene.require("the empty disk waits", scene.replacements() > 0);
 
     scene.restart(leader);

@@ -1,4 +1,2 @@
-/**
- * Situations that a whole simulated cluster is brought into on purpose, each with what must hold.
- */
+/** Scripted situations on a whole simulated cluster, each with its expectations. */
 package io.flotilla.bench.scenario;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Two of the three nodes with the controller are gone; the data of the others is still there. */
+/** Two of the three controller nodes are down, while the other nodes still hold their data. */
 final class ControllerOutageTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int NODES = 6;
@@ -25,7 +25,7 @@ final class ControllerOutageTest {
       new SimCluster(simulation, ClusterConfig.smallest().with(NODES, UNHARMED));
 
   @Test
-  void aClientThatComesNowIsServedAllTheSame() {
+  void newClientIsServedWithoutControllerMajority() {
     cluster.beBorn();
     FlotillaClient early = cluster.client("early", Duration.ofSeconds(30));
     List<ByteString> keys =

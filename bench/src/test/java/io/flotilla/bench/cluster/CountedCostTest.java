@@ -15,12 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What operations cost where it can be counted instead of timed: syncs and frames of all three
- * nodes, bytes allocated by them, the client and the simulator. These are the same on a busy
- * machine as on a quiet one, and what makes them grow makes a real cluster slower.
+ * Bounds the costs that can be counted instead of timed: fsyncs and frames of all three nodes, and
+ * bytes allocated by nodes, client and simulator. They do not depend on machine load, and their
+ * growth slows a real cluster.
  *
- * <p>Bounds are a quarter above what was counted, in a JVM that had just started. Whoever lowers a
- * count for good lowers its bound; whoever has to raise one says what is bought with it.
+ * <p>Each bound is 25% above the count in a fresh JVM. Lower a bound when its count falls, and
+ * justify any increase.
  */
 final class CountedCostTest {
   private static final long SECOND = 1_000_000_000L;

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A checkpoint of one replica rots. The replica fetches its state from its peers and takes part
- * again, under load, with nothing an operator would have to do: no wrong value is seen, nothing
- * acknowledged is lost, and nobody votes twice in a term.
+ * A replica's checkpoint is corrupted. The replica fetches its state from its peers and rejoins
+ * under load, without an operator. No wrong value is read, no acknowledged write is lost, and no
+ * replica votes twice in a term.
  */
 final class DamagedCheckpointTest {
   private static final long SECOND = 1_000_000_000L;
@@ -32,7 +32,7 @@ final class DamagedCheckpointTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
-  void aReplicaWhoseCheckpointRotsHealsItselfFromItsPeers(long seed) {
+  void replicaWithCorruptCheckpointRecoversFromItsPeers(long seed) {
     simulation = new Simulation(seed);
     random = new SplittableRandom(seed);
     cluster = new SimCluster(simulation, ClusterConfig.smallest());
@@ -44,7 +44,7 @@ final class DamagedCheckpointTest {
     simulation.afterEveryEvent(workload.recorder()::check);
     workload.start(0);
     for (int round = 0; round < 3; round++) {
-      // Leaders and followers in turn; each time another replica may be the one that heals.
+      // Alternate between the leader and a follower.
       ClusterNode node = victim((seed + round) % 2 == 0);
       until("a checkpoint", () -> !tables(node).isEmpty());
       node.process().crash(random.nextBoolean());
@@ -83,7 +83,7 @@ final class DamagedCheckpointTest {
         .toList();
   }
 
-  /** One bit of one file that is part of the checkpoint in force. */
+  /** Flips one bit in a file of the current checkpoint. */
   private void rot(ClusterNode node) {
     List<String> files = tables(node);
     String file =
@@ -99,7 +99,7 @@ final class DamagedCheckpointTest {
         .getOrDefault("flotilla_shard_checkpoints_damaged_total", 0L);
   }
 
-  /** Whether it votes again, holds what the leader holds, and the note of its loss is gone. */
+  /** Whether the replica votes again, has caught up, and has removed its loss marker. */
   private boolean isBack(ClusterNode node) {
     long leaders =
         cluster.nodes().stream()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same history twice: once the leader is dead, and once nothing reaches it. */
+/** Runs the same history twice: with a dead leader and with an isolated one. */
 @Execution(ExecutionMode.CONCURRENT)
 final class DeadOrCutOffTest {
   private static final ByteString KEY = LabCluster.bytes("k");
@@ -30,7 +30,7 @@ final class DeadOrCutOffTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void clientsAreToldTheSame(long seed) {
+  void clientsGetTheSameOutcomes(long seed) {
     List<String> ofTheDead = told(seed, LabCluster::crash);
     assertThat(ofTheDead).containsExactly("UNKNOWN_OUTCOME", "done", "done");
     assertThat(told(seed, (lab, leader) -> lab.separate(lab.machines(leader))))
@@ -38,7 +38,8 @@ final class DeadOrCutOffTest {
   }
 
   /**
-   * What a hasty client hears, and a patient one, whose calls were with the leader; then a read.
+   * The outcomes of calls pending at the leader, with a short and a long deadline, and of a later
+   * read.
    */
   private static List<String> told(long seed, ObjIntConsumer<LabCluster> fault) {
     LabCluster lab = LabCluster.ofServers(seed, 3);

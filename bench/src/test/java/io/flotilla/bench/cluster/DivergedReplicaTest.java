@@ -22,9 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The memory of a replica loses a bit, and the next append makes another value of it than
- * everywhere else. The group notices by itself, also when nothing happens in it any more, and the
- * replica fetches its state from the others.
+ * A bit flips in a replica's memory, so the next append gives a different value than on the others.
+ * The group detects this even while idle, and the replica fetches its state from its peers.
  */
 final class DivergedReplicaTest {
   private static final long SECOND = 1_000_000_000L;
@@ -53,7 +52,7 @@ final class DivergedReplicaTest {
   }
 
   @Test
-  void withoutAMajorityThereIsAnAlarmAndNothingIsGivenUp() {
+  void withoutMajorityAlarmIsRaisedAndNoStateIsDiscarded() {
     FlotillaClient client = begin();
     ClusterNode victim = replica(false);
     ClusterNode absent =
@@ -76,7 +75,7 @@ final class DivergedReplicaTest {
   }
 
   @Test
-  void anAlarmEndsWithItsGroup() {
+  void divergenceAlarmEndsWhenItsGroupIsRemoved() {
     FlotillaClient client = begin();
     ClusterNode victim = replica(false);
     cluster.nodes().stream()
@@ -97,7 +96,7 @@ final class DivergedReplicaTest {
   }
 
   @Test
-  void aGroupInWhichNothingHappensIsLeftAloneOnceAllAgree() {
+  void idleGroupIsNotComparedAgainOnceReplicasAgree() {
     FlotillaClient client = begin();
     simulation.runFor(30 * SECOND);
     long compared = counted("flotilla_shard_replicas_compared_total");
@@ -137,7 +136,7 @@ final class DivergedReplicaTest {
         .isPresent();
   }
 
-  /** What the replicas say they have come to, each opinion once. */
+  /** The distinct chain hashes of the replicas. */
   private List<Long> chains() {
     return cluster.nodes().stream()
         .map(node -> node.operations().orElseThrow().group(GROUP.gid()).orElseThrow())

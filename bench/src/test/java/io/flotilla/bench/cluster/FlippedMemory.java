@@ -11,13 +11,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Memory that loses a bit: what no checksum of files or frames can see. */
+/** A bit flip in memory, which no checksum of files or frames detects. */
 final class FlippedMemory {
   private FlippedMemory() {}
 
   /**
-   * Flips a bit of a value as one replica holds it. The key must have been appended to, so that the
-   * bytes are this replica's own, and have so many of them that readers do not get a copy.
+   * Flips a bit of a value on one replica. The key must have been appended to, so that the bytes
+   * are not shared with other replicas, and the value must be long enough that reads do not copy
+   * it.
    */
   static void flip(ClusterNode node, GroupId group, ByteString key, int shards) {
     KvMachine machine = node.operations().orElseThrow().group(group.gid()).orElseThrow().machine();
@@ -31,7 +32,7 @@ final class FlippedMemory {
     }
   }
 
-  /** Is handed the array behind a byte string, and does what nobody may do. */
+  /** Receives the backing array of a byte string and modifies it. */
   private static final class Flip extends ByteOutput {
     @Override
     public void write(byte value) {}

@@ -5,7 +5,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
-/** A replica that needs its group while that sleeps. */
+/** A replica that must recover while its group is quiescent. */
 final class ForgottenReplicaTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int GROUP = 4;
@@ -14,8 +14,8 @@ final class ForgottenReplicaTest {
 
   private final Scene scene = new Scene(new Simulation(1), NEWCOMER);
 
-  @Test // it knows nobody by itself: its first members are others
-  void aReplicaThatCameLaterHealsThoughItsGroupSleeps() {
+  @Test // it knows no peers, because it was not an initial member
+  void addedReplicaRecoversWhileItsGroupIsQuiescent() {
     scene.begin();
     scene.await(scene.operator().admin().replace(GROUP, 6, NEWCOMER));
     scene.until("the newcomer has all", () -> scene.replacements() == 0);

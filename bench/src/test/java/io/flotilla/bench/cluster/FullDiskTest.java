@@ -19,7 +19,7 @@ final class FullDiskTest {
 
   @ParameterizedTest(name = "seed {0}, {1} nodes, copy-on-write {2}")
   @CsvSource({"1,1,false", "2,1,true", "3,3,false", "4,3,true", "5,3,false", "6,3,true"})
-  void nodesGoOnAndServeReadsAlsoAfterARestart(long seed, int nodes, boolean isCopyOnWrite) {
+  void nodesKeepServingReadsEvenAfterRestart(long seed, int nodes, boolean isCopyOnWrite) {
     Scene scene = new Scene(new Simulation(seed), ClusterConfig.smallest().with(nodes, 1));
     if (isCopyOnWrite) {
       scene.nodes(1, nodes).forEach(node -> node.disk().copyOnWrite());

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** What is taken away of a group is of one moment, whatever clients and faults do meanwhile. */
+/** A group's backup is a consistent snapshot, despite concurrent writes and faults. */
 final class GroupBackupTest {
   private static final long SECOND = 1_000_000_000L;
   private static final GroupId GROUP = new GroupId(1, 1);
@@ -31,7 +31,7 @@ final class GroupBackupTest {
   private final SimCluster cluster = new SimCluster(simulation, ClusterConfig.smallest());
 
   @Test
-  void aBackupHoldsWhatWasAcknowledgedAndNothingByHalves() {
+  void backupIsConsistentAndHoldsAcknowledgedWrites() {
     cluster.beBorn();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
     GroupMembers group = await(client.admin().query(-1)).groups().get(GROUP.gid());

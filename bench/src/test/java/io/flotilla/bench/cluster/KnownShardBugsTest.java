@@ -12,10 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Ways in which other stores have lost or doubled what clients asked for, each brought about on a
- * whole cluster. The numbers are those of docs/catalogue.md.
- */
+/** Known bugs by which other stores lost or duplicated writes, each provoked on a whole cluster. */
 @Execution(ExecutionMode.CONCURRENT)
 final class KnownShardBugsTest {
   private static final long SECOND = LabCluster.SECOND;
@@ -26,7 +23,7 @@ final class KnownShardBugsTest {
     return LabCluster.seeds();
   }
 
-  /** 42: the answer is in the snapshot that the next leader was made from. */
+  /** The result is in the snapshot from which the next leader was restored. */
   @ParameterizedTest
   @MethodSource("seeds")
   void aRetryFindsItsAnswerInASnapshot(long seed) {
@@ -46,7 +43,7 @@ final class KnownShardBugsTest {
     assertThat(lab.get(KEY)).isEqualTo("x");
   }
 
-  /** 43: whoever leads next knows what the one before has done. */
+  /** The next leader knows what the previous one applied. */
   @ParameterizedTest
   @MethodSource("seeds")
   void aRetryAfterAChangeOfLeaderIsAppliedOnce(long seed) {
@@ -63,7 +60,7 @@ final class KnownShardBugsTest {
     }
   }
 
-  /** 52: the shard has moved since, and its sessions with it. */
+  /** The shard has moved since, and its sessions with it. */
   @ParameterizedTest
   @MethodSource("seeds")
   void aRetryAfterAMoveIsAppliedOnce(long seed) {
@@ -79,10 +76,10 @@ final class KnownShardBugsTest {
     assertThat(lab.get(KEY)).isEqualTo("x");
   }
 
-  /** 59: after a move every client is served again within two seconds. */
+  /** After a move every client is served again within two seconds. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void whoeverHasAnOldMapIsServedSoon(long seed) {
+  void clientWithStaleMapIsServedSoon(long seed) {
     LabCluster lab = LabCluster.ofGroups(seed, 6);
     lab.join(1, 2);
     lab.settle();
@@ -98,7 +95,7 @@ final class KnownShardBugsTest {
     }
   }
 
-  /** A client has appended to the key, and no word of any server reaches it until all is healed. */
+  /** Appends to the key from a client that receives no response until the network is healed. */
   private static CompletableFuture<Void> appendUnheard(LabCluster lab) {
     FlotillaClient client = lab.scene().client("deaf", Duration.ofMinutes(2));
     CompletableFuture<Void> call = client.append(LabCluster.bytes(KEY), LabCluster.bytes("x"));

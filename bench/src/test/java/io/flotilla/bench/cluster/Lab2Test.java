@@ -62,7 +62,7 @@ final class Lab2Test {
     assertThat(version).isEqualTo(stored).isGreaterThanOrEqualTo(30);
   }
 
-  /** All look, then all put on top of what they saw; how many had their put taken. */
+  /** All clients read, then put with the version they read. Returns how many puts succeeded. */
   private static long race(LabCluster lab, List<FlotillaClient> clients) {
     List<CompletableFuture<PutResult>> puts =
         clients.stream()
@@ -80,7 +80,7 @@ final class Lab2Test {
     return puts.stream().filter(put -> lab.scene().await(put).stored()).count();
   }
 
-  /** What a client costs is its session's row: one in a shard, whatever it wrote. */
+  /** A client costs one session row per shard, regardless of what it wrote. */
   @ParameterizedTest
   @MethodSource("seeds")
   void memPutManyClientsReliable(long seed) {

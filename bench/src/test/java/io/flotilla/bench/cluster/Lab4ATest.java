@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The course's lab 4A: a replicated counter. Here each increment appends a stroke to one key, and
- * the number of strokes is the count, on each server as on all.
+ * The course's lab 4A: a replicated counter. Each increment appends one character to a key, so the
+ * value's length is the count.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class Lab4ATest {
@@ -58,7 +58,7 @@ final class Lab4ATest {
     checkAllServers(lab, 2);
   }
 
-  /** What is asked of a leader without a majority is not answered until there is one again. */
+  /** A request to a leader without a majority is not answered until a majority is back. */
   @ParameterizedTest
   @MethodSource("seeds")
   void leaderPartition(long seed) {
@@ -91,7 +91,7 @@ final class Lab4ATest {
     checkAllServers(lab, 101);
   }
 
-  /** Whoever waits for servers that are gone hears so by the deadline, not later. */
+  /** A call to stopped servers fails by its deadline. */
   @ParameterizedTest
   @MethodSource("seeds")
   void shutdown(long seed) {
@@ -142,7 +142,7 @@ final class Lab4ATest {
     return calls;
   }
 
-  /** Every server comes to {@code count}, and none goes beyond it. */
+  /** Every server reaches {@code count}, and none exceeds it. */
   private static void checkAllServers(LabCluster lab, int count) {
     lab.settle();
     String strokes = "|".repeat(count);

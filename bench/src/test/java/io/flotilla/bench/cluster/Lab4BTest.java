@@ -40,7 +40,7 @@ final class Lab4BTest {
     checkSpeed(LabCluster.ofServers(seed, 3));
   }
 
-  /** One client does one thing after the other, a thousand times. */
+  /** One client makes a thousand sequential calls. */
   static void checkSpeed(LabCluster lab) {
     long start = lab.scene().simulation().now();
     for (int number = 0; number < 1_000; number++) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The course's lab 4C: the key-value service with logs that are cut. */
+/** The course's lab 4C: the key-value service with log compaction. */
 @Execution(ExecutionMode.CONCURRENT)
 final class Lab4CTest {
   private static final int SNAPSHOT_BYTES = 1_000;
@@ -20,7 +20,8 @@ final class Lab4CTest {
   }
 
   /**
-   * Who missed what the others have cut off gets a snapshot, and is a majority with one of them.
+   * A server that missed compacted entries gets a snapshot, and then forms a majority with one
+   * peer.
    */
   @ParameterizedTest
   @MethodSource("seeds")

@@ -45,7 +45,7 @@ final class Lab5ATest {
     lab.checkAll("ab");
   }
 
-  /** Half of the data is really elsewhere: without either group half of the keys are silent. */
+  /** The data is really split: without either group, half of the keys are unavailable. */
   @ParameterizedTest
   @MethodSource("seeds")
   void joinBasic(long seed) {
@@ -145,7 +145,7 @@ final class Lab5ATest {
     lab.checkAll("a");
   }
 
-  /** Two of five groups are off: whoever asks the others has an answer within two seconds. */
+  /** With two of five groups down, calls to the others are answered within two seconds. */
   @ParameterizedTest
   @MethodSource("seeds")
   void progressShutdown(long seed) {

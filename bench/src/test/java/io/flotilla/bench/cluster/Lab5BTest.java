@@ -19,7 +19,7 @@ final class Lab5BTest {
     return LabCluster.seeds();
   }
 
-  /** A group that is off holds its own shards back, and only for as long as it is off. */
+  /** A group that is down delays only its own shards, and only while it is down. */
   @ParameterizedTest
   @MethodSource("seeds")
   void joinLeave(long seed) {
@@ -52,7 +52,7 @@ final class Lab5BTest {
         == map.shardCount() / 2;
   }
 
-  /** Whoever decides next finishes what the one before had begun, five times in a row. */
+  /** The next controller leader finishes its predecessor's change, five times in a row. */
   @ParameterizedTest
   @MethodSource("seeds")
   void recoverCtrler(long seed) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The course's lab 5C: several controllers at once, some of which only believe that they are it.
- * Here they are the replicas of one group, and each operator reaches another of them.
+ * The course's lab 5C: concurrent controllers, some of them deposed. Here they are the replicas of
+ * one group, and each operator reaches a different one.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class Lab5CTest {
@@ -37,7 +37,7 @@ final class Lab5CTest {
     fight(LabCluster.ofGroups(seed, 6).unreliable());
   }
 
-  /** Four operators want every shard elsewhere, all at once; one order of it comes true. */
+  /** Four operators move every shard concurrently; the result matches some serial order. */
   private static void fight(LabCluster lab) {
     lab.join(1, 2, 3, 4);
     lab.appendToAll("a");

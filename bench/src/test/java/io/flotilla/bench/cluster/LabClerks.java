@@ -1,8 +1,8 @@
 package io.flotilla.bench.cluster;
 
 /**
- * Clerks, as the labs call clients: half of what they do are reads, and what they saw is judged in
- * the end. On every other seed their calls come from one machine, sixteen at a time.
+ * Clerks, as the labs call clients. Half of their operations are reads, and their history is
+ * checked at the end. On every other seed their calls come from one machine, sixteen at a time.
  */
 final class LabClerks {
   private static final long SECOND = LabCluster.SECOND;
@@ -26,7 +26,7 @@ final class LabClerks {
     lab.scene().simulation().afterEveryEvent(workload.recorder()::check);
   }
 
-  /** Lets them begin; they go on for {@code nanos}. */
+  /** Runs the clerks for {@code nanos}. */
   void start(long nanos) {
     workload.start(nanos);
   }
@@ -45,7 +45,7 @@ final class LabClerks {
   void judge() {
     await();
     workload.lookAgain();
-    lab.within(60 * SECOND, "the last look is answered", workload::isRead);
+    lab.within(60 * SECOND, "the final reads are answered", workload::isRead);
     workload.recorder().judge();
   }
 }

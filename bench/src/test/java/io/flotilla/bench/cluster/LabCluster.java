@@ -32,14 +32,14 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * What the tester of the course's service labs can do to a cluster, in virtual time. All judges
- * look on, so every case also shows what it does not ask for. A crash is a power loss.
+ * The test harness of the course's service labs, in virtual time. All judges are active, so every
+ * case also checks the invariants. A crash is a power loss.
  */
 final class LabCluster {
   static final long SECOND = 1_000_000_000L;
   static final long MILLI = 1_000_000L;
 
-  /** Hold the controller and nothing else where groups join and leave. */
+  /** Dedicated controller nodes, in the labs where groups join and leave. */
   private static final int CONTROLLERS = 3;
 
   private static final int REPLICAS = 3;
@@ -69,7 +69,7 @@ final class LabCluster {
     }
   }
 
-  /** One group of so many servers, as in the labs of a replicated service. */
+  /** One group of {@code servers} servers, as in the labs of a replicated service. */
   static LabCluster ofServers(long seed, int servers) {
     return withSnapshots(seed, servers, SNAPSHOT_BYTES);
   }
@@ -82,8 +82,8 @@ final class LabCluster {
   }
 
   /**
-   * No group yet, and servers for those that will join: three each, beginning anew with the first
-   * when they run out. The controller has nodes of its own.
+   * A cluster without groups. Each group that joins gets the next three servers, wrapping around.
+   * The controller has its own nodes.
    */
   static LabCluster ofGroups(long seed, int servers) {
     return ofGroupsWithSnapshots(seed, servers, SNAPSHOT_BYTES);
@@ -139,7 +139,7 @@ final class LabCluster {
     scene.within(nanos, what, condition);
   }
 
-  // --- what happens to servers ---
+  // --- server faults ---
 
   /** The servers of groups. */
   IntStream servers() {
@@ -181,7 +181,7 @@ final class LabCluster {
     return IntStream.of(ids).mapToObj(scene::node).toList();
   }
 
-  /** Cuts {@code some} off from everybody else, clients included. */
+  /** Isolates {@code some} from all other nodes and clients. */
   void separate(List<SimNode> some) {
     heal();
     List<SimNode> others =
@@ -189,7 +189,7 @@ final class LabCluster {
     simulation.network().partition(some, others);
   }
 
-  /** Lets the servers of groups fall into two halves at random; clients reach both. */
+  /** Partitions the groups' servers at random; clients reach both sides. */
   void separateAtRandom() {
     heal();
     List<SimNode> some = new ArrayList<>();
@@ -242,8 +242,8 @@ final class LabCluster {
   }
 
   /**
-   * Asks for a change until it is taken: each may be asked for twice, and a group that is leaving
-   * has to be gone before it can join again.
+   * Retries a change until it is accepted. Changes are idempotent, and a leaving group must be gone
+   * before it can rejoin.
    */
   private void insist(Function<AdminClient, CompletableFuture<?>> change) {
     for (int tried = 0; tried < CHANGES_TRIED; tried++) {
@@ -321,7 +321,7 @@ final class LabCluster {
     assertThat(keys).allSatisfy(key -> assertThat(get(key)).isEqualTo(value));
   }
 
-  /** What server {@code id} of the only group has applied of {@code key}. */
+  /** The value of {@code key} as applied on server {@code id} of the only group. */
   Optional<String> seen(int id, String key) {
     int shard = KeySlot.shard(bytes(key), scene.shards());
     try {
@@ -358,7 +358,7 @@ final class LabCluster {
     return node.operations().map(Operations::groups).orElse(List.of());
   }
 
-  /** What all replicas of all groups keep together: rows, and log entries no checkpoint covers. */
+  /** The total size of all replicas: rows, and log entries that no checkpoint covers. */
   long storedBytes() {
     long bytes = 0;
     for (ClusterNode node : cluster.nodes()) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What the course's older lab asks of a replicated controller. What it asks of one map alone is in
+ * The replicated-controller cases of the course's older lab. The cases about a single map are in
  * {@code LabControllerTest}.
  */
 @Execution(ExecutionMode.CONCURRENT)
@@ -74,7 +74,7 @@ final class LabCtrlerTest {
     concurrently(seed, gid -> new int[] {gid, gid + OPERATORS});
   }
 
-  /** Each of ten operators has groups join and others leave again; all of it comes true. */
+  /** Ten operators join and remove groups concurrently; every change takes effect. */
   private static void concurrently(long seed, IntFunction<int[]> gidsOf) {
     LabCluster lab = LabCluster.ofGroups(seed, 6);
     lab.join(100);

@@ -3,15 +3,14 @@ package io.flotilla.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The course's generic test of a replicated store: clerks for a while, three times over, and
- * meanwhile what the case says.
+ * The course's generic test of a replicated store: three rounds of clerks under the given faults.
  *
- * @param clerks how many
- * @param servers of the one group there is
- * @param isUnreliable whether messages are lost and late
- * @param isPartitioned whether the servers fall into other halves about every second
+ * @param clerks the number of clerks
+ * @param servers the size of the only group
+ * @param isUnreliable whether messages are lost and delayed
+ * @param isPartitioned whether the servers are repartitioned about every second
  * @param isCrashing whether all servers lose power after each round
- * @param snapshotBytes of the log after which it is cut; 0 for hardly ever
+ * @param snapshotBytes the log size that triggers a snapshot; 0 for hardly ever
  */
 record LabLoad(
     int clerks,
@@ -24,7 +23,7 @@ record LabLoad(
   private static final long ROUND_NANOS = 2 * LabCluster.SECOND;
   private static final long MILLI = LabCluster.MILLI;
 
-  /** What the lab allows a log to grow to before it must have been cut. */
+  /** The lab's limit on log size, as a multiple of the snapshot threshold. */
   private static final int LOG_PER_SNAPSHOT = 8;
 
   static LabLoad of(int clerks) {

@@ -8,8 +8,8 @@ import io.flotilla.sim.Simulation;
 import java.util.Optional;
 
 /**
- * A lock as students build it from versioned puts: its key holds the name of who has it, and
- * nothing while it is free. Whoever does not hear how a put ended looks again.
+ * A lock built from versioned puts. Its key holds the owner's name, or an empty value while it is
+ * free. After an unknown outcome the client reads again.
  */
 final class LabLock {
   private static final long RETRY_NANOS = 20 * LabCluster.MILLI;

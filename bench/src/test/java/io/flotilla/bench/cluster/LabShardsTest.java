@@ -73,7 +73,7 @@ final class LabShardsTest {
     lab.checkAll("abc");
   }
 
-  /** One server of each group sleeps through several configurations. */
+  /** One server of each group misses several configurations. */
   @ParameterizedTest
   @MethodSource("seeds")
   void missChange(long seed) {
@@ -105,7 +105,7 @@ final class LabShardsTest {
     underLoad(LabCluster.ofGroups(seed, 9), LabShardsTest::comeAndGo);
   }
 
-  /** Shards come from several sources at once, and one of them stands still meanwhile. */
+  /** Shards come from several sources at once, while one source is stalled. */
   @ParameterizedTest
   @MethodSource("seeds")
   void concurrent2(long seed) {
@@ -196,7 +196,7 @@ final class LabShardsTest {
     }
   }
 
-  /** What has moved away is deleted, and nothing of it is kept twice. */
+  /** Moved shards are deleted at their source. */
   @ParameterizedTest
   @MethodSource("seeds")
   void challenge1Delete(long seed) {
@@ -224,7 +224,7 @@ final class LabShardsTest {
     assertThat(keys).allSatisfy(key -> assertThat(lab.get(key)).hasSize(1_000));
   }
 
-  /** A dead group that is to leave costs nobody else's shards anything. */
+  /** A dead group that is leaving does not affect the shards of other groups. */
   @ParameterizedTest
   @MethodSource("seeds")
   void challenge2Unaffected(long seed) {
@@ -240,7 +240,7 @@ final class LabShardsTest {
     }
   }
 
-  /** What a living group hands over is served, though other shards are still awaited. */
+  /** Shards from a live group are served while those from a dead one are still pending. */
   @ParameterizedTest
   @MethodSource("seeds")
   void challenge2Partial(long seed) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The longest keys and values there may be, on every way a row can go. */
+/** Keys and values of maximum size on every path that a row takes. */
 final class LargestRowsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int SHARD = 5;
@@ -77,7 +77,7 @@ final class LargestRowsTest {
     }
   }
 
-  /** From now on, one after the other. */
+  /** Swaps values continuously, one at a time. */
   private void swap() {
     if (isWriting) {
       int row = swaps.size() % ROWS;

@@ -7,7 +7,7 @@ import io.flotilla.v1.JoinRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that was cut off when a group was founded on it. */
+/** An initial member that was cut off when its group was created. */
 final class LateFounderTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int GROUP = 5;
@@ -16,8 +16,8 @@ final class LateFounderTest {
 
   private final Scene scene = new Scene(new Simulation(1), 6);
 
-  @Test // its question for maps went down with the network, and takes 7 s to be given up
-  void aFounderHearsOfItsGroupFromThoseThatNeedItsVote() {
+  @Test // its poll for maps was lost with the network, and times out only after 7 s
+  void initialMemberLearnsOfItsGroupFromVoteRequests() {
     scene.begin();
     SimNode late = scene.node(LATE);
     scene.simulation().network().isolate(late);

@@ -77,7 +77,7 @@ final class LostControllerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 7})
-  void aDecisionThatOnlyOneGroupHeardStands(int cutOff) {
+  void decisionReceivedByOnlyOneGroupIsKept(int cutOff) {
     for (boolean isCancelled : List.of(false, true)) {
       begin(cutOff);
       scene.await(scene.operator().admin().transferLeader(4, 4));
@@ -146,7 +146,7 @@ final class LostControllerTest {
   }
 
   @Test
-  void newClientsGetNoAnswersOfOldOnes() {
+  void newClientsDoNotReuseSessionsOfOldOnes() {
     begin(1);
     appendByNewClients();
     kill(LOST);
@@ -188,7 +188,7 @@ final class LostControllerTest {
   }
 
   @Test
-  void aReturnedNodeDropsItsReplicaAndAGidStartsAboveItsEarlierLives() {
+  void returnedNodeDropsItsReplicaAndReusedGidGetsHigherIncarnation() {
     begin(1);
     kill(LOST);
     rebuild(LOST);
@@ -359,7 +359,7 @@ final class LostControllerTest {
     return scene.truth().controller().orElseThrow();
   }
 
-  /** Sends only so many calls, counted from the first one that changes a node. */
+  /** Sends a limited number of calls, counted from the first one that changes a node. */
   private static final class CutRpc implements Rpc {
     private final Rpc rpc;
     private int left;

@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two of the three nodes of a group are gone. What the third has comes out, what was only in its
- * log too; the group is given up, and the dead that return find that it is over.
+ * Two of a group's three nodes are lost. The survivor's data is salvaged, including entries that
+ * are only in its log. The group is abandoned, and returning nodes drop their replicas.
  */
 final class LostMajorityTest {
   private static final long SECOND = 1_000_000_000L;
@@ -49,7 +49,7 @@ final class LostMajorityTest {
   }
 
   @Test
-  void aSurvivorGivesBackWhatItHasAndTheDeadStayOut() {
+  void survivorDataIsSalvagedAndReturningNodesStayOut() {
     cluster.beBorn();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
     TreeMap<ByteString, ByteString> written =
@@ -93,8 +93,8 @@ final class LostMajorityTest {
                     node -> node.operations().map(all -> all.group(LOST).isEmpty()).orElse(false)));
   }
 
-  @Test // it is the last one there is
-  void aSurvivorWithoutRoomForACheckpointSaysSoAndLives() {
+  @Test // it holds the last copy
+  void survivorWithoutSpaceForCheckpointReportsItAndKeepsRunning() {
     cluster.beBorn();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
     for (int i = 0; i < 400; i++) {
@@ -114,11 +114,11 @@ final class LostMajorityTest {
   }
 
   @Test
-  void aGroupWithALeaderGivesNothingAway() {
+  void groupWithLeaderRefusesSalvage() {
     cluster.beBorn();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
     GroupMembers group = await(client.admin().query(-1)).groups().get(1);
-    for (int i = 0; i < 40; i++) { // Some key is in each group: all have leaders then.
+    for (int i = 0; i < 40; i++) { // The keys cover every group, so all have leaders afterwards.
       await(client.put(bytes("k" + i), bytes("v")));
     }
     simulation.runFor(SECOND);

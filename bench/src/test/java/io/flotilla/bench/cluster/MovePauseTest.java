@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * For how long a shard stands still when it moves, in virtual time: nodes in one rack, local disks,
- * and as much processor as anybody wants. So it says what the protocol needs.
+ * The pause of a moving shard in virtual time, with nodes in one rack, local disks and unlimited
+ * CPU. It measures only the protocol's share.
  */
 final class MovePauseTest {
   private static final long SECOND = 1_000_000_000L;
@@ -56,7 +56,7 @@ final class MovePauseTest {
 
   @ParameterizedTest(name = "{0} KiB")
   @ValueSource(ints = {256, 8 << 10})
-  void aFewRoundTripsWhateverTheShardHolds(int kibibytes) {
+  void pauseIsAFewRoundTripsForAnyShardSize(int kibibytes) {
     cluster.beBorn();
     fill(kibibytes << 10, VALUE_BYTES);
     write();
@@ -86,7 +86,7 @@ final class MovePauseTest {
     assertThat(writes).noneMatch(CompletableFuture::isCompletedExceptionally);
   }
 
-  /** From now on, all the time. */
+  /** Overwrites rows continuously. */
   private void overwrite(ByteString value) {
     int row = writes.size() * 7 % (BUSY_BYTES / value.size());
     writes.add(client.put(key("row" + row), value));
@@ -100,13 +100,13 @@ final class MovePauseTest {
     }
   }
 
-  /** From now on, all the time. */
+  /** Writes small values continuously. */
   private void write() {
     writes.add(client.put(key("hot" + writes.size() % 100), ByteString.copyFromUtf8("v")));
     simulation.at(WRITE_EVERY_NANOS, "write", this::write);
   }
 
-  /** Moves the shard to {@code gid}, or on if it is there, and waits for the end of it. */
+  /** Moves the shard to {@code gid}, or to the next group if it is already there, and waits. */
   private MoveMessage move(int gid) {
     int owner = owner();
     int destination = gid == owner ? 1 + gid % 3 : gid;

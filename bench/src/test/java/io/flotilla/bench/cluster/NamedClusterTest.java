@@ -21,7 +21,7 @@ final class NamedClusterTest {
   }
 
   @Test
-  void aMemberWithAnotherNameWarnsAndGoesOn() {
+  void memberWithAnotherNameWarnsAndStarts() {
     startAs("other");
 
     assertThat(node.isStarted()).isTrue();

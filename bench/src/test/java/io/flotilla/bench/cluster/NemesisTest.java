@@ -6,13 +6,13 @@ import io.flotilla.sim.IoKind;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
-/** Once nothing fails any more, nothing is left broken. */
+/** After the nemesis stops, nothing stays broken. */
 final class NemesisTest {
   private static final long MILLI = 1_000_000L;
   private static final long SLOW = 1_000;
 
   @Test
-  void aNodeWhoseDiskFailedJustBeforeTheEndIsStartedAgain() {
+  void nodeWhoseDiskErrorSurfacesAfterTheRepairIsRestarted() {
     Simulation simulation = new Simulation(1);
     SimCluster cluster = new SimCluster(simulation, ClusterConfig.smallest());
     cluster.beBorn();

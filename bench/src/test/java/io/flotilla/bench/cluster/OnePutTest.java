@@ -9,14 +9,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The thinnest way through every room: three nodes, one group, one put, one get. */
+/** The smallest end-to-end test: three nodes, one group, one put, one get. */
 final class OnePutTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final Simulation simulation = new Simulation(1);
 
   @Test
-  void aPutGoesThroughEveryRoomAndIsRead() {
+  void putPassesThroughAllLayersAndIsRead() {
     SimCluster cluster = new SimCluster(simulation, ClusterConfig.smallest());
     cluster.beBorn();
     FlotillaClient client = cluster.client("client1", Duration.ofSeconds(10));

@@ -7,7 +7,7 @@ import io.flotilla.v1.GroupStatusMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What whoever looks after a cluster tells it lasts, and what it tells them is so. */
+/** An operator's commands have a lasting effect, and status output is accurate. */
 final class OperatorTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int GROUP = 4;
@@ -28,7 +28,7 @@ final class OperatorTest {
   }
 
   @Test
-  void aNodeWhoseDiskIsFilledAgainIsNamedOnce() {
+  void nodeThatIsBeingRefilledIsListedOnce() {
     scene.begin();
     scene.node(5).crash(true);
     scene.wipe(5);

@@ -33,11 +33,11 @@ final class PageReadTest {
   }
 
   @Test
-  void rowsOutOfOrderOutOfPlaceOrOutOfNothingAreNoticed() {
+  void unorderedOutOfRangeAndUnwrittenRowsAreDetected() {
     assertThatThrownBy(() -> read("", page(true, "b-3", "b-1"))).hasMessageContaining("scan");
     assertThatThrownBy(() -> read("b-1", page(true, "b-1"))).hasMessageContaining("scan");
     assertThatThrownBy(() -> read("", page(true, "a-1"))).hasMessageContaining("scan");
-    assertThatThrownBy(() -> read("", page(true, "b-7"))).hasMessageContaining("nobody");
+    assertThatThrownBy(() -> read("", page(true, "b-7"))).hasMessageContaining("never written");
     assertThatThrownBy(() -> read("", page(true, "b-1", "b-2", "b-3", "b-4")))
         .hasMessageContaining("limit 3");
   }

@@ -53,7 +53,7 @@ final class RecoveryKillTest {
     }
   }
 
-  /** Never kills the tool; restarts a node so many calls after the controller's decision. */
+  /** Never kills the tool; restarts a node {@code calls} calls after the controller's decision. */
   private static BooleanSupplier crashing(Outage outage, int node, int calls) {
     AtomicInteger seen = new AtomicInteger();
     return () -> {

@@ -29,7 +29,7 @@ final class RecoveryTest {
   private final AdminClient admin = outage.client.admin();
 
   @Test
-  void keepsVersionsAndGoesOnAboveThoseOfLostWrites() {
+  void keepsVersionsAndContinuesAboveThoseOfLostWrites() {
     ByteString key = bytes(outage.keysOf(outage.shardsOf(3).get(0)).get(0));
     VersionedValue saved = read(key);
     outage.node(3).crash(false);

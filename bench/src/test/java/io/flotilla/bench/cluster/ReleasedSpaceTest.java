@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who moves shards away from a full disk wants its space back, not only that of busy groups. */
+/** Moving shards off a full disk frees their space, even if the source group is idle. */
 final class ReleasedSpaceTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int SOURCE = 1;
@@ -21,7 +21,7 @@ final class ReleasedSpaceTest {
       new SimCluster(simulation, ClusterConfig.smallest().with(3, 2));
 
   @Test
-  void aGroupThatHasGivenItsShardsAwayAndFallsSilentLeavesNoFiles() {
+  void idleGroupDeletesTheFilesOfReleasedShards() {
     cluster.beBorn();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
     ByteString value = ByteString.copyFrom(new byte[2 << 10]);

@@ -13,7 +13,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the controller asks of a group may reach it when something else is long decided. */
+/** A controller's request may reach a group long after a newer decision. */
 final class ReplicaRacesTest {
   private static final long SECOND = 1_000_000_000L;
   private static final GroupId GROUP = new GroupId(4, 1);
@@ -22,14 +22,14 @@ final class ReplicaRacesTest {
   private final Scene scene = new Scene(new Simulation(1), 7);
 
   @Test
-  void aReplicaThatHasLeftIsNotTakenBackByAnOrderThatComesLate() {
+  void delayedRequestDoesNotAddRemovedReplicaAgain() {
     scene.begin();
     replace(6, ELSEWHERE);
     List<SimNode> controllers = scene.nodes(1, 3);
     scene.simulation().network().partition(controllers, scene.nodes(ELSEWHERE, ELSEWHERE));
     replace(ELSEWHERE, 6);
 
-    // The node has not heard yet that its replica has left, and would delete it then.
+    // The node has not learned of the removal yet; otherwise it would have deleted its replica.
     order(List.of(4, 5, ReplicaNumber.of(ELSEWHERE, 1)));
     scene.pass(5 * SECOND);
     scene.simulation().network().heal();

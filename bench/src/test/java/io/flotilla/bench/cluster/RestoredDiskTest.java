@@ -92,7 +92,7 @@ final class RestoredDiskTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void aCopyElectsNobodyWhileTheWitnessIsSlowToAnswer(long seed) {
+  void copyElectsNoLeaderWhileTheWitnessIsSlow(long seed) {
     beginWithJudges(seed);
     DiskImage copy = writeWithoutNode3((int) seed - 1);
     node(1).process().pause(18 * SECOND / 10);
@@ -158,7 +158,7 @@ final class RestoredDiskTest {
 
     until("the alarm", () -> hasSaid(1, "group 1.1 has lost committed writes"));
 
-    // The way out that docs/disks.md describes.
+    // The procedure that docs/disks.md describes.
     simulation.network().heal();
     awaitRefusal(2);
     stopAll();
@@ -246,7 +246,10 @@ final class RestoredDiskTest {
     awaitRefusal(2);
   }
 
-  /** Copies the disk of node 2, starts that node so often, commits "new" with it, and kills it. */
+  /**
+   * Copies node 2's disk, starts the node {@code starts} times, commits "new" with it, and kills
+   * it.
+   */
   private DiskImage writeWithoutNode3(int starts) {
     node(3).process().crash(false);
     if (starts > 0) {
@@ -270,7 +273,7 @@ final class RestoredDiskTest {
     writeFirstValue();
   }
 
-  /** For histories that go back, which the judges would refuse. */
+  /** Starts without judges, for runs that lose committed entries on purpose. */
   private void begin(long seed) {
     simulation = new Simulation(seed);
     cluster = new SimCluster(simulation, ClusterConfig.smallest());

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A seed is a whole life: run again, in another process and after others, it is the same life. */
+/** A seed gives the same run in another process, whatever ran before it. */
 final class SameSeedTest {
   private static final long SEEDS = 20;
 
@@ -34,7 +34,9 @@ final class SameSeedTest {
     assertThat(there.lines()).containsExactlyInAnyOrderElementsOf(here);
   }
 
-  /** The program of the other process; the last seed comes first, so nothing is left by others. */
+  /**
+   * The other process. It runs the seeds in reverse order, to expose state leaking between runs.
+   */
   static final class Elsewhere {
     private Elsewhere() {}
 
@@ -44,7 +46,7 @@ final class SameSeedTest {
       }
     }
 
-    /** What came of a seed, its timeline included, in one line. */
+    /** The result and timeline of a seed, summarized in one line. */
     static String summary(long seed) {
       List<String> lines = new ArrayList<>();
       SeedResult result = SeedRun.of(seed, Drops.NONE, Optional.of(lines::add));

@@ -11,9 +11,9 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole lives of a cluster, each judged: the same two hundred in every build, and twenty that each
- * commit has for itself. Together they must go where bugs live. {@code -Dflotilla.firstSeed} and
- * {@code -Dflotilla.seeds} choose others, or fewer.
+ * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit.
+ * Together they must reach every rare state. {@code -Dflotilla.firstSeed} and {@code
+ * -Dflotilla.seeds} choose other or fewer seeds.
  */
 final class SeedsTest {
   private static final long SEEDS = 200;
@@ -61,7 +61,7 @@ final class SeedsTest {
     assertThat(runner.failed()).as(printed.toString(StandardCharsets.UTF_8)).isZero();
   }
 
-  /** Every commit looks at lives nobody has seen; sources without a history look at the same. */
+  /** Each commit tries new seeds. Sources without Git history use fixed ones. */
   private static long firstOfCommit() throws IOException, InterruptedException {
     Process git;
     try {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What a shrinker leaves of runs that fail for a known reason. */
+/** Shrinks runs that fail for a known reason. */
 final class ShrinkerTest {
   private static final long STRIKES = 100;
   private int runs;
@@ -35,7 +35,7 @@ final class ShrinkerTest {
   }
 
   @Test
-  void anotherFailureIsNotTaken() {
+  void differentFailureIsNotAccepted() {
     SeedResult first = result(Drops.NONE, Optional.of("one rule"));
 
     SeedResult smallest =
@@ -46,7 +46,7 @@ final class ShrinkerTest {
   }
 
   @Test
-  void dropsAreReadAsTheyAreWritten() {
+  void exclusionsRoundTripThroughOptions() {
     assertThat(Drops.NONE.without("kill, loss").orElseThrow().options())
         .isEqualTo(" --without kill,loss");
     assertThat(Drops.NONE.without("kill,typo")).isEmpty();

@@ -17,8 +17,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas read all they hold and are compared, under load; what no effect has shown is found and
- * healed.
+ * Full comparison of replicas under load finds and repairs corruption that no write has exposed.
  */
 final class VerifyTest {
   private static final long SECOND = 1_000_000_000L;
@@ -49,14 +48,14 @@ final class VerifyTest {
   }
 
   @Test
-  void aBitThatFlippedInARowNobodyTouchesIsFoundAndHealed() {
+  void flippedBitInUntouchedRowIsFoundAndRepaired() {
     ClusterNode victim = cluster.nodes().get(1);
     List<String> files;
-    do { // A row that a checkpoint has is read from there, and memory is only a copy.
+    do { // A checkpointed row is read from its file, so this row must be only in memory.
       files = victim.process().disk().files();
       await(client.append(KEY, VALUE));
       await(client.append(KEY, VALUE));
-      // Followers apply within a heartbeat. After five the group sleeps and may checkpoint.
+      // Followers apply within a heartbeat. After five the group goes quiescent and may checkpoint.
       simulation.runFor(3 * cluster.config().raft().heartbeatNanos());
     } while (!victim.process().disk().files().equals(files));
     FlippedMemory.flip(victim, GROUP, KEY, cluster.config().shards());
@@ -81,7 +80,7 @@ final class VerifyTest {
   }
 
   @Test
-  void aNodeThatIsDownIsNotCalledDifferent() {
+  void nodeThatIsDownIsNotReportedAsDiverged() {
     cluster.nodes().get(2).process().crash(false);
     simulation.runFor(2 * SECOND);
 

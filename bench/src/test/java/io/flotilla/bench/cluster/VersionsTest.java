@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** Versions as clients see them: known-bad ones are noticed, overlapping ones are not. */
+/** The version check detects violations and accepts overlapping calls. */
 final class VersionsTest {
   private final Versions versions = new Versions();
 
@@ -26,10 +26,10 @@ final class VersionsTest {
   }
 
   @Test
-  void anOldVersionMayBeSeenButNamesItsValue() {
+  void staleVersionIsAllowedButMustMatchItsValue() {
     versions.saw("k", "b", 4, 0, 1);
     versions.sawOld("k", "a", 3);
-    versions.sawOld("k", "of a door that tells no version", Door.UNTOLD);
+    versions.sawOld("k", "from an API without versions", Door.UNTOLD);
 
     assertThatThrownBy(() -> versions.sawOld("k", "b", 3)).hasMessageContaining("version 3");
   }

@@ -28,7 +28,7 @@ class CostReportTest {
   }
 
   @Test
-  void eachSizeHasATableInAscendingOrderWithMediansOfWhatWasRepeated() throws IOException {
+  void eachParameterHasASortedTableOfMedians() throws IOException {
     assertThat(report().tables())
         .isEqualTo(
             """

@@ -19,7 +19,7 @@ final class HistoryFileTest {
   @TempDir Path directory;
 
   @Test
-  void whatWasSeenIsThereBeforeTheEnd() throws IOException {
+  void flushedLinesAreReadableBeforeClose() throws IOException {
     Path path = directory.resolve("history.jsonl");
     try (HistoryFile file = new HistoryFile(path)) {
       file.write(PUT);
@@ -33,7 +33,7 @@ final class HistoryFileTest {
   }
 
   @Test
-  void aFaultStandsInItOnceWhetherItEndedOrNot() throws IOException {
+  void faultIsWrittenOnceWhetherOrNotItEnded() throws IOException {
     Path path = directory.resolve("history.jsonl");
     FaultLine healed = new FaultLine("cut", 1, OptionalLong.empty());
     FaultLine lasting = new FaultLine("kill", 2, OptionalLong.empty());

@@ -26,7 +26,7 @@ final class LastReadsTest {
   }
 
   @Test
-  void slowAnswersGoOnForAsLongAsTheyTake() {
+  void slowResponsesKeepTheReadsGoing() {
     for (long now : List.of(59 * SECOND, 118 * SECOND)) {
       String key = reads.next(now).orElseThrow();
       reads.ended(read(key).read(Optional.empty(), now), now);
@@ -35,7 +35,7 @@ final class LastReadsTest {
   }
 
   @Test
-  void silenceOfAMinuteEndsIt() {
+  void readsEndAfterAMinuteWithoutSuccess() {
     String key = reads.next(0).orElseThrow();
     reads.ended(read(key).failed(60 * SECOND), 60 * SECOND);
     assertThat(reads.next(60 * SECOND)).isEmpty();

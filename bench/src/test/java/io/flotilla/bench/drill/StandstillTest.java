@@ -11,16 +11,16 @@ final class StandstillTest {
   private final Standstill standstill = new Standstill(0);
 
   @Test
-  void lastsWhileNothingMoves() {
+  void stallLastsWhileNothingMoves() {
     standstill.saw(moves(move(3, 100)), 10);
     standstill.saw(moves(move(3, 100)), 50);
     assertThat(standstill.nanos(60)).isEqualTo(50);
     assertThat(standstill.text())
-        .isEqualTo("shard 3 on its way from group 1 to group 2 is in COPY with 7 rows");
+        .isEqualTo("shard 3 moving from group 1 to group 2 is in COPY with 7 rows");
   }
 
   @Test
-  void endsWhenBytesComeAndWhenAShardHasArrived() {
+  void copiedBytesAndFinishedMovesAreProgress() {
     standstill.saw(moves(move(3, 100), move(4, 0)), 10);
     standstill.saw(moves(move(3, 100), move(4, 1)), 20);
     assertThat(standstill.nanos(20)).isZero();
@@ -28,15 +28,15 @@ final class StandstillTest {
     assertThat(standstill.nanos(30)).isZero();
   }
 
-  @Test // the rate is an average until now: it falls while nothing happens
-  void goesOnWhileOnlyARateChanges() {
+  @Test // the rate is a running average, so it falls during a stall
+  void changingRateIsNotProgress() {
     standstill.saw(moves(move(3, 100).setBytesPerSecond(50)), 10);
     standstill.saw(moves(move(3, 100).setBytesPerSecond(25)), 20);
     assertThat(standstill.nanos(20)).isEqualTo(10);
   }
 
   @Test
-  void goesOnWhileOneCopyFailsAgainAndAgain() {
+  void repeatedlyFailingCopyIsNotProgress() {
     standstill.saw(moves(move(3, 100).setId(1)), 10);
     standstill.saw(moves(move(3, 0).setPhase("ABORTED"), move(3, 0).setId(2)), 20);
     standstill.saw(moves(move(3, 100).setId(2)), 30);
@@ -53,7 +53,7 @@ final class StandstillTest {
         10);
     assertThat(standstill.text())
         .isEqualTo(
-            "the replica of group 1 on its way from node 4 to node 5 is in COPY: node 5 does not"
+            "the replica of group 1 moving from node 4 to node 5 is in COPY: node 5 does not"
                 + " answer, and 1 more");
   }
 

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Each judge of shards and sessions, shown a state that must not be and one next to it. */
+/** Shows each judge of shards and sessions an invalid state and a similar valid one. */
 final class MoveJudgesTest {
   private final Truth truth = new Truth();
   private final Actor source = new Actor(1, GROUP).logged(1, 1, 1, 1, 1, 1);
@@ -41,7 +41,7 @@ final class MoveJudgesTest {
   }
 
   @Test
-  void aReplicaThatLagsServesNobody() {
+  void laggingReplicaDoesNotCountAsOwner() {
     truth.listen(new OneOwner(truth));
     source(shard(Phase.SERVING, 1, 1, 0, 0));
     source(shard(Phase.ABSENT, 2, 0, 9, 0));
@@ -52,7 +52,7 @@ final class MoveJudgesTest {
   }
 
   @Test
-  void anOwnerNobodyDecidedUponIsNoticed() {
+  void undecidedOwnerIsNoticed() {
     truth.listen(new DecidedOwner(truth));
     truth.decide(new Truth.Ownership(0, 1, GROUP.gid()));
 
@@ -76,7 +76,7 @@ final class MoveJudgesTest {
     source(shard(Phase.EXPORTING, 1, 1, 9, 3));
     holds(() -> source(shard(Phase.FROZEN, 1, 1, 9, 4)));
 
-    broken("frozen still", () -> source(shard(Phase.FROZEN, 1, 1, 9, 5)));
+    broken("frozen unchanged", () -> source(shard(Phase.FROZEN, 1, 1, 9, 5)));
   }
 
   @Test
@@ -86,7 +86,7 @@ final class MoveJudgesTest {
 
     holds(() -> target(shard(Phase.READY, 2, 2, 9, 4)));
     target(shard(Phase.ABSENT, 2, 0, 0, 0));
-    broken("ready fits", () -> target(shard(Phase.READY, 2, 2, 9, 3)));
+    broken("ready matches source", () -> target(shard(Phase.READY, 2, 2, 9, 3)));
   }
 
   @Test
@@ -94,11 +94,11 @@ final class MoveJudgesTest {
     truth.listen(new ReadyFits(truth, id -> Optional.of(move(id, Move.Phase.COPY))));
     source(shard(Phase.EXPORTING, 1, 1, 9, 4));
 
-    broken("ready fits", () -> target(shard(Phase.READY, 2, 2, 9, 4)));
+    broken("ready matches source", () -> target(shard(Phase.READY, 2, 2, 9, 4)));
   }
 
   @Test
-  void aMoveGivenUpMayBecomeReadyInVain() {
+  void abortedMoveMayStillBecomeReady() {
     truth.listen(new ReadyFits(truth, id -> Optional.of(move(id, Move.Phase.ABORTED))));
     source(shard(Phase.SERVING, 3, 3, 9, 5));
 

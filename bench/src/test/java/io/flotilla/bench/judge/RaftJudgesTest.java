@@ -14,7 +14,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Each judge of consensus, shown a state that must not be and one next to it that may. */
+/** Shows each judge of consensus an invalid state and a similar valid one. */
 final class RaftJudgesTest {
   private final Actor one = new Actor(1, GROUP);
   private final Actor two = new Actor(2, GROUP);
@@ -30,7 +30,7 @@ final class RaftJudgesTest {
   }
 
   @Test
-  void twoVotesInATermAreNoticedAlsoAcrossLives() {
+  void twoVotesInATermAreNoticedAcrossRestarts() {
     Judge judge = new OneVote();
     Message granted = new Message.VoteReply(3, true);
     judge.sent(one.sight.home, 2, GROUP, granted, 3);
@@ -82,7 +82,7 @@ final class RaftJudgesTest {
   }
 
   @Test
-  void whatGoesBackIsNoticed() {
+  void decreasingTermOrIndexIsNoticed() {
     Judge judge = new Monotony();
     one.logged(1, 1, 1, 1).becomes(judge, FOLLOWER, 3, 3, 2);
 
@@ -146,7 +146,7 @@ final class RaftJudgesTest {
   }
 
   @Test
-  void aLateWinnerOfAnOldTermOwesNothingOfLaterOnes() {
+  void lateWinnerOfAnOldTermNeedsNoLaterEntries() {
     Judge judge = new Logs(List.of(new LeaderCompleteness()));
     one.logged(1, 3).becomes(judge, LEADER, 3, 2, 0);
 
@@ -162,7 +162,7 @@ final class RaftJudgesTest {
   }
 
   @Test
-  void aCheckpointOfWhatIsNotCommittedIsNoticed() {
+  void checkpointOfUncommittedEntriesIsNoticed() {
     Judge judge = new Logs(List.of(new SnapshotBehindCommit()));
     holds(() -> one.logged(1, 1).checkpointed(1, 1).becomes(judge, FOLLOWER, 1, 1, 1));
     broken(

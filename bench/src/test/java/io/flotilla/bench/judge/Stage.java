@@ -28,7 +28,7 @@ final class Stage {
 
   private Stage() {}
 
-  /** A replica that says what it is told to say. */
+  /** A fake replica whose state the test sets. */
   static final class Actor implements Insight {
     private final List<OperationListener> listeners = new ArrayList<>();
     private final List<Entry> log = new ArrayList<>();
@@ -120,7 +120,7 @@ final class Stage {
       return this;
     }
 
-    /** It has applied {@code operation} and answered so. */
+    /** Reports that it has applied {@code operation} with {@code result}. */
     void answers(KvCommand.Mutate operation, KvResult result) {
       listeners.forEach(listener -> listener.applied(operation, result));
     }

@@ -17,7 +17,7 @@ import io.flotilla.shardkv.group.ShardState;
 import io.flotilla.shardkv.store.Namespace;
 import org.junit.jupiter.api.Test;
 
-/** The judges of what is on its way and of what is not, shown bad states and the good ones. */
+/** Shows the judges of running moves invalid and valid states. */
 final class WayJudgesTest {
   private static final long MOVE = 9;
 
@@ -70,12 +70,12 @@ final class WayJudgesTest {
   void aDecisionThatCannotBeCarriedOutIsNoticed() {
     ShardState incomplete = shard(Phase.STAGING, 2, 2, MOVE, 0);
     holds(() -> WayOut.check(OTHER, move(Move.Phase.COPY), incomplete));
-    broken("way out", () -> WayOut.check(OTHER, move(Move.Phase.COMMITTED), incomplete));
+    broken("move can finish", () -> WayOut.check(OTHER, move(Move.Phase.COMMITTED), incomplete));
 
     ShardState gone = shard(Phase.ABSENT, 2, 0, MOVE, 0);
     holds(() -> WayOut.check(GROUP, move(Move.Phase.COMMITTED), gone));
     holds(() -> WayOut.check(OTHER, move(Move.Phase.ABORTED), gone));
-    broken("way out", () -> WayOut.check(GROUP, move(Move.Phase.ABORTED), gone));
+    broken("move can finish", () -> WayOut.check(GROUP, move(Move.Phase.ABORTED), gone));
   }
 
   @Test
@@ -102,7 +102,7 @@ final class WayJudgesTest {
     replica.standing(state).becomes(truth, Role.LEADER, 1, 6, ++applied);
   }
 
-  /** On its way in: rows up to {@code after}, as of {@code counter} changes. */
+  /** A staging shard with rows up to {@code after}, as of {@code counter} changes. */
   private static ShardState staging(String after, long counter) {
     ShardState state = shard(Phase.STAGING, 2, 2, MOVE, 0);
     ShardState.Transit transit = state.transit();

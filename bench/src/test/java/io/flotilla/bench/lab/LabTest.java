@@ -12,14 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the situations show is so, whatever the seed. */
+/** Each lab scenario demonstrates its claim for every seed. */
 final class LabTest {
   static Stream<String> names() {
     return Lab.scenarios().stream().map(Scenario::name);
   }
 
   @Test
-  void theNamesAreTheOnesPeopleWereTold() {
+  void scenarioNamesAreTheDocumentedOnes() {
     assertThat(names())
         .containsExactly(
             "spof",
@@ -129,7 +129,7 @@ final class LabTest {
   }
 
   @Test
-  void shortTimeoutsElectForNothingAndLongOnesStandStill() {
+  void shortTimeoutsCauseNeedlessElectionsAndLongOnesOutages() {
     Timeouts.Outcome outcome = new Timeouts().play(Story.untold(), 1);
 
     List<Timeouts.Setting> settings = outcome.settings();

@@ -11,7 +11,7 @@ class KeyChooserTest {
   private final SplittableRandom random = new SplittableRandom(7);
 
   @Test
-  void zipfianRanksAreAsPopularAsTheirLawSays() {
+  void ranksFollowTheZipfianDistribution() {
     int n = 1_000;
     int draws = 400_000;
     int[] drawn = new int[n];

@@ -30,7 +30,7 @@ class LoadConfigTest {
   }
 
   @Test
-  void whatIsOutOfBoundsIsNamedAsTheOptionIs() {
+  void outOfRangeValueNamesItsOption() {
     assertRefused(() -> config(0, 1, 0, 1, 16, 128), "--concurrency");
     assertRefused(() -> config(1, 0, 0, 1, 16, 128), "--seconds");
     assertRefused(() -> config(1, Double.NaN, 0, 1, 16, 128), "--seconds");
@@ -47,7 +47,7 @@ class LoadConfigTest {
   }
 
   @Test
-  void recordedValuesMustBeLongEnoughToBeTold() {
+  void recordedValuesMustBeLongEnoughToBeUnique() {
     assertRefused(() -> config(1, 1, 0, 1, 16, 8), "--history needs --value-bytes 20");
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LoadPageTest {
   @Test
-  void drawsACurveThroughAllConcurrenciesAndNeedsNothingBesidesItself() throws IOException {
+  void selfContainedPageHasACurveThroughAllConcurrencies() throws IOException {
     String page = page(1, 64, 256);
     assertThat(page)
         .contains("<svg", "<circle", ">256</text>", "--concurrency 1,64,256")
@@ -18,11 +18,11 @@ class LoadPageTest {
   }
 
   @Test
-  void oneLoadWithoutAnyAnswerIsAPageToo() throws IOException {
+  void loadWithoutResponsesStillRenders() throws IOException {
     assertThat(page(0)).contains("<svg").doesNotContain("NaN", "Infinity");
   }
 
-  /** The more is outstanding, the more is answered and the longer it takes. */
+  /** Throughput and latency both grow with concurrency. */
   private static String page(int... outstanding) throws IOException {
     List<LoadReport> reports =
         IntStream.of(outstanding)

@@ -23,7 +23,7 @@ class LoadReportTest {
   }
 
   @Test
-  void programsGetOneLineWithTheAgreedFields() {
+  void jsonIsOneLineWithTheDocumentedFields() {
     assertThat(report(10, 7, 0).json())
         .isEqualTo(
             "{\"workload\":\"put\",\"concurrency\":64,\"seconds\":10,\"ops\":123456,"
@@ -37,7 +37,7 @@ class LoadReportTest {
   }
 
   @Test
-  void peopleGetAHeadARowForEachLoadAndAWarningIfTheClusterFellBehind() {
+  void tableHasARowPerLoadAndWarnsOfMissedStarts() {
     assertThat(LoadReport.table(List.of(report(10, 0, 0))).lines()).hasSize(2);
     assertThat(LoadReport.table(List.of(report(10, 0, 0), report(10, 7, 0))).lines())
         .hasSize(4)

@@ -38,7 +38,7 @@ class LoadRunTest {
   }
 
   @Test
-  void anOpenLoopStartsWhatItWasToldAndNoMore() throws Exception {
+  void openLoopDoesNotExceedItsRate() throws Exception {
     LoadReport report = run(new MemoryTarget(), config(Workload.PUT, 2_000, Optional.empty()));
     assertThat(report.ops() + report.missed()).isLessThanOrEqualTo(121);
   }
@@ -53,7 +53,7 @@ class LoadRunTest {
   }
 
   @Test
-  void writesAHistoryWhereItWasTold(@TempDir Path directory) throws Exception {
+  void writesHistoryToTheGivenFile(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("history.jsonl");
     run(new MemoryTarget(), config(Workload.MIXED, 1_000, Optional.of(file)));
     assertThat(Files.readString(file)).contains("\"op\":\"init\"").contains("\"status\":\"ok\"");

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A linearizable store in memory that answers at once, or only when told to, and fails as told. One
+ * A linearizable in-memory store. The test controls when it responds and how calls fail. One
  * thread.
  */
 final class MemoryTarget implements Target {
@@ -17,7 +17,7 @@ final class MemoryTarget implements Target {
   enum Ending {
     DONE,
     REFUSED,
-    /** It takes effect and nobody is told. */
+    /** The call takes effect, but its response is lost. */
     LOST
   }
 
@@ -33,7 +33,7 @@ final class MemoryTarget implements Target {
     return this;
   }
 
-  /** The next calls that are made end like this; later ones are done. */
+  /** Sets the outcomes of the next calls; later ones succeed. */
   MemoryTarget endNext(Ending... next) {
     endings.addAll(List.of(next));
     return this;
@@ -111,7 +111,7 @@ final class MemoryTarget implements Target {
     return answer;
   }
 
-  /** Nobody knows how the call ended. */
+  /** A failure with an unknown outcome. */
   private static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1;
   }

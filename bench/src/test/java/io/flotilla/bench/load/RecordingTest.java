@@ -82,7 +82,7 @@ class RecordingTest {
   }
 
   @Test
-  void everyLoadedKeyStandsAsAnInitLine() throws IOException {
+  void everyLoadedKeyHasAnInitLine() throws IOException {
     try (Recording recording = Recording.into(sink)) {
       load(Workload.PUT, recording);
     }
@@ -90,7 +90,7 @@ class RecordingTest {
   }
 
   @Test
-  void aLoadedKeyThatMayBePutAgainLaterSaysSo() throws IOException {
+  void preloadPutWithUnknownOutcomeIsRecorded() throws IOException {
     target.endNext(Ending.LOST, Ending.REFUSED);
     try (Recording recording = Recording.into(sink)) {
       load(Workload.PUT, recording);
@@ -128,7 +128,7 @@ class RecordingTest {
   }
 
   @Test
-  void whatIsNeverAnsweredStandsWithoutAReturnAndIsNotChangedLater() throws IOException {
+  void unansweredCallIsRecordedWithoutReturnAndStaysUnchanged() throws IOException {
     target.hold();
     try (Recording recording = Recording.into(sink)) {
       Slots slots = slots(Workload.GET, recording);

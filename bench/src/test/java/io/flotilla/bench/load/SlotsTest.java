@@ -45,7 +45,7 @@ class SlotsTest {
   }
 
   @Test
-  void aClosedLoopKeepsAsManyUnderWayAsItWasTold() {
+  void closedLoopKeepsItsConcurrency() {
     target.hold();
     Slots slots = slots(Workload.PUT, 3, 0);
     slots.poke();
@@ -86,7 +86,7 @@ class SlotsTest {
   }
 
   @Test
-  void theLatencyOfALateStartCountsFromWhenItWasMeant() {
+  void latencyCountsFromTheIntendedStart() {
     target.hold();
     Slots slots = slots(Workload.PUT, 1, 1_000);
     slots.poke();
@@ -114,7 +114,7 @@ class SlotsTest {
   }
 
   @Test
-  void whatIsNeverAnsweredIsUnknown() {
+  void unansweredCallCountsAsUnknown() {
     target.hold();
     Slots slots = slots(Workload.PUT, 2, 0);
     slots.poke();

@@ -33,7 +33,7 @@ class UnaryCallsTest {
   private final UnaryCalls calls = new UnaryCalls(servers, List.of("a:1", "b:1"), 1_000);
 
   @Test
-  void whatWasPutIsReadAndScannedWhicheverServersTheyAre() {
+  void putGetAndScanWorkForBothProtocols() {
     for (Target target : List.of(new UnaryTarget(calls), new EtcdTarget(calls))) {
       servers.rows.clear();
       assertThat(target.get(KEY).join()).isEmpty();
@@ -45,7 +45,7 @@ class UnaryCallsTest {
   }
 
   @Test
-  void everyServerHasItsTurn() {
+  void callsGoRoundRobin() {
     Target target = new UnaryTarget(calls);
     for (int i = 0; i < 4; i++) {
       target.get(KEY).join();
@@ -92,7 +92,7 @@ class UnaryCallsTest {
         throws InvalidProtocolBufferException {
       switch (method) {
         case "flotilla.v1.Kv/Put", "etcdserverpb.KV/Put" -> {
-          PutRequest put = PutRequest.parseFrom(request); // Both kinds number the two alike.
+          PutRequest put = PutRequest.parseFrom(request); // Same field numbers in both protocols.
           rows.put(put.getKey().toStringUtf8(), put.getValue());
           return PutResponse.getDefaultInstance();
         }
@@ -133,7 +133,7 @@ class UnaryCallsTest {
 
     @Override
     public RpcStream open(String address, String method, RpcStream.Listener listener) {
-      throw new AssertionError("nobody streams");
+      throw new AssertionError("streams are not used");
     }
   }
 }

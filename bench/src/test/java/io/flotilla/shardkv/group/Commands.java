@@ -9,12 +9,12 @@ import java.util.EnumMap;
 import java.util.List;
 
 /**
- * Everything that is ever said about one move: what the controller's real messages become when the
- * group's real codec has read them, by number, and the move as it stands while they are said.
+ * All commands of one move, by number: the controller's real messages as decoded by the group's
+ * real codec.
  *
- * @param copying the move while its rows travel
- * @param ending the move after its decision; the same as {@code copying} before it
- * @param freeze what the source's leader proposes by itself; -1 if the shard is new
+ * @param copying the move during its copy
+ * @param ending the move after its decision; equal to {@code copying} before it
+ * @param freeze the command that the source's leader proposes itself; -1 if the shard is new
  */
 record Commands(Move copying, Move ending, EnumMap<Step, Integer> numbers, int freeze) {
   static Commands of(Interner<KvCommand> interner, Move move) {
@@ -43,7 +43,7 @@ record Commands(Move copying, Move ending, EnumMap<Step, Integer> numbers, int f
     return step == Step.BEGIN_IMPORT || step == Step.BEGIN_EXPORT;
   }
 
-  /** The move as it stands when {@code step} is said. */
+  /** The state of the move when {@code step} is sent. */
   Move saying(Step step) {
     return isOfTheCopy(step) ? copying : ending;
   }
@@ -52,7 +52,7 @@ record Commands(Move copying, Move ending, EnumMap<Step, Integer> numbers, int f
     return numbers.get(step);
   }
 
-  /** The move in one of its phases, as nobody has acknowledged anything yet. */
+  /** The move in the given phase, without acknowledgements. */
   static Move in(Move move, Move.Phase phase) {
     return new Move(
         move.id(),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** All of one group, with one shard, as a value; its rows must not be changed. */
+/** The whole state of a group with one shard, as a value. Its rows must not be changed. */
 record GroupImage(
     GroupId id, ShardState state, long expireBefore, TreeMap<MapRows.Place, Row> rows) {
   static final int SHARD = 0;

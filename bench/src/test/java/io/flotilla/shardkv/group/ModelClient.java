@@ -45,7 +45,7 @@ final class ModelClient {
     }
   }
 
-  /** Fail is a promise: only if every attempt that was sent was definitely refused. */
+  /** An operation fails only if every attempt that was sent was definitely refused. */
   private int conclusion(int operation) {
     for (int attempt = 0; attempt < config.attempts(); attempt++) {
       int fate = Field.attempt(attempt).of(operation);
@@ -114,7 +114,7 @@ final class ModelClient {
     next.to(over ? with(refused, place, Field.OVER, 1) : refused, "NO_EFFECT", op);
   }
 
-  /** Compares an answer with what is true, and lets the truth follow. */
+  /** Compares a result with the specification, and advances the specification. */
   private int[] effect(int[] world, int op, boolean executed, Answer answer) {
     int place = layout.operation(op);
     int operation = world[place];

@@ -4,19 +4,19 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * What a run of the model contains.
+ * The bounds of a model run.
  *
- * @param moves at most, one after the other
- * @param changes the operations of one session, in the order of their numbers
- * @param keys that they change in turn, at most 2
- * @param remembered changes a source remembers at most
- * @param attempts at most, an operation
- * @param blocks how often expireBefore rises; the session is of the last block that ends
+ * @param moves the maximum number of sequential moves
+ * @param changes the operations of one session, in sequence order
+ * @param keys the number of keys that they change in turn, at most 2
+ * @param remembered the maximum number of changes that a source tracks
+ * @param attempts the maximum number of attempts per operation
+ * @param blocks how often expireBefore rises; the session belongs to the last block to expire
  * @param isNew whether the shard starts without an owner
- * @param leaves whether one group may leave and come back once
- * @param givesUp whether the client may stop waiting and conclude at any time
- * @param mutant what is broken
- * @param healEvery which of the states are healed
+ * @param leaves whether one group may leave and rejoin once
+ * @param givesUp whether the client may stop waiting at any time
+ * @param mutant the broken rule
+ * @param healEvery one in this many states is checked for recovery
  */
 record ModelConfig(
     int moves,
@@ -152,12 +152,12 @@ record ModelConfig(
     return op % keys;
   }
 
-  /** Ids of moves that are used; a shard with an owner has got it by the first. */
+  /** The number of move ids. If the shard starts with an owner, the first move assigned it. */
   int moveIds() {
     return moves + (isNew ? 0 : 1);
   }
 
-  /** Id of the first move of which the order of events is searched. */
+  /** The id of the first move whose interleavings are searched. */
   int firstMove() {
     return isNew ? 1 : 2;
   }

@@ -37,10 +37,10 @@ final class ModelController {
   private record Asked(int image, CtrlCommand command) {}
 
   /**
-   * What the search asks of a controller again and again.
+   * Cached facts about a controller state.
    *
-   * @param moves all there ever were, by id
-   * @param hasLeft whether any group leaves or has left once
+   * @param moves all moves so far, by id
+   * @param hasLeft whether any group is leaving or has left
    */
   record View(
       ShardMap map,
@@ -75,7 +75,7 @@ final class ModelController {
     this.spanNanos = STEP_NANOS * Math.max(1, blocks);
   }
 
-  /** Two groups of one node each, and nobody who owns the shard. */
+  /** Two groups of one node each, and a shard without an owner. */
   int start(int blocks) {
     int now = images.number(new ControllerMachine("", 1).encode());
     for (int node = 1; node <= 2; node++) {
@@ -93,7 +93,7 @@ final class ModelController {
     return new CtrlCommand.NewGroup(gid, List.of(gid));
   }
 
-  /** The sessions of one more block are over. */
+  /** Expires the sessions of one more block. */
   int raise(int image) {
     return apply(image, new CtrlCommand.AdvanceTime(STEP_NANOS, spanNanos));
   }

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * What becomes an entry of the controller's log: what its planner wants, what groups have said, and
- * what operators do at any time. The real rules say what comes of it.
+ * The possible entries of the controller's log: from its planner, from groups' reports, and from
+ * operators at any time. The real rules apply them.
  */
 final class ModelDecisions {
   private static final int COPY_CODE = 1;
@@ -72,7 +72,7 @@ final class ModelDecisions {
     }
   }
 
-  /** What the planner wants to begin. */
+  /** Starts the moves that the planner proposes. */
   int[] start(int[] world) {
     ModelController.View view = view(world);
     List<Route> live = new ArrayList<>();
@@ -107,7 +107,7 @@ final class ModelDecisions {
     return apply(before, new CtrlCommand.CommitMoves(List.of(ready)));
   }
 
-  /** An operator's word; the first owner of a shard can only be given up by the driver. */
+  /** An operator's abort. Only the driver can abort the assignment of a first owner. */
   int[] abort(int[] world, Move move) {
     boolean afterCommit =
         config.mutant() == Mutant.ABORT_AFTER_COMMIT && move.phase() == Move.Phase.COMMITTED;
@@ -159,7 +159,7 @@ final class ModelDecisions {
     return bornAgain(apply(world, join), gid);
   }
 
-  /** The group's replicas are those of its present life, and empty. */
+  /** Replaces the group by an empty one of its current incarnation. */
   private int[] bornAgain(int[] world, int gid) {
     long life = view(world).map().groups().get(gid).incarnation();
     return with(world, gid - 1, groups.images.number(GroupImage.empty(new GroupId(gid, life))));

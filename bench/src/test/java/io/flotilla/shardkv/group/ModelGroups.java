@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Groups and commands by number. What a command makes of a group depends on nothing else, so the
- * rules run once for each pair and the search over whole clusters only looks it up.
+ * Groups and commands by number. The result of a command depends only on the group's state, so the
+ * rules run once per pair and the search looks the result up.
  */
 final class ModelGroups {
   final Interner<GroupImage> images = new Interner<>();
@@ -34,15 +34,15 @@ final class ModelGroups {
   }
 
   /**
-   * What applying came to.
+   * The result of applying a command.
    *
-   * @param after number of the image
-   * @param executed whether an operation was evaluated, not just remembered
-   * @param status what the group answers to a control command
+   * @param after the number of the new image
+   * @param executed whether an operation was evaluated rather than answered from its session
+   * @param status the group's response to a control command
    */
   record Applied(int after, KvResult result, boolean executed, ShardStatus status) {}
 
-  /** What the search asks of an image again and again. */
+  /** Cached facts about an image. */
   record Facts(
       Phase phase,
       long move,

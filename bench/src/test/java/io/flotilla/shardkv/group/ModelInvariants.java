@@ -6,7 +6,7 @@ import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardkv.group.World.Field;
 import java.util.Optional;
 
-/** What holds in every state, and that every state can still be brought to rest. */
+/** Checks the invariants of every state, and that every state can still settle. */
 final class ModelInvariants {
   private static final int PIECES_MAX = 16;
 
@@ -72,7 +72,7 @@ final class ModelInvariants {
     rest(healed);
   }
 
-  /** The same without an abort: a copy that nothing disturbs any more comes through. */
+  /** Likewise without an abort: an undisturbed copy must finish. */
   int[] through(int[] world, Move move) {
     int[] now = moves.tell(world, move, Step.BEGIN_IMPORT);
     if (!move.isFirstOwnership()) {
@@ -84,7 +84,7 @@ final class ModelInvariants {
         }
       }
     }
-    Violation.unless(isReady(now, move), "I9: a copy that nothing disturbs does not come through");
+    Violation.unless(isReady(now, move), "I9: an undisturbed copy does not finish");
     now = finish(decisions.commit(now, move), move.id());
     rest(now);
     return now;
@@ -100,7 +100,7 @@ final class ModelInvariants {
     return target.phase() == Phase.READY && target.move() == move.id();
   }
 
-  /** Says what the real planner wants said until the move is over. */
+  /** Sends the real planner's commands until the move is over. */
   private int[] finish(int[] world, long id) {
     int[] now = world;
     Move move = moves.view(now).move(id);
@@ -118,7 +118,7 @@ final class ModelInvariants {
     for (int group = 1; group <= 2; group++) {
       ModelGroups.Facts facts = groups.facts(world[group - 1]);
       if (group != owner) {
-        Violation.unless(facts.isClean(), "I9, I10: something stays where nothing is owned");
+        Violation.unless(facts.isClean(), "I9, I10: a group keeps data of a shard it does not own");
         continue;
       }
       Violation.unless(
@@ -130,7 +130,7 @@ final class ModelInvariants {
           Violation.unless(
               result instanceof KvResult.Answered
                   || result.equals(new KvResult.Refused(KvResult.Reason.SESSION_EXPIRED)),
-              "an open call that nobody can answer");
+              "an open call that no group can answer");
         }
       }
     }

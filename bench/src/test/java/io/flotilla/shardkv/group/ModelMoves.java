@@ -16,10 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is said between the controller and the groups, and among groups. A command exists from the
- * moment the real planner first wants it said, for ever; pieces are cut from everything the source
- * has been since its move began. What a group answers is read by the controller's real rules, at
- * any later time.
+ * The messages between controller and groups, and among groups. Once the real planner has issued a
+ * command, it stays deliverable for ever. Pieces are cut from every state of the source since its
+ * move began. The controller's real rules read a group's response at any later time.
  */
 final class ModelMoves {
   private final ModelConfig config;
@@ -35,7 +34,7 @@ final class ModelMoves {
     this.controller = controller;
   }
 
-  /** Takes the states that follow. */
+  /** Receives successor states. */
   interface Next {
     void to(int[] world, String step, long who);
   }
@@ -57,7 +56,7 @@ final class ModelMoves {
     }
   }
 
-  /** Once said, a command may arrive at any time, any number of times. */
+  /** Once sent, a command may arrive at any time, any number of times. */
   private void arrivals(int[] world, Move move, Next next) {
     Commands all = commands(move);
     boolean isImporting = Field.IMPORTING.of(world[layout.heard(move.id())]) == 1;
@@ -87,8 +86,8 @@ final class ModelMoves {
   }
 
   /**
-   * The pieces that any leader of the source has cut, or will yet cut from what it has once been,
-   * and that the target may take: all others have no effect.
+   * The pieces, cut from any past state of the source, that the target may accept. All others have
+   * no effect.
    */
   Set<Integer> pieces(int[] world, Move move) {
     ModelGroups.Facts target = groups.facts(world[move.to() - 1]);
@@ -131,7 +130,7 @@ final class ModelMoves {
     return changed(world, place, groups.apply(world[place], piece).after());
   }
 
-  /** A group is told, and its answer may be heard from then on. */
+  /** Delivers a command to a group; its response may arrive at any later time. */
   int[] tell(int[] world, Move move, Step step) {
     Commands all = commands(view(world).move(move.id()));
     int place = place(move, step);
@@ -150,7 +149,7 @@ final class ModelMoves {
           case NOTHING, EXPORTING, HOPELESS -> Field.STATUS;
         };
     int place = layout.heard(id);
-    // That nothing helps but an abort changes nothing here: an abort is always possible.
+    // A request for an abort changes nothing here, because an abort is always possible.
     return field == Field.STATUS || field.of(world[place]) == 1
         ? world
         : with(world, place, field, 1);
@@ -184,7 +183,7 @@ final class ModelMoves {
     return after;
   }
 
-  /** A target that has come through a move, or out of it, takes no piece of it ever again. */
+  /** A target that has finished or dropped a move never accepts its pieces again. */
   private int[] settled(int[] world, int place) {
     for (Move move : view(world).moves()) {
       if (move.to() - 1 == place && isPast(world, move)) {

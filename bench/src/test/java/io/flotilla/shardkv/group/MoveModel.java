@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Every state that two groups, a controller, a network that keeps all messages for ever and a
- * client can come to, searched in breadth. States are told apart by 64-bit fingerprints.
+ * A breadth-first search of all states of two groups, a controller, a client and a network that
+ * keeps all messages for ever. States are identified by 64-bit fingerprints.
  */
 final class MoveModel {
   private static final int STATES_MAX = 20_000_000;
@@ -44,15 +44,15 @@ final class MoveModel {
   }
 
   /**
-   * What a search found.
+   * The result of a search.
    *
-   * @param wasThorough whether some state had all moves committed and all operations executed, and
-   *     some other all moves aborted: what was never reached was never checked
+   * @param wasThorough whether it reached a state with all moves committed and all operations
+   *     executed, and one with all moves aborted
    */
   record Found(
       int states, long transitions, int depth, boolean wasThorough, Optional<String> violation) {}
 
-  /** A state and how it was come to; the way is kept only while something is broken. */
+  /** A state and the path to it. The path is kept only for mutants. */
   private record Node(int[] world, Optional<Step> step) {}
 
   private record Step(Optional<Step> before, String what) {}

@@ -9,10 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The real rules of moves and sessions, of groups and of the controller, in every order in which
- * things can happen.
- */
+/** Checks the real move and session rules of groups and controller in every interleaving. */
 class MoveModelTest {
   /** Moves of the largest run; one more takes several times as long. */
   private static final int MOVES = Integer.getInteger("flotilla.modelMoves", 2);

@@ -22,15 +22,15 @@ enum Mutant {
   OWNERSHIP_AT_ARRIVAL,
   /** Pieces are taken in any order, and nothing is counted. */
   PIECES_IN_ANY_ORDER,
-  /** Deletions of rows that are over stay behind. */
+  /** Deletions of rows that are already copied are not sent. */
   DELETES_STAY,
-  /** Changes of rows that are over stay behind. */
+  /** Changes of rows that are already copied are not sent. */
   CHANGES_STAY,
   /** Session rows are sent while the shard is still served. */
   SESSIONS_BEFORE_FREEZE,
-  /** A leader that knows less than the destination goes on with rows as it knows them. */
+  /** A leader whose state is older than the destination's continues the copy from that state. */
   SCAN_FROM_THE_PAST,
-  /** The source forgets changes that are not over yet. */
+  /** The source forgets changes that are not copied yet. */
   TRIMS_TOO_MUCH,
   /** The shard is frozen although a change was not remembered. */
   FREEZE_WHEN_STUCK,
@@ -40,7 +40,7 @@ enum Mutant {
   FIRST_INCOMPLETE_GOES_BACK,
   /** A session below the watermark counts as new. */
   OLD_SESSION_ACCEPTED,
-  /** Session rows vanish when nobody asks for them. */
+  /** Idle session rows are evicted. */
   IDLE_EVICTION,
   /** Sessions expire at a frozen source. */
   EXPIRY_WHILE_FROZEN,
@@ -62,9 +62,9 @@ enum Mutant {
   ABORT_RAISES_NO_FENCE,
   /** A repeated BEGIN_IMPORT starts anew. */
   BEGIN_IMPORT_RESETS,
-  /** Commands count for any life of a group. */
+  /** Commands apply to any incarnation of a group. */
   COMMANDS_WITHOUT_INCARNATION,
-  /** The controller lets a target leave in the midst of a copy and takes READY from any life. */
+  /** The controller lets a target leave during a copy and accepts READY from any incarnation. */
   READY_WITHOUT_INCARNATION,
   /** The controller commits before the target has said that it is ready. */
   COMMIT_WITHOUT_READY,

@@ -22,7 +22,10 @@ final class MutatedRules {
     this.sizes = sizes;
   }
 
-  /** What applying came to. {@code executed}: an operation was evaluated, not just remembered. */
+  /**
+   * The result of a command. {@code executed}: an operation was evaluated, not answered from its
+   * session.
+   */
   record Applied(GroupImage after, KvResult result, boolean executed) {}
 
   Applied apply(GroupImage image, KvCommand command) {
@@ -84,7 +87,7 @@ final class MutatedRules {
     return forgetful(image, operation, real(image, operation));
   }
 
-  /** What is wrong with the record of an operation that was applied by the rules. */
+  /** Corrupts the session record of a correctly applied operation, as the mutant requires. */
   private Applied forgetful(GroupImage image, Mutate operation, Applied applied) {
     OpId id = operation.id();
     SessionRow before = image.session(id.session());
@@ -288,7 +291,9 @@ final class MutatedRules {
     };
   }
 
-  /** A restart that loses something, or a rule that acts by itself; the same image if it can't. */
+  /**
+   * Applies a mutant that needs no command, such as a lossy restart; otherwise returns the image.
+   */
   GroupImage byItself(GroupImage image) {
     Phase phase = image.phase();
     Tally tally = image.state().tally();

@@ -3,7 +3,7 @@ package io.flotilla.shardkv.group;
 import io.flotilla.raft.GroupId;
 import java.util.List;
 
-/** Commands addressed to another life of their group. */
+/** Commands addressed to another incarnation of their group. */
 final class Restamped {
   private Restamped() {}
 

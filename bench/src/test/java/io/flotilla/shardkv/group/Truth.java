@@ -25,7 +25,7 @@ record Truth(List<Key> keys, long changes) {
     static final Key ABSENT = new Key(Optional.empty(), 0);
   }
 
-  /** Afterwards, and what the client should be told. */
+  /** The next state and the expected response. */
   record Told(Truth after, Answer answer) {}
 
   Told apply(int key, Change change) {

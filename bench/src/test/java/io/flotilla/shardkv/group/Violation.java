@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.group;
 
-/** Something that must never be has come to be. */
+/** A violated invariant. */
 final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.group;
 
 /**
- * Where things stand in the numbers that are one state of a cluster: two groups by the number of
- * their image, the controller by the number of its image, what is true of the key, what the
- * controller may hear of each move, what pieces were cut from, and the client's operations.
+ * The layout of the int array that encodes one cluster state: the image numbers of two groups and
+ * the controller, the specification's state, each move's pending reports and source images, and the
+ * client's operations.
  */
 final class World {
   static final int CONTROLLER = 2;
@@ -17,7 +17,7 @@ final class World {
   static final int FAILED = 2;
   static final int UNKNOWN = 3;
 
-  /** What became of an attempt; above, it is on its way with firstIncomplete so much higher. */
+  /** The state of an attempt. {@code SENT + n} is in flight with firstIncomplete raised by n. */
   static final int UNSENT = 0;
 
   static final int REFUSED = 1;
@@ -37,7 +37,7 @@ final class World {
     return MOVES + 2 * moves + operations;
   }
 
-  /** What groups have said of the move with an id. */
+  /** The position of the groups' reports about a move. */
   int heard(long id) {
     return MOVES + (int) id - 1;
   }
@@ -53,15 +53,15 @@ final class World {
 
   /** Some bits of a number. */
   enum Field {
-    /** The target has begun to take the shard in. */
+    /** The target has begun the import. */
     IMPORTING(0, 1),
-    /** The target, in the life the move is meant for, holds everything. */
+    /** The move's target incarnation holds the whole shard. */
     READY(1, 1),
     TARGET_ACK(2, 1),
     SOURCE_ACK(3, 1),
     STATUS(0, 2),
     EXECUTED(2, 1),
-    /** Was answered "expired" or "stale", which must be the last word. */
+    /** Was answered "expired" or "stale", which must be final. */
     OVER(3, 1),
     FIRST_ATTEMPT(4, 4),
     SECOND_ATTEMPT(8, 4);

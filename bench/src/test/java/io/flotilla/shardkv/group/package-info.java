@@ -1,6 +1,6 @@
 /**
- * The exhaustive model of moves: the real rules of groups and of the controller, side by side. It
- * stands here because this is the one room that sees both, and in the groups' package because the
- * rules it breaks on purpose are no business of anybody else.
+ * The exhaustive model of moves, which runs the real rules of groups and controller together. It is
+ * in bench because that module sees both, and in the rules' package because it mutates their
+ * internals.
  */
 package io.flotilla.shardkv.group;

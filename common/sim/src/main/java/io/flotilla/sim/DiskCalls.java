@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** What the calls of a node to its disk cost, and which of them fail or are its last. */
+/** Decides how long a node's disk calls take, and which of them fail or crash the node. */
 final class DiskCalls {
   private final Simulation simulation;
   private final SimNode node;
@@ -50,7 +50,7 @@ final class DiskCalls {
     return crashAtMutation != Long.MAX_VALUE;
   }
 
-  /** A dead process calls nothing any more. */
+  /** Throws if the process is dead. */
   void alive() {
     if (!node.isAlive()) {
       throw new SimCrash(node.name());
@@ -75,7 +75,7 @@ final class DiskCalls {
     return kind != IoKind.READ && ++mutations == crashAtMutation;
   }
 
-  /** Ends the node's life and the running task. */
+  /** Kills the node and unwinds the running task. */
   void die() {
     crashAtMutation = Long.MAX_VALUE;
     node.crash(crashLosesPower);
@@ -91,7 +91,8 @@ final class DiskCalls {
       simulation.meter().count("flotilla_sim_slow_io_total", 1);
       stuck = random.nextLong(io.slowNanosMax());
     }
-    // Not stuck for longer on a slow disk: one call would outlast the faults by many elections.
+    // The slow factor does not apply to a stall; one call would otherwise outlast the faults by
+    // many elections.
     simulation.charge(nanos * slowFactor + stuck);
   }
 
@@ -99,7 +100,7 @@ final class DiskCalls {
     simulation.note(node, kind.label, digest);
   }
 
-  /** Whether this call fails, because it was asked for or by chance. */
+  /** Whether this call fails, by request or at random. */
   boolean isFailing(IoKind kind) {
     int left = failAfter.getOrDefault(kind, 0);
     if (left > 0) {

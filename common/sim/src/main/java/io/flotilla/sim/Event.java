@@ -1,6 +1,6 @@
 package io.flotilla.sim;
 
-/** Something that happens at one instant of virtual time, to one life of a node or to the world. */
+/** An action at one instant of virtual time. It belongs to one process run, or to no node. */
 class Event {
   final long timeNanos;
   final long sequence;
@@ -18,7 +18,7 @@ class Event {
     this.action = action;
   }
 
-  /** Whether it is no longer to happen. */
+  /** Whether the event is cancelled. */
   boolean isOff() {
     return !life.isAlive();
   }
@@ -27,7 +27,7 @@ class Event {
     action.run();
   }
 
-  /** Equal instants are told apart by the order of scheduling, so that a run has one order only. */
+  /** Orders by time, then by scheduling order, so that a run is deterministic. */
   boolean isBefore(Event other) {
     return timeNanos < other.timeNanos
         || (timeNanos == other.timeNanos && sequence < other.sequence);

@@ -3,7 +3,7 @@ package io.flotilla.sim;
 import io.flotilla.base.check.Check;
 import java.util.Arrays;
 
-/** The future, as a binary heap ordered by time, then by order of scheduling. */
+/** The pending events, as a binary heap ordered by time, then by scheduling order. */
 final class EventQueue {
   private static final int INITIAL = 1024;
 
@@ -19,7 +19,7 @@ final class EventQueue {
   }
 
   Event peek() {
-    Check.that(size > 0, "the future is empty");
+    Check.that(size > 0, "no event is pending");
     return heap[0];
   }
 

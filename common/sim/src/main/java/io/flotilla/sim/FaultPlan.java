@@ -4,12 +4,12 @@ import io.flotilla.base.check.Check;
 import java.util.random.RandomGenerator;
 
 /**
- * How often things go wrong by themselves; crashes and partitions are asked for one by one.
+ * The rates of background faults. Crashes and partitions are injected explicitly instead.
  *
- * @param net what the network does to frames and questions
- * @param io what the disks do to calls
+ * @param net faults of frames and requests
+ * @param io faults of disk calls
  * @param hopNanosMax the longest a task waits for a free loop
- * @param clockPpmMax how fast or slow a node's clock may run, in parts per million
+ * @param clockPpmMax the maximum clock drift, in parts per million
  */
 public record FaultPlan(Net net, Io io, int hopNanosMax, long clockPpmMax) {
   /** Refuses a plan in which nothing ever takes time. */

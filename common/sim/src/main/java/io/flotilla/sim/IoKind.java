@@ -1,6 +1,6 @@
 package io.flotilla.sim;
 
-/** Kinds of disk calls that can be made to fail or to be the last one of a life. */
+/** Kinds of disk calls at which an error or a crash can be injected. */
 public enum IoKind {
   /** Reading a range, or mapping a file. */
   READ("disk read"),

@@ -8,8 +8,8 @@ import java.util.Set;
 /**
  * One run of a process, from its start to its death.
  *
- * <p>Everything a process sets in motion carries its life; what belongs to a life that ended never
- * runs, so nothing leaks from before a crash to after it.
+ * <p>Every task, timer and connection belongs to a run. Those of a run that has ended never
+ * execute, so nothing leaks across a crash.
  */
 final class Life {
   final String name;
@@ -18,9 +18,9 @@ final class Life {
   private long diedAtNanos = Long.MAX_VALUE;
   private boolean silent;
 
-  /** A link of this life to another one, told when the other side goes away. */
+  /** A connection to another process; it is notified when that process dies. */
   interface Connection {
-    /** {@code dead} ended; {@code silently} if no packet told of it. */
+    /** {@code dead} has ended; {@code silently} if no reset packet was sent. */
     void ended(Life dead, boolean silently);
 
     /** The pair of nodes may no longer be able to talk; check after a keepalive. */

@@ -3,13 +3,13 @@ package io.flotilla.sim;
 import java.util.random.RandomGenerator;
 
 /**
- * How long things take on the network, in nanoseconds.
+ * Network delays, in nanoseconds.
  *
- * @param delayMin the shortest way from one node to another
- * @param delayMax the longest without a fault
+ * @param delayMin the minimum one-way delay
+ * @param delayMax the maximum without a fault
  * @param perKilobyte added for every 1,024 bytes
- * @param keepaliveMax the longest until a silent peer is given up
- * @param reconnectMax the longest pause before a refused connection is tried again
+ * @param keepaliveMax the longest time to detect a silent peer
+ * @param reconnectMax the longest backoff after a refused connection
  */
 public record NetworkTiming(
     long delayMin, long delayMax, long perKilobyte, long keepaliveMax, long reconnectMax) {

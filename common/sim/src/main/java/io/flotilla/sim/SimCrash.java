@@ -1,10 +1,10 @@
 package io.flotilla.sim;
 
 /**
- * Unwinds the task of a node that died in the middle of it.
+ * Unwinds the running task of a node that has died.
  *
- * <p>Not an exception, so that code which handles errors of operation does not catch it. Whoever
- * does catch it is met by it again at its next disk call.
+ * <p>It is an Error, so that handlers of operational failures do not catch it. If code does catch
+ * it, the next disk call throws it again.
  */
 public final class SimCrash extends Error {
   private static final long serialVersionUID = 1;

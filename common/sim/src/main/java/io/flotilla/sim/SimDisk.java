@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The disk of one node: everything in memory, every loss and every fault on demand.
+ * The in-memory disk of one node, with injectable faults.
  *
- * <p>Calls charge their time to the running task; outside of tasks they are free. A process that is
- * killed leaves what it wrote in the page cache; a power loss keeps any subset of unsynced sectors
- * and names. Calls of a dead process throw {@link SimCrash}. One thread.
+ * <p>Calls charge their time to the running task; outside tasks they are free. A killed process
+ * leaves its writes in the page cache; a power loss keeps any subset of unsynced sectors and names.
+ * Calls of a dead process throw {@link SimCrash}. One thread.
  */
 public final class SimDisk implements Disk {
   private final Simulation simulation;
@@ -154,7 +154,7 @@ public final class SimDisk implements Disk {
     return () -> locks.remove(name, life);
   }
 
-  // --- what a test or a nemesis does to it ---
+  // --- fault injection and inspection ---
 
   /** How long its calls take from now on. */
   public void timing(DiskTiming changed) {
@@ -167,7 +167,7 @@ public final class SimDisk implements Disk {
     calls.slow(factor);
   }
 
-  /** Changes its size; below what is in use nothing more can be claimed. */
+  /** Sets the capacity. If it is below the used space, nothing more can be allocated. */
   public void capacity(long bytes) {
     simulation.note(node, "disk capacity", bytes);
     capacity = bytes;
@@ -195,13 +195,13 @@ public final class SimDisk implements Disk {
     calls.fail(kind, n);
   }
 
-  /** How many calls that change something there were, the sum over all lives. */
+  /** The number of mutating calls, across restarts. */
   public long mutations() {
     return calls.mutations();
   }
 
   /**
-   * Ends the node's life instead of the {@code n}-th change from now on, 1 being the next.
+   * Crashes the node at the {@code n}-th mutating call from now, 1 being the next.
    *
    * <p>If that is a write, any prefix of it may have reached the page cache.
    */
@@ -214,7 +214,7 @@ public final class SimDisk implements Disk {
     return calls.isCrashPending();
   }
 
-  /** Inverts one bit of a file, as rot does: also in what was synced. */
+  /** Flips one bit of a file, even in synced data. */
   public void flipBit(String path, long bit) {
     SimInode inode = names.find(path).orElseThrow();
     Check.that(bit >= 0 && bit < inode.size() * 8, "no such bit");
@@ -223,7 +223,7 @@ public final class SimDisk implements Disk {
     inode.flip(bit);
   }
 
-  /** Takes everything away, as if the disk was replaced; only while the node is dead. */
+  /** Deletes everything, as if the disk was replaced. The node must be dead. */
   public void wipe() {
     Check.that(!node.isAlive(), "a disk is replaced while the node is off");
     simulation.note(node, "disk wiped", 0);
@@ -310,11 +310,11 @@ public final class SimDisk implements Disk {
     return random;
   }
 
-  /** The process ended: locks are free again and, without power, so is the page cache. */
+  /** Releases the locks of the dead process. A power loss also drops the page cache. */
   void died(boolean powerLoss) {
     locks.clear();
     if (powerLoss) {
-      // All, nothing and half of it reach different code, so each gets its share.
+      // Keeping all, none or some of the unsynced data exercises different code.
       double keep = random.nextInt(4) * 0.5 - 0.25;
       names.losePower(random, keep);
       double torn = simulation.faults().io().tornSector();

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * A loop of one life of a simulated node.
+ * An event loop of a simulated process.
  *
- * <p>Disk time a task spends keeps this loop busy; later tasks wait. What a task hands to loops,
- * its own included, is seen when the task ends. While the process is paused nothing runs and timers
- * are late. After the death of its life a loop does nothing, for ever.
+ * <p>A task's disk time keeps the loop busy, so later tasks wait. Tasks that it submits, also to
+ * its own loop, become visible when it ends. While the process is paused nothing runs and timers
+ * are late. After the process dies the loop never runs again.
  */
 public final class SimEventLoop implements EventLoop {
   /** How long a starved loop runs before it waits for the processor again. */
@@ -28,10 +28,10 @@ public final class SimEventLoop implements EventLoop {
   private long busyUntilNanos;
   private long sliceEndNanos;
 
-  /** A task on its way to another loop (or back to this one) until the running task ends. */
+  /** A submitted task, held back until the submitting task ends. */
   record LeadershipTransfer(SimEventLoop target, Runnable task) {}
 
-  /** A task for later; {@code cancelled} is looked at again when its turn on the loop comes. */
+  /** A delayed task. {@code cancelled} is checked again just before it runs. */
   private final class Timer extends Event implements Timeout {
     private final Runnable task;
     private boolean cancelled;
@@ -104,7 +104,7 @@ public final class SimEventLoop implements EventLoop {
     return simulation.isRunning(this);
   }
 
-  /** Runs {@code task} within the event that brings it if the loop is free, else after the rest. */
+  /** Runs {@code task} in the current event if the loop is free; otherwise queues it. */
   void arrive(Runnable task) {
     long now = simulation.now();
     boolean free = queue.isEmpty() && busyUntilNanos <= now && !node.isPaused();
@@ -158,7 +158,7 @@ public final class SimEventLoop implements EventLoop {
       task.run();
       chargedNanos = simulation.leave();
     } catch (SimCrash crash) {
-      // The node died at a disk call: its life is over, and what it staged is dropped below.
+      // The node died at a disk call. Its staged tasks are dropped below.
       simulation.leave();
     } catch (RuntimeException | Error thrown) {
       simulation.leave();

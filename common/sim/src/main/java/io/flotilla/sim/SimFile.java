@@ -5,7 +5,7 @@ import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** An open file of one life of a node. */
+/** An open file of a simulated process. */
 final class SimFile implements DiskFile {
   private final SimDisk disk;
   private final Life life;

@@ -11,10 +11,10 @@ import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
 /**
- * Contents of one file: what a reader sees, and what the platter may hold instead.
+ * The contents of one file, both as readers see them and as the disk may hold them.
  *
- * <p>Pages nobody wrote cost nothing. For every sector written since the last sync it keeps the
- * durable bytes and a few versions in between, all of which a power loss may bring back.
+ * <p>Unwritten pages need no memory. For each sector written since the last sync it keeps the
+ * durable bytes and a few later versions; a power loss may restore any of them.
  */
 final class SimInode {
   static final int SECTOR = 512;
@@ -35,11 +35,11 @@ final class SimInode {
   private long cutTo = NOT_CUT;
   private final SortedMap<Long, Unsynced> unsynced = new TreeMap<>();
 
-  /** What may come back for one sector: the durable bytes first, then what overwrote them. */
+  /** The versions that a sector may revert to: the durable one first, then later writes. */
   private static final class Unsynced {
     final List<byte[]> versions = new ArrayList<>(1);
 
-    /** Versions from this one on are later than the last cut of the file. */
+    /** The first version written after the file's last truncation. */
     int sinceCut;
 
     /** Set when a sync failed: the kernel thinks it clean, so later syncs skip it. */
@@ -113,10 +113,10 @@ final class SimInode {
   }
 
   /**
-   * Turns contents into what the disk holds after the power went away.
+   * Replaces the contents by those that survive a power loss.
    *
-   * @param keep probability that an unsynced sector made it
-   * @param torn probability that a sector which did not make it is a mixture of old and new
+   * @param keep probability that an unsynced sector survives
+   * @param torn probability that a lost sector is a mixture of old and new
    */
   void losePower(RandomGenerator random, double keep, double torn) {
     boolean cutLost = cutTo != NOT_CUT && random.nextBoolean();

@@ -112,7 +112,9 @@ final class SimNames {
     unsynced.addAll(left);
   }
 
-  /** Keeps each unsynced change with probability {@code keep}; whatever lost its parent is gone. */
+  /**
+   * Keeps each unsynced change with probability {@code keep}, and drops names whose parent is lost.
+   */
   void losePower(RandomGenerator random, double keep) {
     for (Change change : unsynced) {
       if (random.nextDouble() < keep) {

@@ -12,12 +12,11 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * The network between all nodes: carries bytes late, twice, in another order or not at all.
+ * The network between all nodes. It delays, duplicates, reorders and loses messages.
  *
- * <p>Each seam object belongs to the life of the node in which it was made; its callbacks run on
- * that node's transport loop, so pauses and crashes hold for them too. Questions and streams behave
- * as TCP does: delays, breaks, refusals. Wire frames may also be lost, doubled and reordered. One
- * thread.
+ * <p>Each seam object belongs to the process run that created it. Its callbacks run on that node's
+ * transport loop, so pauses and crashes affect them too. Calls and streams behave like TCP: delays,
+ * resets, refusals. Wire frames may also be lost, duplicated and reordered. One thread.
  */
 public final class SimNetwork {
   private final Simulation simulation;
@@ -32,7 +31,7 @@ public final class SimNetwork {
     this.random = simulation.random("network");
   }
 
-  /** Where the process now alive on {@code node} asks its questions. */
+  /** The RPC client of the process now running on {@code node}. */
   public Rpc rpc(SimNode node) {
     return new SimRpc(this, node);
   }
@@ -53,7 +52,7 @@ public final class SimNetwork {
     return wire;
   }
 
-  /** How long things take from now on. */
+  /** Sets the network delays. */
   public void timing(NetworkTiming changed) {
     timing = changed;
   }
@@ -102,14 +101,14 @@ public final class SimNetwork {
         .forEach(wire -> wire.halfOpen(to));
   }
 
-  /** Joins {@code one} and {@code other} again, in both directions. */
+  /** Restores the link between {@code one} and {@code other} in both directions. */
   public void heal(SimNode one, SimNode other) {
     simulation.note(one, "healed", other.ordinal());
     links.heal(one.ordinal(), other.ordinal());
     links.heal(other.ordinal(), one.ordinal());
   }
 
-  /** Joins everything again. */
+  /** Restores all links. */
   public void heal() {
     simulation.note("network healed");
     links.healAll();
@@ -148,16 +147,17 @@ public final class SimNetwork {
     return timing.delayNanos(random, bytes);
   }
 
-  /** What the fault plan adds to it: mostly nothing. */
+  /** The extra delay from the fault plan; usually 0. */
   long longDelayNanos() {
     FaultPlan.Net net = simulation.faults().net();
     return happens(net.longDelay()) ? longDelay(net.longDelayNanosMax()) : 0;
   }
 
   /**
-   * What the fault plan adds to a frame of a stream, and so to all behind it.
+   * The extra delay of a stream's frame, which also holds up later frames.
    *
-   * <p>Rarer and shorter than for single messages: retransmission gets through or the link breaks.
+   * <p>It is rarer and shorter than for single messages, because retransmission succeeds or the
+   * link breaks.
    */
   long stallNanos() {
     FaultPlan.Net net = simulation.faults().net();

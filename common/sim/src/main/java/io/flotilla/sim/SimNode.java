@@ -5,10 +5,10 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.random.RandomGenerator.SplittableGenerator;
 
 /**
- * A machine with one process on it: a server or a client.
+ * A machine with one process: a server or a client.
  *
- * <p>Its disk and its clock outlive the process. Loops, calls and wires belong to the life in which
- * they were made; after a crash make new ones. One thread.
+ * <p>Its disk and clock outlive the process. Loops, calls and wires belong to one run of the
+ * process, so create new ones after a crash. One thread.
  */
 public final class SimNode {
   private final Simulation simulation;
@@ -60,10 +60,7 @@ public final class SimNode {
     return lives;
   }
 
-  /**
-   * How many tasks its loops have run, in all its lives: while this stays the same, so does
-   * everything in its process.
-   */
+  /** The number of tasks run, across restarts. The process's state changes only when this does. */
   public long tasks() {
     return tasks;
   }
@@ -90,9 +87,9 @@ public final class SimNode {
   }
 
   /**
-   * Ends the process at once, in the middle of whatever it does.
+   * Kills the process immediately.
    *
-   * @param powerLoss whether the page cache is lost too: of what was not synced, any part survives
+   * @param powerLoss whether the page cache is lost too; any part of the unsynced data may survive
    */
   public void crash(boolean powerLoss) {
     if (!isAlive()) {

@@ -6,7 +6,7 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 
-/** One question on its way there and back: delivered at most once, answered exactly once. */
+/** One unary call: delivered at most once, completed exactly once. */
 final class SimQuestion {
   private final SimNetwork network;
   private final Simulation simulation;
@@ -20,7 +20,7 @@ final class SimQuestion {
   private final long deadlineNanos;
   private boolean settled;
 
-  /** What the server's handler completes; tells the asker if the server dies before that. */
+  /** The reply that the server's handler completes. It fails the call if the server dies first. */
   private final class Answering implements RpcReply, Life.Connection {
     private final SimNode server;
     private final Life serverLife;
@@ -38,7 +38,7 @@ final class SimQuestion {
 
     @Override
     public void fail(RpcFailure failure) {
-      // A server that says UNSENT speaks of its own onward call: for the asker it did nothing.
+      // UNSENT from a server refers to its own onward call. For the caller it means "not executed".
       RpcFailure seen =
           failure.code() == RpcFailure.Code.UNSENT
               ? new RpcFailure(RpcFailure.Code.UNAVAILABLE, failure.message())
@@ -46,7 +46,7 @@ final class SimQuestion {
       complete(ByteString.EMPTY, () -> reply.fail(seen));
     }
 
-    /** The server counts the time too, and hears of nothing else. */
+    /** The server learns of a cancellation only from its own timeout. */
     @Override
     public void onCancelled(Runnable action) {
       simulation.schedule(
@@ -117,7 +117,7 @@ final class SimQuestion {
 
   private void arrived() {
     if (settled && simulation.now() > deadlineNanos && network.random().nextBoolean()) {
-      // The asker gave up meanwhile and its cancellation overtook the question, or it did not.
+      // The caller has timed out, and its cancellation overtook the request.
       return;
     }
     if (network.serverAt(address).isEmpty()) {
@@ -136,7 +136,7 @@ final class SimQuestion {
     } else {
       Answering answering = new Answering(server.node(), server.life());
       server.life().keep(answering);
-      // The timeout travels as a span, so a question that was held up looks fresh on arrival.
+      // The timeout is sent as a duration, so a delayed request arrives with all of it left.
       Call call = new Call(method, request, timeoutNanos, asker.name());
       server.node().transport().arrive(() -> server.handler(method).get().handle(call, answering));
     }

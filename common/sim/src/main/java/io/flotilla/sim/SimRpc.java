@@ -5,7 +5,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 
-/** The asking side of one life of a node. */
+/** The RPC client of a simulated process. */
 final class SimRpc implements Rpc {
   private final SimNetwork network;
   private final SimNode node;

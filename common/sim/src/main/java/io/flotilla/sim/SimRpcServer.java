@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The listening side of one address, for one life of a node. */
+/** The RPC server of a simulated process at one address. */
 public final class SimRpcServer implements RpcServer {
   private final SimNode node;
   private final Life life;
@@ -32,7 +32,7 @@ public final class SimRpcServer implements RpcServer {
     streams.put(method, handler);
   }
 
-  /** Stops listening: questions are refused, streams already open break. */
+  /** Stops listening: new calls are refused, and open streams break. */
   public void close() {
     closed = true;
     for (Life.Connection connection : life.connections()) {
@@ -46,7 +46,7 @@ public final class SimRpcServer implements RpcServer {
     return !closed && life.isAlive();
   }
 
-  /** Whether nobody is there to refuse either. */
+  /** Whether the machine is off, so that it does not even refuse connections. */
   boolean isSilent() {
     return life.isSilent();
   }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 
-/** A stream between two lives: two ends, frames in order until the link breaks. */
+/** A stream between two processes. Frames arrive in order until the link breaks. */
 final class SimStream {
   private static final int WINDOW_BYTES = 256 << 10;
   private static final int FRAME_OVERHEAD_BYTES = 64;

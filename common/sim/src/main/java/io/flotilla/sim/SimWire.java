@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The wire of one life of a node.
+ * The wire of a simulated process.
  *
- * <p>Without faults it keeps the order of each pair, as the seam promises; a fault plan may lose,
- * double and reorder frames, which the protocols above have to survive anyway.
+ * <p>Without faults it keeps the frames of each pair in order, as the seam promises. A fault plan
+ * may lose, duplicate and reorder frames, which the protocols above must survive anyway.
  */
 final class SimWire implements Wire {
   private static final int FRAMES_MAX = 4096;
@@ -27,7 +27,7 @@ final class SimWire implements Wire {
     CLOSED,
     CONNECTING,
     OPEN,
-    /** The other end is gone, and nothing has told this one. */
+    /** The other end is gone, and this end has not noticed. */
     HALF_OPEN
   }
 
@@ -77,7 +77,7 @@ final class SimWire implements Wire {
       long late = network.longDelayNanos();
       long lag = network.wireAt(address).map(target -> target.node.lagNanos()).orElse(0L);
       long arrival = simulation.now() + lag + network.delayNanos(frame.size()) + late;
-      // A frame that is very late is overtaken: were it waited for, the whole pair would stand.
+      // Later frames overtake a very late one; otherwise it would stall the whole link.
       if (inOrder && late == 0) {
         arrival = Math.max(arrival, lastArrivalNanos);
         lastArrivalNanos = arrival;
@@ -116,7 +116,7 @@ final class SimWire implements Wire {
       }
     }
 
-    /** Gives the peer a keepalive to show itself; then the connection is down. */
+    /** Marks the connection down if the peer is still unreachable after a keepalive timeout. */
     private void suspect() {
       if (suspected || !life.isAlive()) {
         return;

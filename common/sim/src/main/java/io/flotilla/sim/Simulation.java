@@ -70,7 +70,7 @@ public final class Simulation {
     return steps;
   }
 
-  /** What happened. */
+  /** The trace of events. */
   public Trace trace() {
     return trace;
   }
@@ -153,7 +153,7 @@ public final class Simulation {
     trace.add(now(), world.name, world.ordinal, label, 0);
   }
 
-  /** Lets one event happen; false if nothing will ever happen again. */
+  /** Runs one event; false if none is pending. */
   public boolean step() {
     failure.ifPresent(
         failed -> {
@@ -205,7 +205,7 @@ public final class Simulation {
     schedule(timeNanos, world, label, digest, action);
   }
 
-  /** A small random time by which things happen later than they could. */
+  /** A small random scheduling delay. */
   long jitterNanos() {
     return 200L + scheduling.nextInt(faults.hopNanosMax());
   }
@@ -224,7 +224,7 @@ public final class Simulation {
     return charged;
   }
 
-  /** Keeps what the running task hands to a loop until that task has ended. */
+  /** Holds back a submitted task until the running task has ended. */
   void stage(SimEventLoop.LeadershipTransfer transfer) {
     if (staged.isEmpty()) {
       staged = new ArrayList<>(4);

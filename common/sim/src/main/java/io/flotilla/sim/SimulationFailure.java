@@ -26,7 +26,7 @@ public final class SimulationFailure extends AssertionError {
     this.where = node;
   }
 
-  /** The node whose task it was, or what else noticed it. */
+  /** The node whose task failed, or the source of the failed check. */
   public String where() {
     return where;
   }

@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What happened, as one number and as the last few lines.
+ * The events of a run, as a hash and as the last few lines.
  *
- * <p>The number is a rolling hash over time, node, kind and payload digest of every event: two runs
- * with equal hashes did the same. Lines are formatted only when somebody reads them.
+ * <p>The rolling hash covers time, node, kind and payload digest of every event, so equal hashes
+ * mean equal runs. Lines are formatted on demand.
  */
 public final class Trace {
   private static final int KEPT = 512;
@@ -26,9 +26,9 @@ public final class Trace {
   private Optional<Consumer<String>> sink = Optional.empty();
   private Optional<Listener> listener = Optional.empty();
 
-  /** Hears of events as they happen. */
+  /** Observes events as they happen. */
   public interface Listener {
-    /** {@code label} says what happened on {@code node}; {@code digest} is of what it was about. */
+    /** An event of kind {@code label} on {@code node}, with the {@code digest} of its payload. */
     void happened(String node, String label, long digest);
   }
 
@@ -44,12 +44,12 @@ public final class Trace {
     return count;
   }
 
-  /** Sends every line from now on to {@code lines} as well; slow, for people. */
+  /** Also sends every later line to {@code lines}. Slow; meant for debugging. */
   public void sink(Consumer<String> lines) {
     sink = Optional.of(lines);
   }
 
-  /** Lets {@code listener} hear everything from now on, for it to choose from. */
+  /** Reports every later event to the listener. */
   public void listen(Listener heard) {
     listener = Optional.of(heard);
   }
@@ -59,7 +59,7 @@ public final class Trace {
     return last(linesMax, node -> true);
   }
 
-  /** The last lines of the nodes whose names {@code concerned} wants; otherwise the same. */
+  /** Like {@link #last(int)}, but only for nodes whose names match {@code concerned}. */
   public List<String> last(int linesMax, Predicate<String> concerned) {
     ArrayDeque<String> last = new ArrayDeque<>();
     long oldest = Math.max(0, count - KEPT);

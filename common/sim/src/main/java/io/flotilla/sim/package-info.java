@@ -5,7 +5,7 @@
  * Simulation simulation = new Simulation(seed, FaultPlan.drawn(new SplittableRandom(seed)));
  * SimNode node = simulation.node("n1");
  * Disk disk = node.disk();                                       // outlives crashes
- * EventLoop loop = node.loop("main");                            // these belong to one life
+ * EventLoop loop = node.loop("main");                            // these end with a crash
  * Wire wire = simulation.network().wire(node, "n1:7001");
  * simulation.afterEveryEvent(() -> Check.that(leadersOfOneTerm() <= 1, "two leaders"));
  * simulation.runFor(1_000_000_000);

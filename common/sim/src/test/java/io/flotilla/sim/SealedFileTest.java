@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
 import org.junit.jupiter.api.Test;
 
-/** A small file is found as it was written, or not at all. */
+/** A sealed file reads back exactly as written, or not at all. */
 class SealedFileTest {
   private static final byte[] MESSAGE = "three nodes hold this group".getBytes();
 
@@ -14,7 +14,7 @@ class SealedFileTest {
   private final SealedFile file = new SealedFile(node.disk(), "", "members");
 
   @Test
-  void noFlippedBitIsBelieved() throws DiskException {
+  void everyFlippedBitIsDetected() throws DiskException {
     assertThat(file.read()).isEmpty();
     file.write(MESSAGE);
     for (long bit = 0; bit < node.disk().length("members") * 8; bit++) {

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** What a simulated disk loses, keeps and refuses. */
+/** Data loss, durability and errors of a simulated disk. */
 final class SimDiskTest {
   private static final int SEEDS = 60;
 
@@ -26,7 +26,7 @@ final class SimDiskTest {
   }
 
   @Test
-  void whatWasSyncedSurvivesAPowerLoss() throws DiskException {
+  void syncedDataSurvivesPowerLoss() throws DiskException {
     for (int seed = 0; seed < SEEDS; seed++) {
       SimNode node = node(seed);
       DiskFile file = node.disk().create("f");
@@ -41,7 +41,7 @@ final class SimDiskTest {
   }
 
   @Test
-  void ofWhatWasNotSyncedAnySectorMaySurvive() throws DiskException {
+  void anyUnsyncedSectorMaySurvive() throws DiskException {
     SortedSet<String> seen = new TreeSet<>();
     for (int seed = 0; seed < SEEDS; seed++) {
       SimNode node = node(seed);
@@ -156,7 +156,7 @@ final class SimDiskTest {
   }
 
   @Test
-  void aCutIsKeptOrLostAsAWhole() throws DiskException {
+  void truncationIsKeptOrLostAsAWhole() throws DiskException {
     SortedSet<Long> sizes = new TreeSet<>();
     for (int seed = 0; seed < SEEDS; seed++) {
       SimNode node = node(seed);
@@ -174,7 +174,7 @@ final class SimDiskTest {
   }
 
   @Test
-  void everyChangeCanBeTheLast() throws DiskException {
+  void crashCanBeInjectedAtEveryMutation() throws DiskException {
     SimNode whole = node(1);
     write(whole.disk(), "f", 1);
     long changes = whole.disk().mutations();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Time on simulated loops: disks cost it, pauses stretch it, clocks bend it. */
+/** How disk calls, pauses and clock drift affect time on simulated loops. */
 final class SimEventLoopTest {
   private static final long MILLI = 1_000_000;
   private static final DiskTiming SLOW = new DiskTiming(0, 0, 10 * MILLI, 10 * MILLI, 0);
@@ -19,7 +19,7 @@ final class SimEventLoopTest {
   private final SimEventLoop disk = node.loop("disk");
 
   @Test
-  void diskTimeDelaysWhatATaskHandsOver() throws DiskException {
+  void diskTimeDelaysSubmittedTasks() throws DiskException {
     node.disk().timing(SLOW);
     DiskFile file = node.disk().create("f");
     List<Long> times = new ArrayList<>();
@@ -88,7 +88,7 @@ final class SimEventLoopTest {
   }
 
   @Test
-  void aCrashAtADiskCallEndsTheTaskAndTheLife() throws DiskException {
+  void crashAtDiskCallEndsTheTaskAndTheProcess() throws DiskException {
     DiskFile file = node.disk().create("f");
     List<String> ran = new ArrayList<>();
     node.disk().crashBefore(1, true);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the simulated network does beyond carrying bytes. */
+/** Faults and flow control of the simulated network. */
 final class SimNetworkTest {
   private static final long SECOND = 1_000_000_000;
   private static final String METHOD = "flotilla.test.Echo/Ask";
@@ -23,7 +23,7 @@ final class SimNetworkTest {
   private final SimNode a = simulation.node("a");
   private final SimNode b = simulation.node("b");
 
-  /** Writes down what comes, by every kind of callback. */
+  /** Records callbacks of every kind. */
   private static final class Ear implements RpcReply, Wire.Listener, RpcStream.Listener {
     final List<String> heard = new ArrayList<>();
     final List<Runnable> untaken = new ArrayList<>();
@@ -123,7 +123,7 @@ final class SimNetworkTest {
   }
 
   @Test
-  void aCrashOfTheAskerSilencesItsReplies() {
+  void crashedCallerGetsNoReplies() {
     serveEcho();
     Ear ear = ask();
     a.crash(false);
@@ -133,7 +133,7 @@ final class SimNetworkTest {
   }
 
   @Test
-  void aFaultPlanLosesQuestionsAndAnswers() {
+  void faultPlanLosesRequestsAndResponses() {
     serveEcho();
     simulation.faults(new FaultPlan(new FaultPlan.Net(0.3, 0, 0, 0, 0), NO_IO, 2_000, 0));
     List<Ear> ears = new ArrayList<>();

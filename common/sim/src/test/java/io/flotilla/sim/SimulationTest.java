@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** One seed is one run; what breaks in it can be found again. */
+/** A seed determines its run, so failures are reproducible. */
 final class SimulationTest {
   private static final long SECOND = 1_000_000_000;
 
@@ -73,7 +73,7 @@ final class SimulationTest {
   }
 
   @Test
-  void nothingOfAnOldLifeRunsInANewOne() {
+  void tasksFromBeforeACrashNeverRun() {
     Simulation simulation = new Simulation(1);
     SimNode node = simulation.node("n");
     List<String> ran = new ArrayList<>();

@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What clients saw of a drill, from its history alone. Pure.
+ * The clients' view of a drill, computed from its history. Pure.
  *
- * @param seconds from the first call to the last answer of the load, the last reading left out
- * @param all the whole
+ * @param seconds the duration of the load, without the final reads
+ * @param all the cost of the whole load
  * @param reads acknowledged reads
- * @param moments the load cut into pieces of equal length
- * @param faults what was done, with what it cost
- * @param shards the longest wait of each shard, the longest first
+ * @param moments the load in intervals of equal length
+ * @param faults each fault with its cost
+ * @param shards the longest wait on each shard, in descending order
  */
 public record Analysis(
     double seconds,
@@ -34,29 +34,27 @@ public record Analysis(
   private static final double MOMENT_SECONDS_MIN = 0.25;
 
   /**
-   * A piece of the load.
+   * One interval of the load.
    *
-   * @param atSeconds since its beginning
-   * @param cost what was acknowledged in it
+   * @param atSeconds its start, relative to the load's
+   * @param cost of the operations that ended in it
    */
   public record Moment(double atSeconds, double seconds, Cost cost) {}
 
   /**
-   * Something that was done to the cluster.
+   * A fault or configuration change.
    *
-   * @param what in words
+   * @param what its description
    * @param atSeconds when it began
-   * @param seconds how long it lasted, 0 if that has no meaning
-   * @param cost of all operations that were open between its beginning and the next one's
+   * @param seconds its duration, or 0 if it has none
+   * @param cost of all operations pending between its start and the next fault's
    */
   public record FaultCost(String what, double atSeconds, double seconds, Cost cost) {}
 
-  /** How long an operation on a shard had to wait at most. */
+  /** The longest wait of an operation on a shard. */
   public record ShardWait(int shard, double unavailableMillis) {}
 
-  /**
-   * Takes in the history of one load, line by line and in any order, and works it out. One thread.
-   */
+  /** Collects the lines of one history in any order and computes the analysis. One thread. */
   public static final class Watch implements Consumer<HistoryLine> {
     private final long end;
     private final int shardCount;
@@ -87,7 +85,7 @@ public record Analysis(
       }
     }
 
-    /** What there was to see. */
+    /** The analysis of the lines so far. */
     public Analysis analysis() {
       operations.sort(Comparator.comparingLong(Sighting::call));
       faults.sort(Comparator.comparingLong(FaultLine::call));

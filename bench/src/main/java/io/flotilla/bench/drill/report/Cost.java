@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How some operations ended.
+ * The outcomes and latencies of a set of operations.
  *
- * @param acknowledged how many were
+ * @param acknowledged successful operations
  * @param errors operations that never took effect
  * @param unknown operations that may have taken effect
- * @param p50Millis latency of the acknowledged ones
- * @param p99Millis the same
- * @param unavailableMillis the longest one of them waited: so long did its shard give no answer
- * @param withoutWriteMillis the longest time without the acknowledgement of any write
+ * @param p50Millis median latency of successful operations
+ * @param p99Millis their p99 latency
+ * @param unavailableMillis their maximum latency, which is the longest time a shard was unavailable
+ * @param withoutWriteMillis the longest time without any acknowledged write
  */
 public record Cost(
     long acknowledged,

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Everything there is to say of one drill. Immutable.
+ * The result of one drill. Immutable.
  *
  * @param drill its name
- * @param seed what it did followed from this
- * @param clients how many ran
+ * @param seed the seed of its random choices
+ * @param clients the number of clients
  * @param judgement the verdict on linearizability
- * @param seen what clients saw
- * @param audit where acknowledged writes went
- * @param moves shards that were moved
+ * @param seen the clients' view
+ * @param audit lost and duplicated writes
+ * @param moves the shard moves
  * @param refusals why operations ended without an acknowledgement
- * @param problems what else did not hold, in words
+ * @param problems descriptions of other failed checks
  */
 public record DrillReport(
     String drill,
@@ -33,7 +33,7 @@ public record DrillReport(
     problems = List.copyOf(problems);
   }
 
-  /** Whether all of it held: linearizable, exactly once, nothing lost, every shard owned. */
+  /** Whether all checks passed: linearizable, exactly once, nothing lost, every shard owned. */
   public boolean held() {
     return judgement.kind() == Judgement.Kind.LINEARIZABLE
         && audit.lost() == 0

@@ -17,7 +17,7 @@ public final class ReportJson {
     this.report = report;
   }
 
-  /** Writes {@code report} to {@code sink}, which stays the caller's. */
+  /** Writes {@code report} to {@code sink}, which the caller closes. */
   public static void write(DrillReport report, Writer sink) throws IOException {
     try (JsonGenerator json = new JsonFactory().createGenerator(sink)) {
       json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -114,7 +114,7 @@ public final class ReportJson {
     json.writeEndArray();
   }
 
-  /** Microseconds are as exact as anybody needs. */
+  /** Rounds to three decimals. */
   private void number(String name, double value) throws IOException {
     json.writeNumberField(name, Math.round(value * 1_000) / 1_000.0);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A report for people: one page that needs nothing besides itself. One thread. */
+/** A report as one self-contained HTML page. One thread. */
 public final class ReportPage {
   private static final int ROWS_MAX = 1_000;
   private static final int SHARDS_MAX = 12;
@@ -26,7 +26,7 @@ public final class ReportPage {
     this.page = new Page("drill " + report.drill() + ": " + report.verdict());
   }
 
-  /** Writes the page of {@code report} to {@code sink}, which stays the caller's. */
+  /** Writes the page of {@code report} to {@code sink}, which the caller closes. */
   public static void write(DrillReport report, Writer sink) throws IOException {
     ReportPage made = new ReportPage(report);
     made.head();
@@ -50,7 +50,7 @@ public final class ReportPage {
         List.of(
             new Tile("acknowledged", count(all.acknowledged()), "operations"),
             new Tile(
-                "throughput", count(Math.round(all.acknowledged() / seen.seconds())), "a second"),
+                "throughput", count(Math.round(all.acknowledged() / seen.seconds())), "per second"),
             alarm("lost", report.audit().lost(), "acknowledged writes"),
             alarm("duplicated", report.audit().duplicated(), "appends"),
             new Tile("errors", count(all.errors()), "never took effect"),
@@ -62,7 +62,7 @@ public final class ReportPage {
                 "moves",
                 count(report.moves().size()),
                 report.moves().isEmpty()
-                    ? "every shard stayed"
+                    ? "no shard moved"
                     : "longest pause " + millis(longestPause()))));
   }
 
@@ -76,18 +76,18 @@ public final class ReportPage {
     page.figure(
         figure(
             "Throughput",
-            "acknowledged operations a second",
+            "acknowledged operations per second",
             Axis.over(highest(throughput), 4),
             throughput));
-    // One is the bottom: what is faster than a millisecond is fast.
+    // The axis starts at 1 ms; smaller latencies do not matter here.
     page.figure(
         figure(
             "Latency",
-            "p99 in ms, logarithmic; none where nothing was answered",
+            "p99 in ms, logarithmic; gaps where no operation succeeded",
             Axis.powers(1, highest(ReportPage::latency)),
             ReportPage::latency));
     if (!report.seen().faults().isEmpty()) {
-      page.legend("what was done to the cluster, by its number in the table below");
+      page.legend("faults and changes, numbered as in the table below");
     }
   }
 

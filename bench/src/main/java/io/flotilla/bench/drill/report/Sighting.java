@@ -5,9 +5,9 @@ import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
 
 /**
- * What is left of an operation when only its time and its end count: a history has millions.
+ * Only the times and status of an operation, because a history has millions.
  *
- * @param returned when the client heard; {@link #OPEN} if it never did
+ * @param returned when the response arrived; {@link #OPEN} if it never did
  */
 record Sighting(long call, long returned, OpStatus status, boolean isRead) {
   /** Later than any time of a history. */

@@ -14,19 +14,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Looks for every acknowledged write in what the last read of its key saw.
+ * Checks every acknowledged write against the last read of its key.
  *
- * <p>A second opinion beside the check of linearizability: it knows less, and what it says can be
- * counted by hand. Values must be unique within a key and appends stand in brackets, as {@code
- * RecordedLoad} writes them. Pure.
+ * <p>It is independent of the linearizability check and weaker, but easy to verify by hand. Values
+ * must be unique within a key and appends must be in brackets, as {@code RecordedLoad} writes them.
+ * Pure.
  *
- * @param lost acknowledged writes that nothing explains the absence of, and last values that nobody
- *     has written
- * @param duplicated appends that stand in a value more often than once, each time too many
+ * @param lost acknowledged writes missing without explanation, and final values that were never
+ *     written
+ * @param duplicated extra occurrences of appends
  * @param unread keys with acknowledged writes that were not read afterwards
  */
 public record WriteAudit(long lost, long duplicated, long unread) {
-  /** Takes in a history line by line, in any order, and audits its keys. One thread. */
+  /** Collects the lines of a history in any order and audits its keys. One thread. */
   public static final class Books implements Consumer<HistoryLine> {
     private final Map<String, Key> keys = new TreeMap<>();
 
@@ -39,7 +39,7 @@ public record WriteAudit(long lost, long duplicated, long unread) {
       }
     }
 
-    /** The audit of what was taken in. */
+    /** The audit of the lines so far. */
     public WriteAudit audit() {
       long lost = 0;
       long duplicated = 0;
@@ -58,7 +58,7 @@ public record WriteAudit(long lost, long duplicated, long unread) {
     }
   }
 
-  /** What happened to one key. */
+  /** The writes and the last read of one key. */
   private static final class Key {
     private final List<Operation> writes = new ArrayList<>();
     private Optional<String> init = Optional.empty();
@@ -107,7 +107,9 @@ public record WriteAudit(long lost, long duplicated, long unread) {
           .sum();
     }
 
-    /** Whether whatever could have left the last value was certainly overwritten later. */
+    /**
+     * Whether every write that could have produced the final value was certainly overwritten later.
+     */
     boolean isOverwriteLost() {
       Optional<String> value = lastValue();
       boolean isFirst = init.equals(value) && !hasWrites();

@@ -1,2 +1,2 @@
-/** What a drill has cost, worked out from the history of its clients, and how that is told. */
+/** Computes the cost of a drill from its history, and reports it as JSON and HTML. */
 package io.flotilla.bench.drill.report;

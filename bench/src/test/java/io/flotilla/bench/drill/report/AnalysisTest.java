@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A second of writes every 10 ms, but for 300 ms after a fault. */
+/** One second of writes every 10 ms, with a gap of 300 ms after a fault. */
 final class AnalysisTest {
   private static final long MILLI = 1_000_000;
 
@@ -39,7 +39,7 @@ final class AnalysisTest {
   }
 
   @Test
-  void whatAFaultCostIsSeenFromTheHistoryAlone() {
+  void faultCostIsComputedFromTheHistory() {
     Analysis seen = seen(1_000 * MILLI);
     assertThat(seen.all().acknowledged()).isEqualTo(72);
     assertThat(seen.reads()).isOne();
@@ -56,7 +56,7 @@ final class AnalysisTest {
   }
 
   @Test
-  void pageNeedsNothingBesidesItselfAndTrustsNobodysWords() throws IOException {
+  void pageIsSelfContainedAndEscapesText() throws IOException {
     StringWriter text = new StringWriter();
     ReportPage.write(report("<script>alert(1)</script>"), text);
     assertThat(text.toString())
@@ -64,7 +64,7 @@ final class AnalysisTest {
         .doesNotContain("<script", "http:", "https:", "NaN", "Infinity");
   }
 
-  /** Silence looked like answers within a millisecond. */
+  /** Otherwise an outage would look like responses within a millisecond. */
   @Test
   void latencyIsInterruptedWhereNothingWasAnswered() throws IOException {
     history.add(Operation.get("f", "k", 2_000 * MILLI).read(Optional.empty(), 2_001 * MILLI));
@@ -77,7 +77,7 @@ final class AnalysisTest {
   }
 
   @Test
-  void reportSaysItInTheAgreedWords() throws IOException {
+  void jsonReportHasTheDocumentedFields() throws IOException {
     DrillReport report = report("linearizable");
     StringWriter text = new StringWriter();
     ReportJson.write(report, text);

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is lost and what is there twice, counted by the last read of each key. */
+/** Counts lost and duplicated writes from the last read of each key. */
 final class WriteAuditTest {
   private static final String KEY = "k";
 
   private final List<HistoryLine> history = new ArrayList<>(List.of(new InitLine(KEY, "first")));
 
   @Test
-  void keyNobodyWroteIsWhatItWas() {
+  void unwrittenKeyKeepsItsInitialValue() {
     read("first", 10);
     assertThat(audit()).isEqualTo(new WriteAudit(0, 0, 0));
   }
@@ -54,7 +54,7 @@ final class WriteAuditTest {
   }
 
   @Test
-  void valueNobodyHasWrittenIsLoss() {
+  void neverWrittenValueCountsAsLoss() {
     history.add(Operation.put("a", KEY, "a.1", 1).done(2));
     read("z.9", 10);
     assertThat(audit().lost()).isOne();

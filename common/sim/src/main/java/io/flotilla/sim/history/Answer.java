@@ -2,7 +2,7 @@ package io.flotilla.sim.history;
 
 import java.util.Optional;
 
-/** What an operation answered. Immutable, any thread. */
+/** The result of an operation. Immutable, any thread. */
 public sealed interface Answer {
   /** No answer, or one that carries nothing (put, append). */
   Answer NONE = new None();

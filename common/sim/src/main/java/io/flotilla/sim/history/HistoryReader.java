@@ -64,7 +64,7 @@ public final class HistoryReader {
     }
   }
 
-  /** What to throw when the line returned last cannot stand after those before it. */
+  /** The exception for a last-returned line that conflicts with earlier lines. */
   public TextException rejected(String reason) {
     return new TextException(lines.line(), reason);
   }

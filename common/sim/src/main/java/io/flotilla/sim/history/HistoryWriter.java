@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Writes a history, one JSON object a line, in the order it is given.
+ * Writes a history as JSON lines, in the given order.
  *
- * <p>Owned by one thread; buffers until {@link #flush}; closing the sink is the owner's. After an
+ * <p>Owned by one thread. It buffers until {@link #flush}, and the caller closes the sink. After an
  * {@link IOException} the last line may be torn.
  */
 public final class HistoryWriter implements Flushable {

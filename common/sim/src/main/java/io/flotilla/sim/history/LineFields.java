@@ -12,10 +12,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The fields of one line by name, and the line they make.
+ * Parses the fields of one line and builds the history line.
  *
- * <p>A field is a string, a whole number, a boolean or null; which of these it must be is decided
- * by who asks for it, so that the complaint can say what was wanted.
+ * <p>A field is a string, an integer, a boolean or null. Its type is checked on access, so that the
+ * error can name the expected type.
  */
 final class LineFields {
   private enum Null {

@@ -8,7 +8,7 @@ package io.flotilla.sim.history;
 public record MetaLine(String json) implements HistoryLine {
   public MetaLine {
     if (json.indexOf('\n') >= 0 || json.indexOf('\r') >= 0) {
-      throw new IllegalArgumentException("meta must stand on one line");
+      throw new IllegalArgumentException("meta must be on one line");
     }
   }
 }

@@ -2,7 +2,7 @@ package io.flotilla.sim.history;
 
 import java.util.Locale;
 
-/** What a client asked for. */
+/** The kind of an operation. */
 public enum OpKind {
   GET,
   PUT,

@@ -4,22 +4,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One call of one client and how it ended.
+ * One call of one client and its outcome.
  *
- * <p>A recorder makes the open operation when the client calls ({@link #put} and its sisters) and
- * closes it when the client hears ({@link #done} and its sisters); an operation that is never
- * closed is recorded as it is: unknown. Retries inside the client are one operation. Immutable, any
- * thread.
+ * <p>A recorder creates the open operation at the call ({@link #put} and the like) and closes it at
+ * the response ({@link #done} and the like). An operation that is never closed is unknown. Retries
+ * inside the client are one operation. Immutable, any thread.
  *
- * @param client who asked; one operation at a time, a new name after an unknown outcome
- * @param kind what was asked
+ * @param client the caller; one operation at a time, a new name after an unknown outcome
+ * @param kind the kind of operation
  * @param key the key
  * @param value the argument of put, append and cas
- * @param expect the expected value of a cas, empty when it expects the key to be absent
- * @param answer what was answered; {@link Answer#NONE} unless the status is ok
- * @param call when it was asked, nanoseconds of one monotonic clock
- * @param returned when the client heard, if it did
- * @param status how it ended
+ * @param expect the expected value of a cas; empty if it expects the key to be absent
+ * @param answer the result; {@link Answer#NONE} unless the status is ok
+ * @param call the start time, in nanoseconds of one monotonic clock
+ * @param returned the time of the response, if there was one
+ * @param status the outcome
  */
 public record Operation(
     String client,

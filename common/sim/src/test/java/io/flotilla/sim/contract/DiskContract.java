@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Disk} does while nothing fails, and how it says that it cannot. */
+/** The contract of every {@link Disk}: normal operation and error reporting. */
 public abstract class DiskContract {
   /** What a test does with a disk. */
   @FunctionalInterface
@@ -20,7 +20,9 @@ public abstract class DiskContract {
     void run(Disk disk) throws Exception;
   }
 
-  /** Runs {@code script} on an empty disk, where such calls belong; what it throws comes out. */
+  /**
+   * Runs {@code script} on an empty disk where blocking is allowed, and rethrows its exceptions.
+   */
   protected abstract void onDisk(Script script) throws Exception;
 
   /** Like {@link #onDisk}, on a disk where no more space can be claimed. */
@@ -219,7 +221,7 @@ public abstract class DiskContract {
   }
 
   @Test
-  void deleteForgivesAMissingNameButNotAFilledDirectory() throws Exception {
+  void deleteAcceptsMissingNameButNotNonEmptyDirectory() throws Exception {
     onDisk(
         disk -> {
           disk.delete("missing");
@@ -273,7 +275,7 @@ public abstract class DiskContract {
   }
 
   @Test
-  void tellsHowMuchSpaceIsLeft() throws Exception {
+  void reportsFreeSpace() throws Exception {
     onDisk(disk -> assertThat(disk.freeSpace()).isPositive());
   }
 

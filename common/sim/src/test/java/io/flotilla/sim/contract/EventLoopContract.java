@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link EventLoop} does. */
+/** The contract of every {@link EventLoop}. */
 public abstract class EventLoopContract {
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -24,7 +24,7 @@ public abstract class EventLoopContract {
   /** A second loop of the same world. */
   protected abstract EventLoop otherLoop();
 
-  /** Lets the world go on until {@code condition} holds; fails if it does not in bounded time. */
+  /** Waits until {@code condition} holds; fails after a bounded time. */
   protected abstract void await(BooleanSupplier condition);
 
   @Test

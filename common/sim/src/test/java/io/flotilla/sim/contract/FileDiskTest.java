@@ -56,7 +56,7 @@ final class FileDiskTest extends DiskContract {
       assertThat(lock).isNotNull();
       Disk second = FileDisk.open(directory);
       assertThatThrownBy(() -> second.lock("LOCK")).hasMessageContaining("by this process");
-      // The refusal must not have cost the first its hold: another process still sees it.
+      // The refusal must not release the first lock: another process still sees it.
       assertThat(lockInAnotherProcess()).isEqualTo("held");
     }
     assertThat(lockInAnotherProcess()).isEqualTo("free");

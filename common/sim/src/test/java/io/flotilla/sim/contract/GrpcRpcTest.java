@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Questions over real sockets keep the contract. */
+/** Unary calls over real sockets keep the contract. */
 final class GrpcRpcTest extends RpcContract {
   private static final String METHOD = "flotilla.test.Echo/Ask";
 
@@ -71,7 +71,7 @@ final class GrpcRpcTest extends RpcContract {
   }
 
   @Test
-  void whatIsTooLongIsRefusedAndTheConnectionLives() {
+  void oversizedMessageIsRefusedAndConnectionSurvives() {
     String address =
         serve(
             server ->
@@ -84,7 +84,7 @@ final class GrpcRpcTest extends RpcContract {
     assertThat(ask(address, "00000001", 10)).isEqualTo("");
     assertThat(ask(address, RpcLimits.DEFAULT.messageBytesMax() + 1, 10))
         .isEqualTo(Code.INVALID_ARGUMENT.name());
-    // The answer is too long for us: the question was executed, so nothing definite can be said.
+    // The response is too long, but the request was executed, so the outcome is unknown.
     assertThat(ask(address, "05000000", 10)).isEqualTo(Code.NO_ANSWER.name());
     assertThat(ask(address, "00000001", 10)).isEqualTo("");
   }
@@ -104,7 +104,7 @@ final class GrpcRpcTest extends RpcContract {
   }
 
   @Test
-  void whatCannotBeAnAddressOrHasNoTimeIsUnsent() {
+  void callWithBadAddressOrExpiredDeadlineIsUnsent() {
     assertThat(ask("not an address", 1, 10)).isEqualTo(Code.UNSENT.name());
     assertThat(ask("no-such-host.invalid:1", 1, 10)).isEqualTo(Code.UNSENT.name());
     assertThat(ask(deadAddress(), 1, 0)).isEqualTo(Code.UNSENT.name());
@@ -125,14 +125,14 @@ final class GrpcRpcTest extends RpcContract {
   }
 
   @Test
-  void aQuestionIsNotKeptForAConnectionThatNobodyAccepts() throws Exception {
+  void callIsNotKeptForConnectionThatNeverOpens() throws Exception {
     // The kernel accepts for a process that is frozen; HTTP/2 is never spoken.
     try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + frozen.getLocalPort();
       CompletableFuture<String> patient =
           askLater(world.rpc, address, ByteString.EMPTY, 60).orTimeout(20, TimeUnit.SECONDS);
       for (int i = 0; i < 3; i++) {
-        // Each ends by its own deadline, and none takes the connection from those who wait.
+        // Each call ends by its own deadline, without closing the connection for the others.
         CompletableFuture<RpcFailure> hasty = new CompletableFuture<>();
         world.rpc.ask(address, METHOD, ByteString.EMPTY, 20_000_000, new Failing(hasty));
         assertThat(hasty.get(20, TimeUnit.SECONDS).code()).isEqualTo(Code.UNSENT);
@@ -143,7 +143,7 @@ final class GrpcRpcTest extends RpcContract {
   }
 
   @Test
-  void manyQuestionsAtOnceAreAllAnswered() {
+  void manyConcurrentCallsAreAllAnswered() {
     String address = serve(server -> server.bind(METHOD, (c, reply) -> reply.answer(c.request())));
     int count = 5_000;
     CompletableFuture<?>[] answers = new CompletableFuture<?>[count];
@@ -155,7 +155,7 @@ final class GrpcRpcTest extends RpcContract {
   }
 
   @Test
-  void addressesBeyondTheBoundCostTheOldestItsConnectionOnly() {
+  void addressLimitClosesOnlyTheOldestConnection() {
     RpcLimits d = RpcLimits.DEFAULT;
     RpcLimits two =
         new RpcLimits(

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Streams over real sockets keep the contract, and hold little for those who do not read. */
+/** Streams over real sockets keep the contract, and buffer little for peers that do not read. */
 final class GrpcStreamTest extends RpcStreamContract {
   private static final String METHOD = "flotilla.test.Echo/Talk";
   private static final MethodDescriptor<ByteString, ByteString> TALK =
@@ -92,7 +92,7 @@ final class GrpcStreamTest extends RpcStreamContract {
     ClientCall<ByteString, ByteString> call = talk(channel, end);
     fill(server.stream.get(10, TimeUnit.SECONDS), server.end);
     assertThat(server.end.get(10, TimeUnit.SECONDS).code()).isEqualTo(Code.BUSY);
-    // The library tells of the end only behind the frames that already arrived.
+    // gRPC reports the end only after the frames that have already arrived.
     call.request(100);
     assertThat(end.get(10, TimeUnit.SECONDS).isOk()).isFalse();
     channel.shutdownNow();
@@ -140,7 +140,7 @@ final class GrpcStreamTest extends RpcStreamContract {
   }
 
   @Test
-  void aListenerThatTakesNothingIsBroughtNoMoreThanTheWindow() {
+  void stalledListenerReceivesAtMostOneWindow() {
     Queue<Runnable> untaken = new ConcurrentLinkedQueue<>();
     Ear echo = new Ear();
     String address =
@@ -170,7 +170,7 @@ final class GrpcStreamTest extends RpcStreamContract {
   }
 
   @Test
-  void aCallerThatAsksOnceIsServedOnAfterItClosedItsDirection() throws Exception {
+  void serverStreamContinuesAfterCallerHalfCloses() throws Exception {
     Ear server = new Ear();
     GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
     host.describe(watchService());
@@ -236,7 +236,7 @@ final class GrpcStreamTest extends RpcStreamContract {
     }
   }
 
-  /** Remembers what it heard. */
+  /** Records its callbacks. */
   private static final class Ear implements RpcStream.Listener {
     final CompletableFuture<RpcStream> stream = new CompletableFuture<>();
     final CompletableFuture<RpcFailure> end = new CompletableFuture<>();
@@ -262,7 +262,7 @@ final class GrpcStreamTest extends RpcStreamContract {
     }
   }
 
-  /** Keeps the word that a frame was taken. */
+  /** Withholds the acknowledgement that a frame was consumed. */
   private record HeldEar(Queue<Runnable> untaken) implements RpcStream.Listener {
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
@@ -290,7 +290,7 @@ final class GrpcStreamTest extends RpcStreamContract {
     }
   }
 
-  /** Bytes as they are, in the plainest way. */
+  /** A marshaller for raw bytes. */
   private static final class Bytes implements MethodDescriptor.Marshaller<ByteString> {
     @Override
     public InputStream stream(ByteString value) {

@@ -62,7 +62,7 @@ final class GrpcWireTest extends WireContract {
 
   @Test
   void aPeerThatDoesNotDrainLosesFramesAtTheBound() throws Exception {
-    // Accepts connections and never says a word of HTTP/2.
+    // Accepts connections and never starts HTTP/2.
     try (ServerSocket mute = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + mute.getLocalPort();
       WireLimits defaults = WireLimits.DEFAULT;
@@ -79,7 +79,7 @@ final class GrpcWireTest extends WireContract {
   }
 
   @Test
-  void addressesThatAreDownMakeRoomForOthers() {
+  void downAddressesAreEvictedForNewOnes() {
     WireLimits d = WireLimits.DEFAULT;
     WireLimits two =
         new WireLimits(

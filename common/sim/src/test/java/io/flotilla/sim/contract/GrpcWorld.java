@@ -43,7 +43,7 @@ final class GrpcWorld implements AutoCloseable {
     hosts.stream().filter(host -> host.address().equals(address)).forEach(GrpcServerHost::kill);
   }
 
-  /** A port that was free a moment ago and that nobody else is given soon. */
+  /** A port that was just free and is unlikely to be reassigned soon. */
   static String deadAddress() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return "127.0.0.1:" + socket.getLocalPort();

@@ -36,7 +36,7 @@ final class NetworkLoopTest extends RealLoopContract {
   }
 
   @Test
-  void questionsAndAnswersComeOnTheLoop() throws Exception {
+  void requestsAndResponsesArriveOnTheLoop() throws Exception {
     List<Boolean> inLoop = new CopyOnWriteArrayList<>();
     AtomicBoolean isFlooding = new AtomicBoolean(true);
     try (GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT, loop);

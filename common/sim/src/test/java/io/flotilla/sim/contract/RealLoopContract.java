@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What every loop of the real world does besides: what only threads can get wrong. */
+/** The additional contract of real loops, which covers threading bugs. */
 abstract class RealLoopContract extends EventLoopContract {
   /** What has been reported as fatal, on any loop. */
   protected final List<Throwable> fatal = new CopyOnWriteArrayList<>();
@@ -82,7 +82,7 @@ abstract class RealLoopContract extends EventLoopContract {
 
   @Test
   void everyWakeUpOfAParkedLoopIsSeen() throws Exception {
-    // A ball between two loops that park after each throw: one lost wake-up and it never returns.
+    // Two loops pass a task back and forth and park in between, so one lost wake-up hangs the test.
     CountDownLatch done = new CountDownLatch(1);
     loop().execute(() -> pass(20_000, done));
     assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();

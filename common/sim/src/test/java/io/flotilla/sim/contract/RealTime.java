@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waiting in the real world: as long as it takes, but not for ever. */
+/** Polls a condition in real time, with a timeout. */
 final class RealTime {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
   private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(200);

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Rpc} and {@link RpcServer} do about questions. */
+/** The contract of every {@link Rpc} and {@link RpcServer} for unary calls. */
 public abstract class RpcContract {
   private static final String METHOD = "flotilla.test.Echo/Ask";
   private static final long LONG = TimeUnit.SECONDS.toNanos(30);
@@ -27,17 +27,17 @@ public abstract class RpcContract {
   /** Ends the server at {@code address} abruptly, as a killed process ends. */
   protected abstract void stop(String address);
 
-  /** An address where nobody listens. */
+  /** An address without a listener. */
   protected abstract String deadAddress();
 
-  /** The asking side. */
+  /** The client side. */
   protected abstract Rpc rpc();
 
-  /** Lets the world go on until {@code condition} holds; fails if it does not in bounded time. */
+  /** Waits until {@code condition} holds; fails after a bounded time. */
   protected abstract void await(BooleanSupplier condition);
 
   @Test
-  void anAnswerReachesItsAsker() {
+  void responseReachesItsCaller() {
     List<Call> calls = new CopyOnWriteArrayList<>();
     String address =
         serve(
@@ -100,7 +100,7 @@ public abstract class RpcContract {
     for (Code code : Code.values()) {
       Outcome outcome = ask(address, METHOD, code.name(), LONG);
       await(outcome::isDone);
-      // A receiver that says UNSENT speaks of its own onward call: for us that is "did nothing".
+      // UNSENT from a server refers to its own onward call. For the caller it means "not executed".
       Code expected = code == Code.UNSENT ? Code.UNAVAILABLE : code;
       assertThat(outcome.failure().code()).isEqualTo(expected);
       assertThat(outcome.failure().message()).contains("because of " + code);
@@ -108,7 +108,7 @@ public abstract class RpcContract {
   }
 
   @Test
-  void aMethodNobodyBoundIsUnimplemented() {
+  void unboundMethodIsUnimplemented() {
     String address = serve(server -> server.bind(METHOD, (c, reply) -> reply.answer(c.request())));
     Outcome outcome = ask(address, "flotilla.test.Echo/Missing", "", LONG);
     Outcome other = ask(address, "flotilla.test.Other/Ask", "", LONG);
@@ -118,14 +118,14 @@ public abstract class RpcContract {
   }
 
   @Test
-  void aQuestionToNobodyIsUnsent() {
+  void callToDeadAddressIsUnsent() {
     Outcome outcome = ask(deadAddress(), METHOD, "", LONG);
     await(outcome::isDone);
     assertThat(outcome.failure().code()).isEqualTo(Code.UNSENT);
   }
 
   @Test
-  void silenceIsNoAnswerOnceTheTimeIsOver() {
+  void exceededDeadlineFailsWithNoAnswer() {
     List<RpcReply> waiting = new CopyOnWriteArrayList<>();
     String address = serve(server -> server.bind(METHOD, (call, reply) -> waiting.add(reply)));
     Outcome warm = ask(address, METHOD, "", LONG);
@@ -133,7 +133,7 @@ public abstract class RpcContract {
     Outcome outcome = ask(address, METHOD, "", TimeUnit.MILLISECONDS.toNanos(200));
     await(outcome::isDone);
     assertThat(outcome.failure().code()).isEqualTo(Code.NO_ANSWER);
-    // The late answer goes nowhere, and hurts nobody.
+    // The late response is dropped.
     await(() -> waiting.size() == 2);
     waiting.get(1).answer(ByteString.copyFromUtf8("late"));
     waiting.get(0).answer(ByteString.copyFromUtf8("in time"));
@@ -143,7 +143,7 @@ public abstract class RpcContract {
   }
 
   @Test
-  void aServerThatDiesLeavesItsQuestionsWithoutAnswer() {
+  void serverDeathFailsPendingCallsWithNoAnswer() {
     List<RpcReply> waiting = new CopyOnWriteArrayList<>();
     String address = serve(server -> server.bind(METHOD, (call, reply) -> waiting.add(reply)));
     Outcome outcome = ask(address, METHOD, "", LONG);
@@ -162,7 +162,7 @@ public abstract class RpcContract {
     return outcome;
   }
 
-  /** Collects what came back, also what must not come twice. */
+  /** Collects all replies, including illegal duplicates. */
   private static final class Outcome implements RpcReply {
     final List<ByteString> answers = new CopyOnWriteArrayList<>();
     final List<RpcFailure> failures = new CopyOnWriteArrayList<>();

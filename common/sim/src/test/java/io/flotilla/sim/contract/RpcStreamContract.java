@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link RpcStream} does, seen from both of its sides. */
+/** The contract of every {@link RpcStream}, for both of its ends. */
 public abstract class RpcStreamContract {
   private static final String METHOD = "flotilla.test.Echo/Talk";
 
@@ -25,13 +25,13 @@ public abstract class RpcStreamContract {
   /** Ends the server at {@code address} abruptly, as a killed process ends. */
   protected abstract void stop(String address);
 
-  /** An address where nobody listens. */
+  /** An address without a listener. */
   protected abstract String deadAddress();
 
   /** The side that opens streams. */
   protected abstract Rpc rpc();
 
-  /** Lets the world go on until {@code condition} holds; fails if it does not in bounded time. */
+  /** Waits until {@code condition} holds; fails after a bounded time. */
   protected abstract void await(BooleanSupplier condition);
 
   @Test
@@ -57,7 +57,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void aServerMaySpeakFirst() {
+  void serverMaySendFirst() {
     Ear client = new Ear();
     String address =
         serve(
@@ -85,7 +85,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void aSelfClockedSenderHearsWhenItMaySendAgain() {
+  void senderIsNotifiedWhenItMaySendAgain() {
     Ear server = new Ear();
     Ear client = new Ear();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
@@ -93,8 +93,8 @@ public abstract class RpcStreamContract {
     await(stream::isReady);
     ByteString large = ByteString.copyFrom(new byte[256 << 10]);
     AtomicInteger sent = new AtomicInteger();
-    // Whether the sender ever meets "not ready" depends on the world; if it does, readiness must
-    // come back and be told, and nothing may be lost.
+    // Whether the stream ever becomes unready depends on the implementation. If it does, it must
+    // report readiness again and lose nothing.
     for (int round = 0; round < 40; round++) {
       if (!stream.isReady()) {
         int heard = client.readies.get();
@@ -107,7 +107,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void closingTellsTheOtherSideAfterTheLastFrame() {
+  void closeReachesThePeerAfterTheLastFrame() {
     Ear server = new Ear();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, new Ear());
@@ -123,7 +123,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void aServerThatClosesIsHeardAfterItsLastFrame() {
+  void serverCloseArrivesAfterItsLastFrame() {
     Ear server = new Ear();
     Ear client = new Ear();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
@@ -161,7 +161,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void aStreamToNobodyClosesUnsent() {
+  void streamToDeadAddressClosesUnsent() {
     Ear client = new Ear();
     RpcStream stream = rpc().open(deadAddress(), METHOD, client);
     stream.send(frame(1));
@@ -170,7 +170,7 @@ public abstract class RpcStreamContract {
   }
 
   @Test
-  void aStreamNobodyBoundIsUnimplemented() {
+  void unboundStreamIsUnimplemented() {
     Ear client = new Ear();
     String address = serve(s -> s.bindStream(METHOD, new Ear()::accept));
     rpc().open(address, "flotilla.test.Echo/Missing", client);
@@ -196,7 +196,7 @@ public abstract class RpcStreamContract {
     return ByteString.copyFromUtf8("frame " + number);
   }
 
-  /** Collects what one side hears. */
+  /** Records the callbacks of one side. */
   private static final class Ear implements RpcStream.Listener {
     final List<RpcStream> streams = new CopyOnWriteArrayList<>();
     final List<ByteString> frames = new CopyOnWriteArrayList<>();

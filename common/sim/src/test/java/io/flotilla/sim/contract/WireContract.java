@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link Wire} does. */
+/** The contract of every {@link Wire}. */
 public abstract class WireContract {
   /** One end of the wire. */
   public record End(String address, Wire wire) {}
@@ -23,10 +23,10 @@ public abstract class WireContract {
   /** A new end at the address of one that was stopped. */
   protected abstract End restart(End stopped);
 
-  /** An address where nobody listens. */
+  /** An address without a listener. */
   protected abstract String deadAddress();
 
-  /** Lets the world go on until {@code condition} holds; fails if it does not in bounded time. */
+  /** Waits until {@code condition} holds; fails after a bounded time. */
   protected abstract void await(BooleanSupplier condition);
 
   @Test
@@ -44,7 +44,7 @@ public abstract class WireContract {
   }
 
   @Test
-  void bothEndsMaySpeakAtOnce() {
+  void bothEndsMaySendAtOnce() {
     End a = end();
     End b = end();
     Ear earOfA = listen(a);
@@ -57,7 +57,7 @@ public abstract class WireContract {
   }
 
   @Test
-  void anEndMaySpeakToItself() {
+  void endMaySendToItself() {
     End a = end();
     Ear ear = listen(a);
     a.wire().send(a.address(), frame(1));
@@ -77,7 +77,7 @@ public abstract class WireContract {
   }
 
   @Test
-  void framesThatNobodyListensForAreDropped() {
+  void framesWithoutListenerAreDropped() {
     End a = end();
     End b = end();
     a.wire().send(b.address(), frame(1));
@@ -149,7 +149,7 @@ public abstract class WireContract {
     return ByteString.copyFromUtf8("frame " + number);
   }
 
-  /** Collects what one end hears. */
+  /** Records the callbacks of one end. */
   private static final class Ear implements Wire.Listener {
     final List<ByteString> frames = new CopyOnWriteArrayList<>();
     final List<String> downs = new CopyOnWriteArrayList<>();

@@ -1,2 +1,2 @@
-/** What every side of a seam must do: one abstract class a seam, one subclass a world. */
+/** Contract tests of the seams: an abstract class per seam and a subclass per implementation. */
 package io.flotilla.sim.contract;

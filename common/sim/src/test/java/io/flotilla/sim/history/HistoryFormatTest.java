@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The history format, as it is written down for everybody who records or judges. */
+/** The documented history format. */
 class HistoryFormatTest {
   private static List<HistoryLine> read(String text) throws IOException {
     List<HistoryLine> lines = new ArrayList<>();

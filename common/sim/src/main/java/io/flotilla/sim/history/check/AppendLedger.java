@@ -16,8 +16,8 @@ import java.util.TreeSet;
 /**
  * The appends and reads of one key, for {@link ExactlyOnce}.
  *
- * <p>Nearly all reads show a start of the longest one; those are compared by length alone, so that
- * a busy key costs its length and not the sum of its reads.
+ * <p>Nearly all reads are prefixes of the longest one and are compared by length alone. A busy key
+ * therefore costs its length, not the sum of its reads.
  */
 final class AppendLedger {
   private final Values values = new Values();
@@ -93,7 +93,7 @@ final class AppendLedger {
         });
   }
 
-  /** What is missing from reads that show starts of {@code longest}. */
+  /** Collects the appends missing from reads that are prefixes of {@code longest}. */
   private void collectMissing(int longest, List<Read> starts, SortedSet<String> missing) {
     TreeMap<Long, Integer> shortestFrom = new TreeMap<>();
     starts.sort(Comparator.comparingLong(Read::call).reversed());

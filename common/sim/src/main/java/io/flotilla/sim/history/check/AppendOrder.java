@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keys that are only appended to and read, in about linear time.
+ * Checks keys with only appends and reads, in about linear time.
  *
- * <p>Such a key only grows, so every read is a prefix of the longest one, and that one spells the
- * order of the appends. Each read then has its place between two appends; appends nobody saw come
- * last if they are certain, and are left out if not. What remains is to compare this order with
- * real time: an operation must not have returned before one that stands earlier was called.
+ * <p>Such a key only grows, so every read is a prefix of the longest one, which shows the order of
+ * the appends. Each read then has its place between two appends. Unseen appends come last if they
+ * were acknowledged, and are left out otherwise. Finally this order is compared with real time: no
+ * operation may return before an earlier one in the order is called.
  *
- * <p>Needs values of which none is the start of another (delimited and unique), or the spelling
- * could be read in two ways; says so by an empty answer otherwise.
+ * <p>No value may be a prefix of another, or the order would be ambiguous. In that case the result
+ * is empty.
  */
 final class AppendOrder {
   private final KeyHistory history;
@@ -24,7 +24,7 @@ final class AppendOrder {
   private final List<KeyOp> ops;
   private final TreeMap<String, KeyOp> appends = new TreeMap<>();
 
-  /** Length of the key's text after so many appends. */
+  /** The number of appends that gives the key each length. */
   private final TreeMap<Integer, Integer> placeOfLength = new TreeMap<>();
 
   private AppendOrder(KeyHistory history, List<KeyOp> ops) {
@@ -81,10 +81,10 @@ final class AppendOrder {
     Optional<List<KeyOp>> spelled = spell(text, start);
     return spelled.isPresent()
         ? compareWithTime(spelled.get())
-        : Decision.violation("a read saw something that nobody had appended");
+        : Decision.violation("a read saw data that was never appended");
   }
 
-  /** What is wrong with a single read, whatever the order of the appends. */
+  /** The violation in a single read, if it is wrong for any order of the appends. */
   private Optional<String> complaint(KeyOp op, int longest) {
     if (op.kind() != OpKind.GET) {
       return Optional.empty();
@@ -100,7 +100,7 @@ final class AppendOrder {
             ? values.length(op.answer()) > 0
             : values.beginsWith(op.answer(), history.initial());
     if (!grown) {
-      return Optional.of("a read does not begin with what the key began with");
+      return Optional.of("a read does not begin with the key's initial value");
     }
     return values.beginsWith(longest, op.answer())
         ? Optional.empty()
@@ -115,8 +115,8 @@ final class AppendOrder {
     placeOfLength.put(length, 0);
     while (length < text.length()) {
       String rest = text.substring(length, Math.min(length + charsMax, text.length()));
-      // A value the rest begins with is the greatest one not above it: any value between the two
-      // would begin with that value.
+      // A value that is a prefix of the rest is its floor entry, because any value between the two
+      // would have that prefix too.
       Map.Entry<String, KeyOp> next = appends.floorEntry(rest);
       if (next == null || !rest.startsWith(next.getKey())) {
         return Optional.empty();
@@ -176,7 +176,10 @@ final class AppendOrder {
   private static final class Timeline {
     private long latestCall = Long.MIN_VALUE;
 
-    /** Adds a group; false if one of it had returned before one of an earlier group was called. */
+    /**
+     * Adds a group; false if one of its operations returned before one of an earlier group was
+     * called.
+     */
     boolean addAll(List<KeyOp> group) {
       for (KeyOp op : group) {
         if (op.returned() < latestCall) {

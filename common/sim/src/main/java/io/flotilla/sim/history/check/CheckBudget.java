@@ -3,13 +3,13 @@ package io.flotilla.sim.history.check;
 import java.util.function.BooleanSupplier;
 
 /**
- * How much a check may spend before it says undecided; counted, not timed, so that the same history
+ * The work that a check may do before it reports undecided. It is counted, not timed, so a history
  * gets the same verdict everywhere.
  *
- * @param stepsPerKey states the search of one key may visit
- * @param memoryInts how many ints of dead ends it may remember; more are forgotten, which costs
- *     steps and never the truth
- * @param giveUp asked every few thousand steps; true ends the check early
+ * @param stepsPerKey the states that the search of one key may visit
+ * @param memoryInts the ints available for caching dead ends; exceeding them costs steps, not
+ *     correctness
+ * @param giveUp polled every few thousand steps; true ends the check early
  */
 public record CheckBudget(long stepsPerKey, int memoryInts, BooleanSupplier giveUp) {
   /** Decides histories of a million operations, in at most 300 MiB of memory. */

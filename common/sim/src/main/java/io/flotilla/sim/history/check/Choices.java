@@ -4,11 +4,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What can be done next in a configuration, most promising first.
+ * The jobs to try next in a configuration, most promising first.
  *
- * <p>The job whose return comes first has to be done before anything that was called after that
- * return: it, and what makes it possible, come first. The order decides only how soon an order is
- * found.
+ * <p>The job with the earliest return must precede every job called after that return, so it comes
+ * first, followed by the jobs that enable it. The ranking affects only speed.
  */
 final class Choices {
   private final List<Job> jobs;

@@ -3,14 +3,14 @@ package io.flotilla.sim.history.check;
 import java.util.Arrays;
 
 /**
- * Configurations from which no order can be completed; compared exactly, bounded in memory. What
- * comes when it is full is not taken in.
+ * A cache of configurations from which no order can be completed. It compares exactly, and ignores
+ * new entries when full.
  *
- * <p>A configuration has two parts: what is left to do for certain and the state, in ints that have
- * to be equal; and how many jobs of unknown outcome were used, as pairs of type and number. Whoever
- * has used no fewer of them, with the same left to do, is at a dead end too: he has less to choose
- * from. Without that, a history with many unknown outcomes would be searched once for every number
- * of them used so far.
+ * <p>A configuration has two parts. The first is the state and the remaining certain jobs, and must
+ * match exactly. The second counts the used jobs of unknown outcome, as pairs of type and count. A
+ * configuration that has used at least as many as a dead end is a dead end too, because it has
+ * fewer choices. Without this rule, a history with many unknown outcomes would be searched once for
+ * every such count.
  */
 final class DeadEnds {
   private static final int NEXT = 0;
@@ -20,7 +20,10 @@ final class DeadEnds {
 
   private final int intsMax;
 
-  /** Entries one after the other: the next one with the same left to do, two lengths, the ints. */
+  /**
+   * The entries in sequence: a link to the next one with the same first part, two lengths, the
+   * ints.
+   */
   private int[] ints = new int[1 << 10];
 
   private int used = 1;
@@ -36,10 +39,10 @@ final class DeadEnds {
   }
 
   /**
-   * Whether a configuration is known to lead nowhere.
+   * Whether a configuration is a known dead end.
    *
-   * @param leftLength how many ints of it say what is left to do
-   * @param length how many there are with the pairs
+   * @param leftLength the length of its first part
+   * @param length its total length
    */
   boolean contains(int[] configuration, int leftLength, int length) {
     int entry = slots[slot(configuration, leftLength)];
@@ -90,7 +93,7 @@ final class DeadEnds {
     return true;
   }
 
-  /** Where the entries with this left to do are, or the free slot where they belong. */
+  /** The slot of the entries with this first part, or the free slot for them. */
   private int slot(int[] configuration, int leftLength) {
     int mask = slots.length - 1;
     int slot = hash(configuration, 0, leftLength) & mask;

@@ -1,10 +1,10 @@
 package io.flotilla.sim.history.check;
 
 /**
- * What was found out about one key.
+ * The result for one key.
  *
- * @param outcome the finding
- * @param reason for a violation, one sentence; else empty
+ * @param outcome the verdict
+ * @param reason one sentence for a violation; otherwise empty
  */
 record Decision(Outcome outcome, String reason) {
   static final Decision LINEARIZABLE = new Decision(Outcome.LINEARIZABLE, "");

@@ -88,7 +88,7 @@ final class EventList {
     unlink(returnRank[job]);
   }
 
-  /** Puts back the job that was taken last of those not put back yet. */
+  /** Undoes the latest {@link #take} that is not yet undone. */
   void putBack(int job) {
     relink(returnRank[job]);
     relink(callRank[job]);

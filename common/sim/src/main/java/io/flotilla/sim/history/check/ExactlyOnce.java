@@ -46,7 +46,7 @@ public final class ExactlyOnce implements Consumer<HistoryLine> {
     }
   }
 
-  /** The counts of what was taken in so far. */
+  /** The counts of the lines so far. */
   public Counts counts() {
     long acknowledged = 0;
     long lost = 0;

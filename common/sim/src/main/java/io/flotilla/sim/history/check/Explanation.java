@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds out why a key has no order: the shortest prefix in time that has none, and of its
- * operations the few that contradict each other.
+ * Explains why a key has no valid order: finds the shortest prefix in time without one, and the few
+ * operations in it that contradict each other.
  *
- * <p>To take an operation back means to treat it as one of unknown outcome, of which only the
- * asking is certain. That only ever adds orders, so operations can be taken back in any sequence,
- * and what is left when none can be is a contradiction in which every operation counts.
+ * <p>Taking an operation back means treating its outcome as unknown. That only adds valid orders,
+ * so operations can be taken back in any sequence. The operations that cannot be taken back form a
+ * minimal contradiction.
  */
 final class Explanation {
-  /** For one question of the many; what is not decided by then counts as explained. */
+  /** The budget of each trial check. An undecided trial counts as no violation. */
   private static final long STEPS_PER_QUESTION = 100_000;
 
   private static final int QUESTIONS_MAX = 600;
@@ -149,7 +149,7 @@ final class Explanation {
     return judge.decide(more).outcome() == Outcome.LINEARIZABLE;
   }
 
-  /** Who wrote what the contradicting operations saw. */
+  /** The writers of the values that the contradicting operations saw. */
   private List<KeyOp> background(
       List<KeyOp> prefix, List<KeyOp> contradiction, Optional<KeyOp> failed) {
     Stream<KeyOp> writers =

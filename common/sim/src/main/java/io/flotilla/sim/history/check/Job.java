@@ -1,19 +1,19 @@
 package io.flotilla.sim.history.check;
 
 /**
- * Something that takes effect at one point of time, between two marks.
+ * A step that takes effect at one instant between two marks.
  *
- * <p>A job can stand for a whole chain of values (see {@link ValueChains}). For everybody who needs
- * another value or none, the chain happens at one point; but an operation that is content with any
- * of its values ({@link Transitions#fitsWithin}) may also happen inside, from the chain's start on.
+ * <p>A job can stand for a whole chain of values (see {@link ValueChains}). For operations that
+ * need another value or absence, the chain is atomic. An operation that accepts any of its values
+ * ({@link Transitions#fitsWithin}) may also happen inside it, from its start on.
  *
- * @param type what it does, see {@link Transitions}
- * @param start it does not begin before this mark
- * @param call it is not over before this mark
- * @param returned not after this mark; {@link Mark#OPEN} if it may also never happen
+ * @param type its effect, see {@link Transitions}
+ * @param start its earliest start
+ * @param call its earliest end
+ * @param returned the latest time of its effect; {@link Mark#OPEN} if it may never happen
  */
 record Job(int type, Mark start, Mark call, Mark returned) {
-  /** A job that begins and is over at once. */
+  /** An instantaneous job. */
   static Job at(int type, Mark call, Mark returned) {
     return new Job(type, call, call, returned);
   }

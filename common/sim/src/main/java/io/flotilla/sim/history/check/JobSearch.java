@@ -38,7 +38,7 @@ final class JobSearch {
   private long steps;
   private int[] configuration = new int[64];
 
-  /** Where the path may turn: what to undo to get before it, and what is still to be tried. */
+  /** A backtracking point: the state to restore and the choices left. */
   private static final class Branch {
     final int doneBefore;
     final int stateBefore;

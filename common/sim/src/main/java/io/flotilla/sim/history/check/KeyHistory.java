@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Everything that was done to one key. Grows while a history is taken in; owned by one thread. */
+/** All operations on one key. Grows while a history is read; owned by one thread. */
 final class KeyHistory {
   private final String key;
   private final Values values = new Values();
@@ -53,7 +53,7 @@ final class KeyHistory {
     return ops.size();
   }
 
-  /** What may be ordered: no failed operation, and no get that was never answered. */
+  /** The operations to order: all except failed ones and unanswered gets. */
   List<KeyOp> judged() {
     List<KeyOp> judged = new ArrayList<>(ops.size());
     for (KeyOp op : ops) {

@@ -2,7 +2,7 @@ package io.flotilla.sim.history.check;
 
 import java.util.List;
 
-/** Sends the operations of one key down the cheapest road that decides them exactly. */
+/** Checks one key with the cheapest algorithm that decides it exactly. */
 final class KeyJudge {
   private final KeyHistory history;
   private final CheckBudget budget;

@@ -38,7 +38,7 @@ record KeyOp(
     };
   }
 
-  /** The same operation, of which nothing is known but that it was asked. */
+  /** The same operation with an unknown outcome. */
   KeyOp asUnknown() {
     return new KeyOp(client, kind, OpStatus.UNKNOWN, value, expect, NO, call, OPEN);
   }

@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Takes in a history and says whether it is linearizable. The verdict is exact: a violation is one,
- * whatever the clients' clocks lost in resolution, and a linearizable history has an order.
+ * Checks whether a history is linearizable. The verdict is exact: a reported violation is real at
+ * any clock resolution, and a history reported linearizable has a valid order.
  *
- * <p>An operation that failed never took effect; one of unknown outcome takes effect at any time
- * after its call, or never. Lines may come in any order. Costs about 100 bytes an operation. Owned
- * by one thread.
+ * <p>A failed operation never took effect. One of unknown outcome takes effect at any time after
+ * its call, or never. Lines may come in any order. Needs about 100 bytes per operation. Owned by
+ * one thread.
  */
 public final class LinearizabilityChecker implements Consumer<HistoryLine> {
   private final Map<String, KeyHistory> histories = new LinkedHashMap<>();
@@ -35,7 +35,7 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
     return checker.verdict(budget);
   }
 
-  /** Judges what is left to read; a line that cannot stand is named by the exception. */
+  /** Checks the remaining lines. The exception for an invalid line has its number. */
   public static Verdict check(HistoryReader lines, CheckBudget budget) throws IOException {
     LinearizabilityChecker checker = new LinearizabilityChecker();
     for (var line = lines.next(); line.isPresent(); line = lines.next()) {
@@ -49,7 +49,7 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
   }
 
   /**
-   * Takes in one line.
+   * Adds one line.
    *
    * @throws IllegalArgumentException if a key is initialised twice
    */
@@ -66,7 +66,7 @@ public final class LinearizabilityChecker implements Consumer<HistoryLine> {
     }
   }
 
-  /** Judges what was taken in so far. */
+  /** Checks the lines added so far. */
   public Verdict verdict(CheckBudget budget) {
     List<String> violated = new ArrayList<>();
     List<String> undecided = new ArrayList<>();

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The jobs that may also never happen, one queue a type, earliest call first.
+ * The jobs of unknown outcome, in one queue per type, earliest call first.
  *
- * <p>None of them is ever urgent, so within a type the first is as good as any other: how many were
- * used says which.
+ * <p>They have no deadline, so the first of a type is as good as any other, and a count identifies
+ * the used ones.
  */
 final class OpenJobs {
   private final int[][] queues;

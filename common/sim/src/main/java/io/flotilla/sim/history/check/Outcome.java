@@ -1,6 +1,6 @@
 package io.flotilla.sim.history.check;
 
-/** What a check can say. */
+/** The possible results of a check. */
 public enum Outcome {
   /** One order explains everything. */
   LINEARIZABLE,

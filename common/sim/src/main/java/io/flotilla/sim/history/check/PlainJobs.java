@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Each operation as one job, its meaning taken from {@link KvModel}. Exact for every history; the
- * search it leads to can be wide, so it is the last road.
+ * Treats each operation as one job with the semantics of {@link KvModel}. It is exact for every
+ * history, but its search can be wide, so it is the last resort.
  */
 final class PlainJobs implements Transitions {
   private final KeyHistory history;
@@ -76,9 +76,8 @@ final class PlainJobs implements Transitions {
   }
 
   /**
-   * The type of {@code op}: what is left of it without client and times. A delete or cas of unknown
-   * outcome means the successful one, for had it changed nothing it might as well not have
-   * happened.
+   * The type of {@code op}: the operation without client and times. A delete or cas of unknown
+   * outcome counts as successful, because an unsuccessful one equals one that never happened.
    */
   private int type(KeyOp op) {
     boolean assumed = !op.isCertain() && (op.kind() == OpKind.DELETE || op.kind() == OpKind.CAS);

@@ -1,9 +1,8 @@
 package io.flotilla.sim.history.check;
 
 /**
- * What jobs do to the state of a key. A job's type is its transition function: two jobs of one type
- * are the same but for their times, which is what lets the search always take the more urgent
- * first.
+ * The effects of jobs on the state of a key. A job's type is its transition function. Jobs of one
+ * type differ only in their times, so the search can always take the most urgent first.
  */
 interface Transitions {
   /** The job cannot take effect in this state. */
@@ -19,8 +18,8 @@ interface Transitions {
   boolean isPure(int type);
 
   /**
-   * True if jobs of this type may happen inside another job that leaves a state they fit: those who
-   * only need some value not to be there.
+   * Whether jobs of this type only need the key to differ from some value. They may happen inside
+   * another job whose resulting state they fit.
    */
   boolean fitsWithin(int type);
 

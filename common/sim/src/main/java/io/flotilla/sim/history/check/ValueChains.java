@@ -6,16 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keys whose written values are all different: each chain of values shrinks to one job.
+ * Checks keys whose written values are all distinct, by reducing each chain of values to one job.
  *
- * <p>Nothing fits between the links of a chain, so for everybody else a chain happens at one point:
- * after the latest call in it, before the earliest return (Gibbons and Korach's zones, with cas).
- * What is left to order besides are deletes and those who found the key absent, and no job cares
- * any more which value it is, only whether there is one; such a search hardly branches.
+ * <p>Nothing fits between the links of a chain, so other operations see it as atomic: after its
+ * latest call and before its earliest return (Gibbons and Korach's zones, extended to cas). Only
+ * deletes and operations that found the key absent remain to be ordered. They depend only on
+ * whether the key exists, so the search hardly branches.
  *
- * <p>A cas that was refused needs a moment without the value it expected. Almost always that moment
- * shows in the windows; where it does not, the value gets a state of its own and its chain is cut
- * before and after it.
+ * <p>A refused cas needs a moment without its expected value. The windows almost always show one.
+ * If not, the value gets its own state, and its chain is cut before and after it.
  */
 final class ValueChains {
   private final ValueGraph graph;
@@ -74,7 +73,9 @@ final class ValueChains {
     }
   }
 
-  /** Whether a refused cas needs no job: it surely fits, or a bound on another says all it says. */
+  /**
+   * Whether a refused cas needs no job, because it surely fits or reduces to a bound on a write.
+   */
   private boolean isSettled(KeyOp refused) {
     int value = refused.expect();
     if (!graph.isValue(value)) {
@@ -156,7 +157,7 @@ final class ValueChains {
     }
   }
 
-  /** A cas nobody knows the outcome of matters only to those who need its expected value gone. */
+  /** A cas of unknown outcome matters only to operations that need its expected value gone. */
   private void addUnseenCas(KeyOp op) {
     int expect = op.expect();
     boolean unseen = op.mayWrite() && graph.isValue(expect) && !graph.isSure(op.value());

@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who wrote which value of a key, who saw it, and which cas replaced it; for keys whose values are
- * written at most once each.
+ * The writer, the readers and the replacing cas of each value, for keys whose values are written at
+ * most once.
  *
- * <p>A value written once is there in one piece: from its writer over all who saw it to whatever
- * ends it, and it never comes back. A cas that succeeded ties its value to the one it expected, so
- * values form chains in which nothing else fits between two links. What was seen makes certain that
- * its writer took effect, even if the writer's own outcome is unknown. The value before the first
- * operation counts as put at the beginning of time; and where nothing deletes, absence is as good
- * as a value: it too never comes back.
+ * <p>Such a value is present during one interval and never returns. A successful cas links its
+ * value to the expected one, so values form chains with nothing between two links. A value that was
+ * seen proves that its writer took effect, even if the writer's outcome is unknown. The initial
+ * value counts as put at the beginning of time. Without deletes, absence counts as a value, because
+ * it never returns either.
  */
 final class ValueGraph {
   private static final int NOBODY = -1;
@@ -86,7 +85,9 @@ final class ValueGraph {
     return true;
   }
 
-  /** Walks from what was seen to what must have happened for it to be seen. */
+  /**
+   * Records the readers, and marks the writes that must have happened for their values to be seen.
+   */
   private void findReaders() {
     Deque<Integer> seen = new ArrayDeque<>();
     for (KeyOp op : ops) {
@@ -104,7 +105,7 @@ final class ValueGraph {
         complain(
             value == Values.ABSENT
                 ? "the key was absent, though nothing deletes it"
-                : "an operation saw a value that nobody had written");
+                : "an operation saw a value that was never written");
       } else if (isValue(value) && !sure[writer[value]]) {
         sure[writer[value]] = true;
         if (writer(value).kind() == OpKind.CAS) {
@@ -151,7 +152,7 @@ final class ValueGraph {
       }
     }
     if (complaint.isEmpty() && linked < links) {
-      complain("each of some cas saw a value that came of its own");
+      complain("successful cas operations depend on each other in a cycle");
     }
   }
 
@@ -175,7 +176,7 @@ final class ValueGraph {
     }
   }
 
-  /** Why no order can exist, if that shows already; then the chains mean nothing. */
+  /** The violation found while building the graph, if any. The chains are then meaningless. */
   Optional<String> complaint() {
     return complaint;
   }
@@ -185,7 +186,10 @@ final class ValueGraph {
     return ops;
   }
 
-  /** Chains of values, each from one that replaced anything, or absence, to one no cas replaced. */
+  /**
+   * The chains of values. Each starts with a put or a cas on absence, and ends with a value that no
+   * cas replaced.
+   */
   List<List<Integer>> chains() {
     return chains;
   }

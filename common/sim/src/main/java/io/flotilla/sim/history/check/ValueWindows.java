@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * When each value of a {@link ValueGraph} was there, as far as calls and returns of its chain tell.
+ * Bounds on the time each value of a {@link ValueGraph} was present, from its chain's calls and
+ * returns.
  */
 final class ValueWindows {
   private final ValueGraph graph;
@@ -29,22 +30,22 @@ final class ValueWindows {
     measure();
   }
 
-  /** No earlier than this was {@code value} written. */
+  /** The earliest time at which {@code value} can have been written. */
   long writtenAfter(int value) {
     return writtenAfter[value];
   }
 
-  /** No earlier than this was it seen for the last time, and so replaced. */
+  /** The earliest time at which it can have been last seen, and so replaced. */
   long seenAfter(int value) {
     return seenAfter[value];
   }
 
-  /** No later than this was it written; {@link KeyOp#OPEN} if maybe never. */
+  /** The latest time at which it can have been written; {@link KeyOp#OPEN} if maybe never. */
   long writtenBefore(int value) {
     return writtenBefore[value];
   }
 
-  /** Takes in that {@code value} was written no later than {@code time}. */
+  /** Records that {@code value} was written no later than {@code time}. */
   void bound(int value, long time) {
     writerReturned[value] = Math.min(writerReturned[value], time);
   }

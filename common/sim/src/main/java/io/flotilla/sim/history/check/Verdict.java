@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What was found out about a history. Immutable.
+ * The result for a whole history. Immutable.
  *
  * @param outcome violation if any key has one; else undecided if any key is; else linearizable
- * @param operations how many operations were judged, failed ones included
- * @param keys how many keys they touched
- * @param violation the smallest offending key, explained
+ * @param operations the number of operations, including failed ones
+ * @param keys the number of keys
+ * @param violation the explanation for the offending key with the fewest operations
  * @param violatedKeys every offending key, sorted
- * @param undecidedKeys every key the budget did not suffice for, sorted
+ * @param undecidedKeys every key that exceeded the budget, sorted
  */
 public record Verdict(
     Outcome outcome,

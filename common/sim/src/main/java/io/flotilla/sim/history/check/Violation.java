@@ -56,7 +56,7 @@ public record Violation(
     }
     contradiction.stream().skip(hidden).forEach(operation -> lines.add("    " + line(operation)));
     if (!background.isEmpty()) {
-      lines.add("  beside them:");
+      lines.add("  related writes:");
       background.forEach(operation -> lines.add("    " + line(operation)));
     }
     return lines.toString();

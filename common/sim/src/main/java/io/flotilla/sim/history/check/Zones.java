@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes jobs out of chains that filled a stretch of time.
+ * Turns chains that span an interval into jobs.
  *
- * <p>A chain whose earliest return lies before its latest call was there from the one to the other:
- * nobody who needs another value fits in between (a zone). So zones cannot overlap, no such job can
- * lie within one, and a job that reaches into one must be done before it begins or after it ends.
- * Then the zone itself is as good as a point, placed at its beginning.
+ * <p>A chain whose earliest return precedes its latest call was present for that whole interval,
+ * called a zone. Zones cannot overlap, and a job that needs another value must happen before or
+ * after a zone. The zone can then be treated as a point at its start.
  */
 final class Zones {
   private final List<Job> zones;

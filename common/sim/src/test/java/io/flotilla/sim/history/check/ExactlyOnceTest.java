@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Catalogue of bug classes, 43: an append retried by the client takes effect once. */
+/** Detects retried appends that did not take effect exactly once. */
 class ExactlyOnceTest {
   private static Operation append(String value, long call, long returned) {
     return Operation.append("w", "k", value, call).done(returned);
@@ -75,7 +75,7 @@ class ExactlyOnceTest {
   }
 
   @Test
-  void correctStoreIsNeverAccused() {
+  void correctStoreGivesNoFalsePositive() {
     SplittableRandom random = new SplittableRandom(7);
     for (int i = 0; i < 200; i++) {
       var plan =

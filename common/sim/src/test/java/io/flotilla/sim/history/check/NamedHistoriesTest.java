@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Small histories whose verdict anybody can check by hand. */
+/** Small histories whose verdicts are easy to verify by hand. */
 class NamedHistoriesTest {
   private static final Optional<String> ABSENT = Optional.empty();
 
@@ -112,9 +112,9 @@ class NamedHistoriesTest {
   }
 
   @Test
-  void valueNobodyWroteIsFound() {
+  void neverWrittenValueIsFound() {
     Violation violation = assertBad(put("a", 0, 1), get("x", 2, 3));
-    assertThat(violation.reason()).contains("nobody had written");
+    assertThat(violation.reason()).contains("was never written");
     assertThat(violation.contradiction()).containsExactly(get("x", 2, 3));
   }
 

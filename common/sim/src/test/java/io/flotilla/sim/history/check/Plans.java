@@ -3,7 +3,7 @@ package io.flotilla.sim.history.check;
 import io.flotilla.sim.history.OpKind;
 import java.util.List;
 
-/** Words for what clients do in a {@link Recording}. */
+/** Parses the operation mix of a {@link Recording}. */
 final class Plans {
   private Plans() {}
 

@@ -17,12 +17,12 @@ final class Recording {
   /**
    * How the clients behave.
    *
-   * @param kinds what they ask, each as likely as it is often listed
-   * @param clients how many ask at once
-   * @param operations how many they ask together
-   * @param delayMax longest way of a request or an answer
-   * @param unknownPercent how many never hear
-   * @param uniqueValues whether every value written is different
+   * @param kinds the operations, weighted by how often each is listed
+   * @param clients the number of concurrent clients
+   * @param operations the total number of operations
+   * @param delayMax the longest delay of a request or response
+   * @param unknownPercent the share of operations without a response
+   * @param uniqueValues whether all written values differ
    */
   record Plan(
       List<OpKind> kinds,

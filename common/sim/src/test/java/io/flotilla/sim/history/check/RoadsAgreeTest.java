@@ -8,9 +8,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * On histories too long for the definition, the short roads agree with the search of all orders.
- */
+/** On histories too long for brute force, the fast algorithms agree with the general search. */
 class RoadsAgreeTest {
   private static final int HISTORIES = 400;
   private static final CheckBudget BUDGET = CheckBudget.DEFAULT.withStepsPerKey(200_000);
