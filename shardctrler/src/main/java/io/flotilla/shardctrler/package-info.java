@@ -1,2 +1,4 @@
-/** The controller: its replicated log is the only arbiter of who owns which shard. */
+/**
+ * The controller. Its replicated log alone decides which group owns each shard.
+ */
 package io.flotilla.shardctrler;

@@ -5,7 +5,7 @@ import static io.flotilla.shardkv.group.World.with;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardctrler.move.MoveSteps;
-import io.flotilla.shardctrler.move.Reading;
+import io.flotilla.shardctrler.move.StepOutcome;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardkv.group.World.Field;
@@ -136,17 +136,17 @@ final class ModelMoves {
     int place = place(move, step);
     ModelGroups.Applied applied = groups.apply(world[place], all.number(step));
     int[] after = changed(world, place, applied.after());
-    Reading reading = MoveSteps.read(all.saying(step), step, applied.status());
+    StepOutcome reading = MoveSteps.read(all.saying(step), step, applied.status());
     return hear(after, move.id(), reading, step);
   }
 
-  private int[] hear(int[] world, long id, Reading reading, Step step) {
+  private int[] hear(int[] world, long id, StepOutcome reading, Step step) {
     Field field =
         switch (reading) {
           case IMPORTING -> Field.IMPORTING;
           case READY -> Field.READY;
           case ACKNOWLEDGED -> step.isToTarget() ? Field.TARGET_ACK : Field.SOURCE_ACK;
-          case NOTHING, EXPORTING, HOPELESS -> Field.STATUS;
+          case NOTHING, EXPORTING, MUST_ABORT -> Field.STATUS;
         };
     int place = layout.heard(id);
     // A request for an abort changes nothing here, because an abort is always possible.
@@ -174,7 +174,7 @@ final class ModelMoves {
       }
     } else if (facts.phase() == Phase.READY) {
       ShardStatus report = facts.status();
-      Reading reading = MoveSteps.readReport(commands(move).copying(), report);
+      StepOutcome reading = MoveSteps.readReport(commands(move).copying(), report);
       after = hear(after, move.id(), reading, Step.BEGIN_IMPORT);
       if (before != Phase.READY && move.phase() == Move.Phase.COPY) {
         checkReady(after, move, image);

@@ -17,7 +17,9 @@ public final class FeatureLevel {
 
   private FeatureLevel() {}
 
-  /** The level that a message of another node says; {@code announced} is 0 if it says none. */
+  /**
+ * The level in another node's message; {@code announced} is 0 if the message has none.
+ */
   public static int of(int announced) {
     return Math.max(FIRST, announced);
   }

@@ -1,12 +1,14 @@
 package io.flotilla.base;
 
 /**
- * Where rooms report what they count; the server exports it, the simulator asserts on it.
+ * Receives metrics. The server exports them; the simulator asserts on them.
  *
- * <p>Names follow Prometheus: {@code flotilla_<room>_<what>_<unit>}, base units. Any thread.
+ * <p>Names follow Prometheus: {@code flotilla_<subsystem>_<name>_<unit>}, in base units. Any thread.
  */
 public interface Meter {
-  /** A meter that forgets. */
+  /**
+ * Discards all values.
+ */
   Meter NONE =
       new Meter() {
         @Override

@@ -1,2 +1,4 @@
-/** What every room may use: seams, assertions, shard arithmetic, metering. */
+/**
+ * Code that every package may use: seams, assertions, shard arithmetic, metrics.
+ */
 package io.flotilla.base;

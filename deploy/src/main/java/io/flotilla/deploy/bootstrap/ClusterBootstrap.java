@@ -24,11 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives birth to a cluster by naming its first controllers to each of them.
+ * Initializes a cluster by sending the list of its first controllers to each of them.
  *
- * <p>The cluster id ends with a digest of everything that was agreed: voters with their stores,
- * shard count, replicas. An {@code init} that was cut off is continued by asking again with the
- * same words, and anything else that meets a node with an identity is refused. One thread.
+ * <p>The cluster id ends with a digest of the voters, their stores, the shard count and the replica count. An interrupted {@code init} resumes when it is repeated with the same arguments. Any other {@code init} is refused if a node already has an identity. One thread.
  */
 public final class ClusterBootstrap {
   private static final String HELLO = "flotilla.internal.v1.Node/Hello";
@@ -48,13 +46,16 @@ public final class ClusterBootstrap {
   }
 
   /**
-   * What a cluster is born with.
-   *
-   * @param name beginning of its id; empty to take it from the configuration of the controllers
-   * @param controllers client addresses by node id
-   * @param shards number of shards, for ever
-   * @param replicas default replicas of a group
-   */
+ * The initial settings of a cluster.
+ *
+ * @param name prefix of its id; empty to take it from the configuration of the controllers
+ *
+ * @param controllers client addresses by node id
+ *
+ * @param shards number of shards; cannot change later
+ *
+ * @param replicas default replicas of a group
+ */
   public record Plan(
       String name, SortedMap<Integer, String> controllers, int shards, int replicas) {
     String address(int id) {
@@ -63,7 +64,7 @@ public final class ClusterBootstrap {
   }
 
   /** Whether all these nodes, client addresses by id, belong to one cluster already. */
-  public boolean isBorn(SortedMap<Integer, String> controllers) {
+  public boolean isInitialized(SortedMap<Integer, String> controllers) {
     List<String> clusters =
         hellos(new Plan("", controllers, 0, 0)).values().stream()
             .map(HelloResponse::getCluster)
@@ -138,7 +139,9 @@ public final class ClusterBootstrap {
         .build();
   }
 
-  /** The id of the birth that was cut off, if it was this one; else a new one. */
+  /**
+ * The id from an interrupted run of the same plan, or else a new id.
+ */
   private String clusterId(Plan plan, SortedMap<Integer, HelloResponse> hellos, String digest) {
     String found = "";
     for (Map.Entry<Integer, HelloResponse> hello : hellos.entrySet()) {
@@ -196,7 +199,9 @@ public final class ClusterBootstrap {
     }
   }
 
-  /** Addresses may change between two attempts; who and how many may not. */
+  /**
+ * Addresses may change between attempts; nodes, stores and counts may not.
+ */
   private static String digest(List<Voter> voters, Plan plan) {
     StringBuilder text = new StringBuilder();
     voters.forEach(

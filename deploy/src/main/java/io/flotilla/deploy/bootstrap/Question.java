@@ -9,7 +9,9 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import java.util.concurrent.CompletableFuture;
 
-/** Questions to nodes whose answers are waited for. Any thread. */
+/**
+ * Calls to nodes that return futures. Any thread.
+ */
 final class Question {
   private final Rpc rpc;
   private final long timeoutNanos;
@@ -45,7 +47,9 @@ final class Question {
     return future;
   }
 
-  /** What came of a question. */
+  /**
+ * The outcome of a call.
+ */
   sealed interface Answer<T> {
     record Given<T>(T value) implements Answer<T> {}
 

@@ -1,2 +1,4 @@
-/** The birth of a cluster: its controllers learn, once, who they are. */
+/**
+ * Cluster bootstrap: gives the first controllers their identity.
+ */
 package io.flotilla.deploy.bootstrap;

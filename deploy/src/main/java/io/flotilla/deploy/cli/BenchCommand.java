@@ -25,19 +25,21 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A load and its figures. */
+/**
+ * Runs a benchmark and prints its results.
+ */
 @Command(
     name = "bench",
     description =
-        "Load the cluster and say how many answers came and how soon: a closed loop with N"
-            + " operations outstanding, or an open loop at --rate. Several N are measured one"
-            + " after the other, over the same keys.")
+        "Measure throughput and latency: a closed loop with N operations outstanding,"
+ + " or an open loop at --rate. Several N are measured one after the other, over"
+ + " the same keys.")
 final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--workload",
       required = true,
       paramLabel = "W",
-      description = "put, get, mixed, or a to f as YCSB has them.")
+      description = "put, get, mixed, or the YCSB workloads a to f.")
   private String workload = "";
 
   @Option(
@@ -48,13 +50,13 @@ final class BenchCommand extends EndpointsCommand {
       description = "Operations outstanding at one time.")
   private List<Integer> concurrencies = List.of();
 
-  @Option(names = "--seconds", required = true, paramLabel = "S", description = "How long.")
+  @Option(names = "--seconds", required = true, paramLabel = "S", description = "Duration.")
   private double seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "S",
-      description = "How long the same load runs before (default 2).")
+      description = "Seconds of warm-up with the same load (default 2).")
   private double warmup = LoadConfig.WARMUP_SECONDS_DEFAULT;
 
   @Option(
@@ -75,7 +77,7 @@ final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--connections",
       paramLabel = "N",
-      description = "Clients the operations are spread over, each with its own (default 1).")
+      description = "Number of clients, each with its own connections (default 1).")
   private int connections = 1;
 
   @Option(
@@ -90,13 +92,13 @@ final class BenchCommand extends EndpointsCommand {
       names = "--cpu-of",
       split = ",",
       paramLabel = "PID",
-      description = "Servers on this machine whose processor time is told too.")
+      description = "Servers on this machine whose processor time is reported too.")
   private List<Long> servers = List.of();
 
   @Option(names = "--history", paramLabel = "FILE", description = "Record what clients saw.")
   private Optional<Path> history = Optional.empty();
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Write a page of HTML.")
+  @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private Optional<Path> page = Optional.empty();
 
   @Option(names = "--json", description = "Print a line of JSON for each N.")
@@ -135,7 +137,9 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  /** A file that cannot be opened is bad input; one that fails later is cut output. */
+  /**
+ * A file that cannot be opened is bad input. A later failure means truncated output.
+ */
   private static CommandFailure unwritable(String option, IOException refused) {
     int exit = refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
     return CommandFailure.of(exit, "cannot write %s: %s", option, CommandFailure.reasonOf(refused));
@@ -149,7 +153,9 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  /** Opened before the load, so that nobody waits for a page that cannot be written. */
+  /**
+ * Opened before the load, so that an unwritable report fails early.
+ */
   private Writer sink() {
     if (page.isEmpty()) {
       return Writer.nullWriter();

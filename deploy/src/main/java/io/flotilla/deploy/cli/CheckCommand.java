@@ -12,12 +12,14 @@ import java.io.InputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** The verdict on a history. */
+/**
+ * Checks a history for linearizability.
+ */
 @Command(
     name = "check",
     description =
-        "Say whether a recorded history is linearizable: exit code 0 yes, 1 no (the smallest"
-            + " offending key is explained), 5 undecided.")
+        "Check whether a recorded history is linearizable: exit code 0 yes, 1 no (the"
+ + " smallest offending key is explained), 5 undecided.")
 final class CheckCommand extends FlotillaCommand {
   @Parameters(
       paramLabel = "HISTORY.jsonl",
@@ -40,7 +42,9 @@ final class CheckCommand extends FlotillaCommand {
     }
   }
 
-  /** What a verdict means to the shell. */
+  /**
+ * The exit code for a verdict.
+ */
   static int exit(Judgement.Kind kind) {
     return switch (kind) {
       case LINEARIZABLE -> Exit.DONE;

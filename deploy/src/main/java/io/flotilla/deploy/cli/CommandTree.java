@@ -43,7 +43,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** All commands, and how any of them ends: an exit code, and one line for whatever went wrong. */
+/**
+ * Dispatches all commands, and turns each failure into an exit code and one line.
+ */
 public final class CommandTree {
   private static final String COMPLETION = "generate-completion";
   private static final String HELP = "help";
@@ -106,12 +108,14 @@ public final class CommandTree {
       shell.out().flush();
       return Optional.ofNullable(thrown.get()).map(each -> failed(each, debug)).orElse(exit);
     } catch (RuntimeException | Error failure) {
-      // Thrown on, it would end the process with 1, which means "the answer is no".
+      // Uncaught, it would end the process with 1, which means "the answer is no".
       return failed(Objects.requireNonNullElse(thrown.get(), failure), debug);
     }
   }
 
-  /** {@code help ctl join} is {@code ctl join --help}; of no command there is nothing to say. */
+  /**
+ * Rewrites {@code help ctl join} to {@code ctl join --help}. An unknown command stays an error.
+ */
   private String[] askedAbout(String... help) {
     if (help.length > 1 && !commands.containsKey(help[1])) {
       return new String[] {help[1]};
@@ -125,7 +129,9 @@ public final class CommandTree {
     commands.put(name, given -> new CommandLine(command.apply(given)));
   }
 
-  /** Only the command that is called is built: looking at all of them takes a tenth of a second. */
+  /**
+ * Builds only the invoked command, because building all takes a tenth of a second.
+ */
   private CommandLine root(String... arguments) {
     CommandLine root = new CommandLine(new Root(shell));
     String called = arguments.length == 0 ? "" : arguments[0];
@@ -139,7 +145,7 @@ public final class CommandTree {
     root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
     root.registerConverter(Path.class, ByteText::path);
     root.setCaseInsensitiveEnumValuesAllowed(true);
-    // A value may begin with an @, whatever files there are.
+    // A value may begin with @, even if a file of that name exists.
     root.setExpandAtFiles(false);
     return root;
   }
@@ -192,7 +198,7 @@ public final class CommandTree {
       shell.say("flotilla: cannot read or write: %s", CommandFailure.reasonOf(refused));
       return refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
     }
-    shell.say("flotilla: %s; run it with --debug for the place", failure);
+    shell.say("flotilla: %s; run it with --debug for a stack trace", failure);
     return Exit.UNKNOWN;
   }
 
@@ -213,7 +219,9 @@ public final class CommandTree {
     };
   }
 
-  /** The command without a command. */
+  /**
+ * The root command, run when no subcommand is given.
+ */
   @Command(
       name = "flotilla",
       description = "A sharded, linearizable, fault-tolerant key-value store.",
@@ -229,7 +237,9 @@ public final class CommandTree {
       super(shell);
     }
 
-    /** Asked for by name; the parser prints the version and runs nothing. */
+    /**
+ * Only declares the option. The parser prints the version and runs nothing.
+ */
     @Option(
         names = "--version",
         versionHelp = true,

@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The birth of a cluster. */
+/**
+ * Initializes a cluster.
+ */
 @Command(
     name = "init",
     description =
-        "Give birth to a cluster, once: its controllers learn who they are. An init that was cut"
-            + " off is finished by the same command.")
+        "Initialize a new cluster on its first controllers. If it is interrupted, run"
+ + " the same command again.")
 final class InitCommand extends FlotillaCommand {
   @Option(
       names = "--controllers",
@@ -38,7 +40,7 @@ final class InitCommand extends FlotillaCommand {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "Shards, a power of two, for ever (default 256).")
+      description = "Number of shards, a power of two; cannot be changed later (default 256).")
   private int shards = 256;
 
   @Option(
@@ -51,8 +53,8 @@ final class InitCommand extends FlotillaCommand {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "Beginning of the cluster's id (default: 'cluster' in the configuration of the"
-              + " controllers, else flotilla).")
+          "Prefix of the cluster's id (default: 'cluster' in the configuration of the"
+ + " controllers, else flotilla).")
   private Optional<String> name = Optional.empty();
 
   @Option(

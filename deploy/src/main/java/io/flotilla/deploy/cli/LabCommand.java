@@ -17,12 +17,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The situations consensus is explained with, as step tables. */
+/**
+ * Shows the textbook consensus scenarios as step tables.
+ */
 @Command(
     name = "lab",
     description =
-        "Play a situation on the real code in simulation and print it step by step: who leads, what"
-            + " each log holds, and why it came out so. Without a name, list the situations.")
+        "Play a situation on the real code in simulation and print it step by step: the"
+ + " leader, each log, and the reason for the outcome. Without a name, list the"
+ + " situations.")
 final class LabCommand extends FlotillaCommand {
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "the situation")
   private Optional<String> name = Optional.empty();
@@ -30,7 +33,7 @@ final class LabCommand extends FlotillaCommand {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "from which chance is drawn, where there is any (default: ${DEFAULT-VALUE})")
+      description = "random seed, for situations that use one (default: ${DEFAULT-VALUE})")
   private long seed = 1;
 
   @Option(

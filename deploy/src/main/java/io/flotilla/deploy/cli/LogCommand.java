@@ -20,13 +20,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What is in a node's log. */
+/**
+ * Lists a node's write-ahead log.
+ */
 @Command(
     name = "log",
     description =
-        "List what is in the log of a node that does not run, decoded, every checksum verified;"
-            + " nothing is changed. Exit code 1 if it is damaged: the node would fetch what is"
-            + " missing from its peers, or refuse to start.")
+        "Decode and list the log of a stopped node, and verify every checksum. Changes"
+ + " nothing. Exit code 1 if it is damaged: the node would fetch what is missing"
+ + " from its peers, or refuse to start.")
 final class LogCommand extends FlotillaCommand {
   private static final String IDENTITY = "identity.json";
   private static final String LOCK = "LOCK";
@@ -42,7 +44,7 @@ final class LogCommand extends FlotillaCommand {
       description = "Only this group; 0 is the controller.")
   private int group = GROUP_NONE;
 
-  @Option(names = "--values", description = "Also values, not only keys.")
+  @Option(names = "--values", description = "Show values as well as keys.")
   private boolean values;
 
   LogCommand(Shell shell) {
@@ -57,7 +59,7 @@ final class LogCommand extends FlotillaCommand {
     long store = store();
     try {
       FileDisk disk = FileDisk.open(dir);
-      // A log that is being written looks torn; and LOCK must be there, or a look would leave it.
+      // A log that is being written looks torn. LOCK must exist, or locking would create it.
       Disk.Lock lock = lock(disk);
       try {
         return list(disk, store);

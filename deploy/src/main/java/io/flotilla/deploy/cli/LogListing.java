@@ -28,8 +28,8 @@ final class LogListing implements Consumer<WalDump.Batch> {
   private long unreadable;
 
   /**
-   * @param only the one group that is wanted; negative for all
-   */
+ * @param only the group to list; negative for all
+ */
   LogListing(PrintStream out, int only, boolean withValues) {
     this.out = out;
     this.only = only;
@@ -52,7 +52,9 @@ final class LogListing implements Consumer<WalDump.Batch> {
     }
   }
 
-  /** Says the whole in a line. */
+  /**
+ * Prints the summary line.
+ */
   void end() {
     out.printf(
         Locale.ROOT,
@@ -93,14 +95,14 @@ final class LogListing implements Consumer<WalDump.Batch> {
           group,
           Long.toString(compacted.position().term()),
           Long.toString(compacted.position().index()),
-          "checkpoint: entries up to here may go");
+          "checkpoint: entries up to here may be compacted");
     } else if (record instanceof WalRecord.Reset reset) {
       row(
           batch,
           group,
           Long.toString(reset.position().term()),
           Long.toString(reset.position().index()),
-          "reset: goes on after a snapshot up to here");
+          "reset: continues after a snapshot up to here");
     } else if (record instanceof WalRecord.Lost lost) {
       boolean isBack = lost.upTo().equals(LogPosition.ZERO);
       row(
@@ -108,7 +110,7 @@ final class LogListing implements Consumer<WalDump.Batch> {
           group,
           Long.toString(lost.upTo().term()),
           "-",
-          isBack ? "what was lost is back" : "lost: votes for nobody until its log is back");
+          isBack ? "lost entries are restored" : "lost: does not vote until its log is restored");
     } else {
       row(batch, group, "-", "-", "removed from this node");
     }
@@ -136,7 +138,9 @@ final class LogListing implements Consumer<WalDump.Batch> {
         .orElse("NOT DECODED: " + bytes.size() + " bytes");
   }
 
-  /** Values are not for every screen. */
+  /**
+ * Values may be sensitive, so they are printed only on request.
+ */
   private String text(KvCommand command) {
     if (command instanceof KvCommand.Mutate mutate) {
       String change =

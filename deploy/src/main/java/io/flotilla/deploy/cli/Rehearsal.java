@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * A server and a few commands to it, played in one process, so that the JVM sees the classes which
- * a start needs and can write them to its archive. Run by the start script, once a build.
+ * Runs a server and a few commands in one process, so that the JVM can write the classes needed at startup to its class data archive. The start script runs it once per build.
  */
 public final class Rehearsal {
   private static final int TRIES_MAX = 100;
@@ -32,10 +31,10 @@ public final class Rehearsal {
   private Rehearsal() {}
 
   /**
-   * Plays and ends; what the commands answer does not matter.
-   *
-   * @param arguments an empty directory to play in
-   */
+ * Runs the commands and ignores their results.
+ *
+ * @param arguments an empty working directory
+ */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path stage = Path.of(arguments[0]);
     int port = freePort();
@@ -48,14 +47,14 @@ public final class Rehearsal {
       server =
           CompletableFuture.supplyAsync(
               () -> play(input, "server", "--config", config.toString(), "--until-end-of-input"));
-      // Not before: both sides would set up logging at the same time.
+      // Wait first, or the server and the command would set up logging at the same time.
       until(() -> isOpen(port));
       until(() -> play("init", "--controllers", "1=" + client) == Exit.DONE);
-      // Its controller has yet to hear of the node.
+      // Retry until the node has registered with its controller.
       until(() -> play("ctl", "join", "1", "1", "--endpoints", client) == Exit.DONE);
       play("put", "key", "value", "--endpoints", client);
       play("get", "key", "--endpoints", client);
-      // Only a checkpoint brings the classes in that read and write sorted files.
+      // Only a checkpoint loads the classes that read and write sorted files.
       play("backup", stage.resolve("backup").toString(), "--endpoints", client);
       play("ctl", "status", "--endpoints", client);
     }

@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One node. */
+/**
+ * Runs one node.
+ */
 @Command(
     name = "server",
     description =
@@ -84,7 +86,7 @@ final class ServerCommand extends FlotillaCommand {
             () -> {
               try {
                 while (shell().in().read() >= 0) {
-                  // Nobody says anything; only the end counts.
+                  // Only the end of the input matters.
                 }
               } catch (IOException broken) {
                 end.complete("");

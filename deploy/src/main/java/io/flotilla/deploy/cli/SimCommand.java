@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sim",
     description =
-        "Run whole clusters under load, faults and moves in virtual time, each in one thread and from"
-            + " its seed; exit code 0 if every one held, 1 if any failed. A failure prints the"
-            + " seed, what was violated and the command that replays it.")
+        "Run whole clusters under load, faults and moves in virtual time, each in one"
+ + " thread and from its seed; exit code 0 if all passed, 1 if any failed. A"
+ + " failure prints the seed, what was violated and the command that replays it.")
 final class SimCommand extends FlotillaCommand {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
   private static final Range DEFAULT = new Range(1, 20);
@@ -75,13 +75,13 @@ final class SimCommand extends FlotillaCommand {
   @Option(
       names = "--clients",
       paramLabel = "N",
-      description = "at most so many operations outstanding")
+      description = "at most N operations outstanding")
   private Optional<Integer> clients = Optional.empty();
 
   @Option(
       names = "--strikes",
       paramLabel = "A-B",
-      description = "of the faults that are done one by one, only those with these numbers")
+      description = "inject only the individual faults with these numbers")
   private Optional<String> strikes = Optional.empty();
 
   /** Seeds or faults, both ends included. */
@@ -178,7 +178,9 @@ final class SimCommand extends FlotillaCommand {
     }
   }
 
-  /** The seeds asked for; with a time to stop at and no range, they have no end. */
+  /**
+ * The requested seeds. With a time limit and no range, they are unbounded.
+ */
   private Range seedsOr(Range usual) {
     if (seeds.isPresent()) {
       return range("--seeds", seeds.get());

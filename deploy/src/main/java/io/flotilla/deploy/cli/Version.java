@@ -6,7 +6,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
-/** What somebody who reports a fault is asked first. */
+/**
+ * The versions of Flotilla and Java, for bug reports.
+ */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() throws IOException {

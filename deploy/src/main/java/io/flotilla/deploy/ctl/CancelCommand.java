@@ -7,10 +7,12 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Give up a move that is not committed; its shard stays where it is. */
+/**
+ * Cancels an uncommitted move.
+ */
 @Command(
     name = "cancel",
-    description = "Give up a move that is not committed; its shard stays where it is.")
+    description = "Cancel a move that is not committed; its shard stays where it is.")
 final class CancelCommand extends ClientCommand {
   @Parameters(paramLabel = "MOVE")
   private long move;

@@ -8,12 +8,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** What the replicas of one group have read, held against what most of them have. */
+/**
+ * Compares the digests of a group's replicas with the most common one.
+ */
 final class Comparison {
-  /** Shards named of one replica; a replica that differs everywhere need not fill the screen. */
+  /**
+ * The most differing shards that are listed for one replica.
+ */
   private static final int NAMED_MAX = 8;
 
-  /** Of a shard that the others have never heard of. */
+  /**
+ * The digest of a shard that the other replicas do not have.
+ */
   private static final ReplicaDigest.Shard NOTHING = new ReplicaDigest.Shard(-1, 0, 0, 0, 0, 0);
 
   private final int gid;

@@ -9,14 +9,18 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The commands of the controller, under one name. */
-@Command(name = "ctl", description = "Ask the controller, or tell it what should be.")
+/**
+ * The parent of the administration commands.
+ */
+@Command(name = "ctl", description = "Inspect and administer the cluster.")
 public final class CtlCommand extends FlotillaCommand {
   public CtlCommand(Shell shell) {
     super(shell);
   }
 
-  /** With all its commands. */
+  /**
+ * Builds the command with its subcommands.
+ */
   public static CommandLine line(Shell shell) {
     CommandLine line = new CommandLine(new CtlCommand(shell));
     List<Object> commands =

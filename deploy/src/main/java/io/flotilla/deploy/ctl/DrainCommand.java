@@ -7,7 +7,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A node that shall be empty. */
+/**
+ * Moves all replicas off a node.
+ */
 @Command(
     name = "drain",
     description =
@@ -16,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class DrainCommand extends WaitingCommand {
   @Option(
       names = "--undo",
-      description = "NODE may hold replicas again; none comes back by itself.")
+      description = "Allow replicas on NODE again; none moves back automatically.")
   private boolean undo;
 
   @Parameters(paramLabel = "NODE")

@@ -10,10 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A new group. */
+/**
+ * Adds a group.
+ */
 @Command(
     name = "join",
-    description = "Make group GID on these nodes; shards move to it unless told otherwise.")
+    description = "Create group GID on these nodes and rebalance shards to it.")
 final class JoinCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
   private boolean hold;

@@ -7,7 +7,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A group that goes. */
+/**
+ * Removes a group.
+ */
 @Command(
     name = "leave",
     description = "Take group GID out of the cluster once its shards have moved away.")
@@ -30,7 +32,7 @@ final class LeaveCommand extends WaitingCommand {
     LeaveRequest request =
         LeaveRequest.newBuilder().addGids(gid).setHold(hold).setForce(force).build();
     long version = await(client.admin().leave(request)).getVersion();
-    // It has to stay until the map lets it go: its nodes still have to say that they know.
+    // The group's nodes must run until it is out of the map: they still have to acknowledge moves.
     return changed(client, version, map -> hold || !map.groups().containsKey(gid));
   }
 }

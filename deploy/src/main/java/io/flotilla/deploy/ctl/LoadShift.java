@@ -6,7 +6,9 @@ import io.flotilla.v1.PlannedMove;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What clients ask of each group in a minute, now and once shards have moved. Pure. */
+/**
+ * Each group's operations per minute, before and after the planned moves. Pure.
+ */
 final class LoadShift {
   private LoadShift() {}
 
@@ -19,7 +21,7 @@ final class LoadShift {
     Table table = new Table("group", "leader", "ops_min", "ops_min_then");
     for (GroupStatusMessage group : groups) {
       long operations = group.getOperations();
-      // The two numbers were taken one after the other.
+      // The two numbers were sampled at different times.
       long then = Math.max(0, operations + gained.getOrDefault(group.getGid(), 0L));
       table.row(group.getGid(), group.getLeader(), operations, then);
     }

@@ -7,7 +7,9 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** One shard to one group. */
+/**
+ * Moves one shard to a group.
+ */
 @Command(name = "move", description = "Move SHARD to group GID.")
 final class MoveCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "SHARD", converter = ShardNumber.class)
@@ -33,7 +35,9 @@ final class MoveCommand extends WaitingCommand {
     return Exit.DONE;
   }
 
-  /** A move may have been cancelled, or another come after it. */
+  /**
+ * The move may have been cancelled or superseded.
+ */
   private void requireArrived(int owner) {
     if (owner != gid) {
       throw CommandFailure.of(

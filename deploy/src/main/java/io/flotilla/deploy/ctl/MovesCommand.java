@@ -13,10 +13,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "moves",
     description =
-        "Shards that move to another group, with what has come of each; with --replicas, replicas"
-            + " that move to another node.")
+        "List shard moves and their progress, or with --replicas the replica replacements.")
 final class MovesCommand extends ListingCommand {
-  @Option(names = "--all", description = "Also the newest finished ones.")
+  @Option(names = "--all", description = "Include recently finished moves.")
   private boolean all;
 
   @Option(names = "--replicas", description = "Replicas of groups, not shards.")

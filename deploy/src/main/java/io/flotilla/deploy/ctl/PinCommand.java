@@ -7,8 +7,10 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Keep SHARD where it is whatever is rebalanced. */
-@Command(name = "pin", description = "Keep SHARD where it is whatever is rebalanced.")
+/**
+ * Excludes a shard from rebalancing.
+ */
+@Command(name = "pin", description = "Exclude SHARD from rebalancing.")
 final class PinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)
   private int shard;

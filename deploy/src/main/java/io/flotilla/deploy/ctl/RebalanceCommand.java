@@ -17,18 +17,18 @@ import picocli.CommandLine.Option;
 /** Spreads the shards evenly. */
 @Command(
     name = "rebalance",
-    description = "Spread the shards evenly with as few moves as it takes.")
+    description = "Spread the shards evenly with the fewest moves.")
 final class RebalanceCommand extends WaitingCommand {
   private static final double MEGABYTE = 1e6;
   private static final double TENTHS = 10;
 
-  @Option(names = "--dry-run", description = "Only say what would be moved.")
+  @Option(names = "--dry-run", description = "Only show what would be moved.")
   private boolean dryRun;
 
   @Option(
       names = "--by-load",
       description =
-          "Move shards away from groups that clients ask for more than for others; at most 16.")
+          "Move up to 16 shards away from the busiest groups.")
   private boolean byLoad;
 
   @Option(
@@ -44,7 +44,7 @@ final class RebalanceCommand extends WaitingCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     AdminClient admin = client.admin();
-    // Asked before anything moves: what a shard has done stays with the group that it leaves.
+    // Read before any move, because a shard's load statistics stay with its old group.
     List<GroupStatusMessage> groups = byLoad ? await(admin.status()).getGroupsList() : List.of();
     RebalanceResponse plan =
         await(byLoad ? admin.rebalanceByLoad(dryRun) : admin.rebalance(dryRun));

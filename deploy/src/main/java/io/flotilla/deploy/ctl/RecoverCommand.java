@@ -7,7 +7,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReplicaState;
-import io.flotilla.deploy.data.Salvage;
+import io.flotilla.deploy.data.RecoveryDirectory;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
@@ -28,18 +28,20 @@ import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What is left of groups that have lost their majority. */
+/**
+ * Inspects and recovers groups that have lost their majority.
+ */
 @Command(
     name = "recover",
     description =
-        "Say for each group which replicas can be reached, whose log is the most advanced, and what"
-            + " would be lost or could split if it went on without the others; exit code 1 if one"
-            + " has no majority. Changes nothing unless told --force.")
+        "Show each group's reachable replicas, its most advanced log, and the risk of"
+ + " data loss or split brain if it continued without the others; exit code 1 if"
+ + " one has no majority. Changes nothing without --force.")
 final class RecoverCommand extends ListingCommand {
   private static final String ALL = "all";
 
   /** A recovery may stall for so many times {@code --timeout}: two minutes by default. */
-  private static final int PATIENCE_TIMEOUTS = 12;
+  private static final int STALL_TIMEOUTS = 12;
 
   @Option(
       names = "--force",
@@ -103,9 +105,9 @@ final class RecoverCommand extends ListingCommand {
     }
     return new RecoveryOrder(
         gids,
-        save.map(directory -> new Salvage(client, directory, shell())),
+        save.map(directory -> new RecoveryDirectory(client, directory, shell())),
         nothingLeft,
-        PATIENCE_TIMEOUTS * timeout().toNanos());
+        STALL_TIMEOUTS * timeout().toNanos());
   }
 
   private static int gid(String text) {
@@ -113,7 +115,7 @@ final class RecoverCommand extends ListingCommand {
       return Integer.parseInt(text.strip());
     } catch (NumberFormatException malformed) {
       throw CommandFailure.usage(
-          "--force takes group ids, or all alone; '%s' is no group id", text);
+          "--force takes group ids, or all alone; '%s' is not a group id", text);
     }
   }
 

@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Another node for one replica. */
+/**
+ * Moves one replica to another node.
+ */
 @Command(
     name = "replace",
     description =
-        "Let node NEW take the place of node OLD in group GID; 0 is the controller's own. The group"
-            + " goes on meanwhile; OLD goes when NEW has everything.")
+        "Replace node OLD with node NEW in group GID; 0 is the controller's group. The"
+ + " group keeps serving, and OLD is removed when NEW has caught up.")
 final class ReplaceCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "GID")
   private int gid;
@@ -41,7 +43,9 @@ final class ReplaceCommand extends WaitingCommand {
     return Exit.DONE;
   }
 
-  /** It may have been cancelled, or given up because the newcomer did not answer. */
+  /**
+ * The replacement may have been cancelled, or aborted because the new node did not respond.
+ */
   private void requireDone(FlotillaClient client) {
     Optional<ReplacementMessage> last =
         named(client, true).max(Comparator.comparingLong(ReplacementMessage::getId));

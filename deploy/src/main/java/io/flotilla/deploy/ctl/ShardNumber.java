@@ -3,7 +3,9 @@ package io.flotilla.deploy.ctl;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a shard's number; which there are, the cluster knows. */
+/**
+ * Parses a shard number. The cluster checks the upper bound.
+ */
 final class ShardNumber implements ITypeConverter<Integer> {
   @Override
   public Integer convert(String text) {

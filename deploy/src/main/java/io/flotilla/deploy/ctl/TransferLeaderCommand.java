@@ -8,7 +8,9 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Another leader for one group. */
+/**
+ * Transfers the leadership of one group.
+ */
 @Command(
     name = "transfer-leader",
     description =

@@ -16,7 +16,9 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Compares everything. */
+/**
+ * Compares the full state of all replicas.
+ */
 @Command(
     name = "verify",
     description =
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
 final class VerifyCommand extends ListingCommand {
   @Option(
       names = "--wait",
-      description = "Go on until every replica could be compared; there is no time limit.")
+      description = "Retry until every replica could be compared; there is no time limit.")
   private boolean wait;
 
   VerifyCommand(Shell shell) {
@@ -65,7 +67,7 @@ final class VerifyCommand extends ListingCommand {
     print(table);
     if (isEqual && !isComplete) {
       throw CommandFailure.of(
-          Exit.UNAVAILABLE, "not every replica could be compared; --wait goes on until it can be");
+          Exit.UNAVAILABLE, "not every replica could be compared; --wait retries until it can be");
     }
     return isEqual ? Exit.DONE : Exit.NO;
   }

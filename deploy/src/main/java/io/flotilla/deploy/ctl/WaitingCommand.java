@@ -19,24 +19,30 @@ abstract class WaitingCommand extends ClientCommand {
 
   @Option(
       names = "--wait",
-      description = "Return when all that it concerns has arrived; there is no time limit.")
+      description = "Wait until the resulting moves have finished; there is no time limit.")
   private boolean wait;
 
   WaitingCommand(Shell shell) {
     super(shell);
   }
 
-  /** What of a change is still on its way, and whether all of it has come. */
+  /**
+ * How many items of a change remain, and whether it is complete.
+ */
   private record Rest(long left, boolean isNone) {}
 
-  /** Says that the change is in the map, and waits until no shard it concerns is on its way. */
+  /**
+ * Prints the map version and, with --wait, waits until the affected shards have moved.
+ */
   final int changed(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
     tell(version);
     settle(client, version, "shards moved", () -> shards(client, version, isSettled));
     return Exit.DONE;
   }
 
-  /** Says that the change is known, and waits until {@code left} finds no replica on its way. */
+  /**
+ * Prints the map version and, with --wait, waits until {@code left} counts no moving replica.
+ */
   final void changedReplicas(FlotillaClient client, long version, String what, LongSupplier left) {
     tell(version);
     settle(
@@ -49,7 +55,9 @@ abstract class WaitingCommand extends ClientCommand {
         });
   }
 
-  /** Waits, if that is wanted, until every shard is where it should be. */
+  /**
+ * With --wait, waits until every shard is at its target.
+ */
   final void spread(FlotillaClient client, long version) {
     settle(
         client, version, "shards moved", () -> shards(client, version, WaitingCommand::isSpread));
@@ -79,12 +87,12 @@ abstract class WaitingCommand extends ClientCommand {
       return;
     }
     Progress progress = new Progress(shell(), what);
-    StandstillNews news = new StandstillNews(shell(), client.admin());
+    StallReporter stalls = new StallReporter(shell(), client.admin());
     long atFirst = 0;
     boolean settled = false;
     while (!settled) {
       pause();
-      Rest now = latest(version, rest, news);
+      Rest now = latest(version, rest, stalls);
       atFirst = Math.max(atFirst, now.left());
       progress.at(
           atFirst - now.left(), atFirst == 0 ? 0 : (double) (atFirst - now.left()) / atFirst);
@@ -94,12 +102,12 @@ abstract class WaitingCommand extends ClientCommand {
   }
 
   /** A controller that is electing a leader is no reason to stop waiting. */
-  private Rest latest(long version, Supplier<Rest> rest, StandstillNews news) {
+  private Rest latest(long version, Supplier<Rest> rest, StallReporter stalls) {
     while (true) {
       try {
         Rest now = rest.get();
         if (!now.isNone()) {
-          news.look();
+          stalls.look();
         }
         return now;
       } catch (FlotillaException failure) {
@@ -122,7 +130,7 @@ abstract class WaitingCommand extends ClientCommand {
       Thread.sleep(POLL_MILLIS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; the change goes on");
+      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; the change continues");
     }
   }
 }

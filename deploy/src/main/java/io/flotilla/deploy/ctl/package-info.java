@@ -1,2 +1,4 @@
-/** Commands that administer the controller: what is where, and what should be. */
+/**
+ * Commands that inspect and administer the cluster through the controller.
+ */
 package io.flotilla.deploy.ctl;

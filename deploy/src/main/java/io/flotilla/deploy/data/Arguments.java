@@ -6,7 +6,9 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 
-/** Keys and values as they stand on the command line. */
+/**
+ * Parses keys and values from the command line.
+ */
 final class Arguments {
   private static final String STANDARD_INPUT = "-";
 

@@ -27,17 +27,19 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes every shard once, each from a group that served it at the moment its state was written out.
- * A shard that is on its way between two groups is in neither of them then, and is taken in another
- * round. One thread.
+ * Copies every shard once, from a group that served it when its state was written out. A shard that neither group of its move serves at that moment is copied in a later round. One thread.
  */
 final class Backup {
   static final String ABOUT = "backup.json";
 
-  /** Names in {@link #ABOUT} the shards that a part of a backup does not have. */
+  /**
+ * The field of {@link #ABOUT} that lists the shards missing from a partial backup.
+ */
   static final String WITHOUT = "without";
 
-  /** From so many bytes on a file ends and another begins. */
+  /**
+ * The size at which a new file is started.
+ */
   private static final long FILE_BYTES = 64L << 20;
 
   private final FlotillaClient client;
@@ -48,12 +50,16 @@ final class Backup {
   private final List<String> failures = new ArrayList<>();
   private int files;
 
-  /** Hears how far it is. */
+  /**
+ * Receives progress.
+ */
   interface Watcher {
     void at(long rows, int shards);
   }
 
-  /** What has come of one group at one position of its log. */
+  /**
+ * The data copied from one group at one log position.
+ */
   private record Taken(
       int gid, long term, long index, List<Integer> shards, long rows, List<String> files) {}
 
@@ -63,12 +69,16 @@ final class Backup {
     this.watcher = watcher;
   }
 
-  /** Rows taken by now. */
+  /**
+ * Rows copied so far.
+ */
   long rows() {
     return taken.stream().mapToLong(Taken::rows).sum();
   }
 
-  /** Why groups gave nothing in the last round. */
+  /**
+ * The failures of the last round.
+ */
   List<String> failures() {
     return List.copyOf(failures);
   }
@@ -77,7 +87,9 @@ final class Backup {
     return taken.stream().mapToInt(one -> one.shards().size()).sum();
   }
 
-  /** Takes what is there of {@code missing}, and says which of them it was. */
+  /**
+ * Copies the available shards of {@code missing} and returns them.
+ */
   Set<Integer> round(ShardMap map, Set<Integer> missing) throws IOException {
     failures.clear();
     TreeSet<Integer> found = new TreeSet<>();
@@ -90,7 +102,7 @@ final class Backup {
         try {
           found.addAll(take(group, Await.end(client.replicas().openBackup(group)), wanted));
         } catch (FlotillaException lost) {
-          // The group, or the node that kept it, is gone: another round sees who is there.
+          // The group or the node with its backup is gone. The next round retries.
           failures.add(CommandFailure.reasonOf(lost));
         }
       }
@@ -99,10 +111,10 @@ final class Backup {
   }
 
   /**
-   * Says what was taken when, and makes the whole a backup.
-   *
-   * @param without shards that hold records and were not taken
-   */
+ * Writes the metadata and checksums, which completes the backup.
+ *
+ * @param without shards that hold records and were not copied
+ */
   void seal(String cluster, ShardMap map, Set<Integer> without) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
@@ -137,7 +149,9 @@ final class Backup {
     json.writeArray(shards.stream().mapToInt(Integer::intValue).toArray(), 0, shards.size());
   }
 
-  /** Takes all of {@code wanted} that the group serves; or, if it fails, nothing. */
+  /**
+ * Copies all shards of {@code wanted} that the group serves. A failure leaves no files.
+ */
   private Set<Integer> take(GroupMembers group, GroupBackup source, Set<Integer> wanted)
       throws IOException {
     wanted.retainAll(source.rows().keySet());
@@ -184,7 +198,7 @@ final class Backup {
       BackupPage page = Await.end(next);
       isMore = page.hasMore();
       if (isMore) {
-        // The next page is on its way while this one is written.
+        // Fetch the next page while this one is written.
         ByteString last = page.rows().get(page.rows().size() - 1).key();
         next = client.replicas().page(source, shard, last);
       }
@@ -192,7 +206,9 @@ final class Backup {
     }
   }
 
-  /** The files with what comes of one group. */
+  /**
+ * The files of one group.
+ */
   final class Part {
     private final TreeMap<String, byte[]> checksums = new TreeMap<>();
     private Optional<BackupFile> open = Optional.empty();

@@ -20,9 +20,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description =
-        "Write all records into DIR, which must be empty or absent, with the map and checksums."
-            + " What comes of one group is of one moment, after all that was acknowledged before."
-            + " The cluster serves meanwhile, and shards may move. ctl restore takes it back.")
+        "Write all records into DIR, which must be empty or absent, with the map and"
+ + " checksums. Each group is copied at one point in time and includes all writes"
+ + " acknowledged before it. The cluster keeps serving, and shards may move. Load"
+ + " the backup with ctl restore.")
 public final class BackupCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 100;
 
@@ -73,11 +74,11 @@ public final class BackupCommand extends ClientCommand {
   static void prepare(Path directory) throws IOException {
     if (Files.exists(directory)) {
       if (!Files.isDirectory(directory)) {
-        throw CommandFailure.usage("%s: is no directory", directory);
+        throw CommandFailure.usage("%s: is not a directory", directory);
       }
       try (Stream<Path> files = Files.list(directory)) {
         if (files.findAny().isPresent()) {
-          throw CommandFailure.usage("%s: is not empty; a backup has a directory alone", directory);
+          throw CommandFailure.usage("%s: is not empty; a backup needs its own directory", directory);
         }
       }
     }
@@ -85,7 +86,7 @@ public final class BackupCommand extends ClientCommand {
       Files.createDirectories(directory);
     } catch (IOException refused) {
       throw CommandFailure.usage(
-          "%s: cannot be made; name a directory in one that you may write to", directory);
+          "%s: cannot be created; choose a writable parent directory", directory);
     }
   }
 

@@ -36,7 +36,9 @@ final class BackupFile implements AutoCloseable {
     return bytes;
   }
 
-  /** Makes it durable; the checksum of what is in it. */
+  /**
+ * Syncs the file and returns its checksum.
+ */
   byte[] finish() throws IOException {
     out.flush();
     channel.force(true);

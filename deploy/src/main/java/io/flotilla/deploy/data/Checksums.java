@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * The list of a backup's files with their checksums, as {@code sha256sum} writes and checks it. It
- * is written last: a directory without it is no backup. One thread.
+ * The list of a backup's files with their checksums, in the format of {@code sha256sum}. It is written last, so a directory without it is an incomplete backup. One thread.
  */
 final class Checksums {
   static final String NAME = "SHA256SUMS";
@@ -71,19 +70,21 @@ final class Checksums {
     Path path = directory.resolve(NAME);
     if (!Files.isReadable(path)) {
       throw CommandFailure.usage(
-          "%s: is no backup, or one that was cut short: it has no %s", directory, NAME);
+          "%s: is not a complete backup: it has no %s", directory, NAME);
     }
     Checksums read = new Checksums();
     for (String line : Files.readAllLines(path, StandardCharsets.ISO_8859_1)) {
       if (!line.matches("[0-9a-f]{64}  [A-Za-z0-9._-]+")) {
-        throw CommandFailure.of(Exit.NO, "%s: a line that is no checksum: %s", path, line);
+        throw CommandFailure.of(Exit.NO, "%s: malformed checksum line: %s", path, line);
       }
       read.byName.put(line.substring(HEX_DIGITS + 2), line.substring(0, HEX_DIGITS));
     }
     return read;
   }
 
-  /** Reads all files and throws if one is not what it was; {@code progress} hears of all bytes. */
+  /**
+ * Reads all files and throws on a checksum mismatch. {@code progress} receives the bytes read.
+ */
   void check(Path directory, LongConsumer progress) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     for (Map.Entry<String, String> file : byName.entrySet()) {
@@ -100,7 +101,7 @@ final class Checksums {
       }
       if (!HexFormat.of().formatHex(digest.digest()).equals(file.getValue())) {
         throw CommandFailure.of(
-            Exit.NO, "%s: is damaged: its checksum is another; nothing was restored", path);
+            Exit.NO, "%s: is damaged: checksum mismatch; nothing was restored", path);
       }
     }
   }

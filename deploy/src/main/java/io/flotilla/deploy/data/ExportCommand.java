@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description =
-        "Write every record as a line of JSON, sorted by the unsigned bytes of the key; import"
-            + " takes it back.")
+        "Write every record as a line of JSON, sorted by the unsigned bytes of the key;"
+ + " import reads this format.")
 public final class ExportCommand extends ClientCommand {
   private static final int PAGE_ROWS = 1_000;
 
@@ -42,7 +42,7 @@ public final class ExportCommand extends ClientCommand {
       ScanPage page = await(next);
       more = page.next().isPresent();
       if (more) {
-        // The next page is on its way while this one is written.
+        // Fetch the next page while this one is written.
         next = client.scan(start, PAGE_ROWS, page.next());
       }
       for (ScanPage.Row row : page.rows()) {

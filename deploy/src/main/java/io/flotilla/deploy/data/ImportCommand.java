@@ -83,8 +83,8 @@ public final class ImportCommand extends ClientCommand {
   private void interrupted(InputFile file, Importer importer) {
     shell()
         .say(
-            "flotilla: %s: interrupted; the first %d records were imported, and maybe some after"
-                + " them; import it again to have them all",
+            "flotilla: %s: interrupted; the first %d records were imported, and maybe some"
+ + " after them; import it again to complete it",
             file, importer.imported());
   }
 }

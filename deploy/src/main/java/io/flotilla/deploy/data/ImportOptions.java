@@ -15,7 +15,7 @@ final class ImportOptions {
   @Option(
       names = "--format",
       paramLabel = "tsv|jsonl",
-      description = "Format of the file (default: as its name ends).")
+      description = "Format of the file (default: by its extension).")
   private Optional<RecordFormat> format = Optional.empty();
 
   @Option(

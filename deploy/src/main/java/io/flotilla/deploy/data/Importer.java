@@ -18,8 +18,7 @@ import java.util.function.LongConsumer;
 /**
  * Puts the records of a file, many at a time. One thread.
  *
- * <p>Two records of one key are never in flight together: the later line must win, and a retry
- * could turn them around.
+ * <p>Two records of one key are never in flight together: the later line must win, and a retry could reorder them.
  */
 final class Importer {
   private static final int IN_FLIGHT_MAX = 512;
@@ -33,12 +32,16 @@ final class Importer {
   private long bytesInFlight;
   private final AtomicLong imported = new AtomicLong();
 
-  /** Puts every record, whatever is there. */
+  /**
+ * Puts every record, overwriting existing keys.
+ */
   Importer(FlotillaClient client, String file) {
     this(client::put, file);
   }
 
-  /** Does with every record what {@code write} does. */
+  /**
+ * Passes every record to {@code write}.
+ */
   Importer(Write write, String file) {
     this.write = write;
     this.file = file;
@@ -106,7 +109,9 @@ final class Importer {
     imported.incrementAndGet();
   }
 
-  /** Waits for what is under way, so that the count is true when it is said. */
+  /**
+ * Waits for the writes in flight, so that the reported count is exact.
+ */
   private CommandFailure failed(long line, CompletionException failure) {
     long others = 0;
     for (Sent sent : inFlight) {
@@ -129,7 +134,9 @@ final class Importer {
 
   private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}
 
-  /** Brings one record into the cluster. */
+  /**
+ * Writes one record to the cluster.
+ */
   interface Write {
     CompletableFuture<?> write(ByteString key, ByteString value);
   }

@@ -92,7 +92,7 @@ final class JsonLine {
     if (!name.endsWith("_b64")) {
       for (int i = 0; i < text.length(); i++) {
         if (isAlone(text, i)) {
-          throw new BadRecord("'" + name + "' is not Unicode text: a surrogate stands alone");
+          throw new BadRecord("'" + name + "' is not Unicode text: it has an unpaired surrogate");
         }
       }
       return ByteString.copyFromUtf8(text);
@@ -104,7 +104,9 @@ final class JsonLine {
     }
   }
 
-  /** Half of a character has no bytes: it would be imported as a question mark. */
+  /**
+ * An unpaired surrogate has no UTF-8 encoding and would be imported as a question mark.
+ */
   private static boolean isAlone(String text, int at) {
     char c = text.charAt(at);
     if (Character.isHighSurrogate(c)) {

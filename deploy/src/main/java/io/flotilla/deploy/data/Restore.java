@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Brings the records of a backup that was checked back into a cluster. One thread. */
+/**
+ * Writes the records of a verified backup into a cluster. One thread.
+ */
 final class Restore {
   private final Importer.Write write;
   private final Path directory;

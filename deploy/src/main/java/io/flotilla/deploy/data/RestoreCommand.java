@@ -17,22 +17,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Brings a backup into a new cluster. */
+/**
+ * Restores a backup into a new cluster.
+ */
 @Command(
     name = "restore",
     description =
-        "Put all records of the backup in DIR into a new cluster, which may have other nodes,"
-            + " groups and shards. Checks every file before it writes anything; refused if the"
-            + " cluster holds data. Values come back, versions start anew, and a client of the old"
-            + " cluster begins a new session: whether its last calls took effect is not"
-            + " remembered.")
+        "Put all records of the backup in DIR into a new cluster, which may have other"
+ + " nodes, groups and shards. Checks every file before it writes anything; refused"
+ + " if the cluster holds data. Values are restored, but versions and sessions are"
+ + " not: a client of the old cluster starts a new session and cannot learn whether"
+ + " its last calls took effect.")
 public final class RestoreCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Even if the cluster holds data, as after a restore that was cut short: records of the"
-              + " backup replace what is there, other keys stay. Even if DIR has not all shards, as"
-              + " what ctl recover has saved.")
+          "Restore even if the cluster holds data, as after an interrupted restore:"
+ + " records of the backup overwrite existing keys, and other keys stay. Also"
+ + " accept a partial backup, such as the directory of ctl recover.")
   private boolean force;
 
   @Parameters(paramLabel = "DIR")
@@ -54,19 +56,21 @@ public final class RestoreCommand extends ClientCommand {
     return Exit.DONE;
   }
 
-  /** What ctl recover has saved of one group looks like a backup, and is a part of one. */
+  /**
+ * The directory of ctl recover looks like a backup but holds only some shards.
+ */
   private void requireWhole() {
     JsonNode without;
     try {
       byte[] about = Files.readAllBytes(directory.resolve(Backup.ABOUT));
       without = new ObjectMapper().readTree(about).path(Backup.WITHOUT);
     } catch (IOException damaged) {
-      return; // Its checksum will say so.
+      return; // The checksum check reports it.
     }
     if (!without.isEmpty()) {
       throw CommandFailure.of(
           Exit.NO,
-          "%s: is a part of a backup: shards %s are not in it; --force restores the others",
+          "%s: is a partial backup: shards %s are not in it; --force restores the others",
           directory,
           without);
     }

@@ -65,7 +65,7 @@ public final class ScanCommand extends ClientCommand {
           out.print(printable(row.key()) + "\t" + printable(row.value().value()) + "\n");
         }
       }
-      // A reader that needs no more has closed its end by now.
+      // Flush to notice a reader that has closed the pipe.
       out.flush();
       left -= page.rows().size();
       token = page.next();
@@ -88,7 +88,9 @@ public final class ScanCommand extends ClientCommand {
     return text.toString();
   }
 
-  /** A character as it is, or as an escape; a negative one is a byte of its own. */
+  /**
+ * Appends a character, escaped if needed. A negative value is a raw byte.
+ */
   private static void appendPoint(StringBuilder text, int point) {
     if (point == '\\') {
       text.append("\\\\");

@@ -17,7 +17,7 @@
  * BackupCommand, Backup         copy every shard into a directory
  * └ BackupFile, Checksums       one file; the list that completes a backup
  * RestoreCommand, Restore       load a backup into a new cluster
- * Salvage                       the directory of ctl recover --save
+ * RecoveryDirectory             the directory of ctl recover --save
  * </pre>
  */
 package io.flotilla.deploy.data;

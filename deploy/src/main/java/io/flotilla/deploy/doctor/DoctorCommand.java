@@ -28,12 +28,14 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Says whether a node can live on this machine, and what to set if not. */
+/**
+ * Checks whether this machine is fit to run a node, and suggests settings.
+ */
 @Command(
     name = "doctor",
     description =
-        "Look at ports, clock, file limits, fsync and round-trip times, and say whether broadcast"
-            + " time << election timeout holds. Exit code 1 if something is wrong.")
+        "Check ports, clock, file limits, fsync and round-trip times, and whether"
+ + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
 public final class DoctorCommand extends FlotillaCommand {
   private static final long FILES_MIN = 4_096;
   private static final long NANOS_A_MILLI = 1_000_000;
@@ -44,7 +46,7 @@ public final class DoctorCommand extends FlotillaCommand {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Look at the ports, directory and timeouts of this server's configuration.")
+      description = "Check the ports, directory and timeouts of this server's configuration.")
   private Optional<Path> config = Optional.empty();
 
   @Option(
@@ -114,7 +116,7 @@ public final class DoctorCommand extends FlotillaCommand {
         probe.bind(new InetSocketAddress(port.host(), port.port()));
         good("port " + port, "free");
       } catch (IOException taken) {
-        // A node that runs already is the usual reason, and no fault.
+        // Usually a node is already running, which is not a fault.
         table.row("port " + port, "note", "in use", "a server here needs another port");
       }
     }
@@ -132,7 +134,7 @@ public final class DoctorCommand extends FlotillaCommand {
         late.p99() < 100 * NANOS_A_MILLI,
         "timers",
         "wake up " + print(late.p99()) + " late (p99), " + print(late.max()) + " at most",
-        "the machine is overloaded: elections will be held for nothing");
+        "the machine is overloaded: expect needless elections");
   }
 
   private void files() {
@@ -170,7 +172,7 @@ public final class DoctorCommand extends FlotillaCommand {
     for (String endpoint : named()) {
       Optional<Samples> found = Measure.roundTrip(endpoint);
       if (found.isEmpty()) {
-        verdict(false, "round trip to " + endpoint, "no answer", "start it, or look at firewalls");
+        verdict(false, "round trip to " + endpoint, "no answer", "start it, or check firewalls");
         continue;
       }
       Samples trip = found.get();

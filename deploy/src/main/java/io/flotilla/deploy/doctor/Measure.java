@@ -49,7 +49,9 @@ final class Measure {
     return new Samples(nanos);
   }
 
-  /** How much later than asked this process wakes up: what a busy machine does to a timer. */
+  /**
+ * How late timers fire in this process.
+ */
   static Samples lateness() throws InterruptedException {
     long[] nanos = new long[NAPS];
     for (int i = 0; i < NAPS; i++) {
@@ -60,7 +62,9 @@ final class Measure {
     return new Samples(nanos);
   }
 
-  /** A question to a node and its answer; empty if it does not answer. */
+  /**
+ * Round-trip times to a node; empty if it does not respond.
+ */
   static Optional<Samples> roundTrip(String address) {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
       long[] nanos = new long[QUESTIONS];
@@ -77,7 +81,9 @@ final class Measure {
     }
   }
 
-  /** The same within this process, over the loopback: the least a round trip can cost here. */
+  /**
+ * Round-trip times over loopback within this process: the lower bound on this machine.
+ */
   static Samples loopback() throws IOException {
     try (GrpcServerHost echo = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT)) {
       echo.bind(HELLO, (call, reply) -> reply.answer(call.request()));

@@ -1,2 +1,4 @@
-/** Measures a machine and says whether a node can live on it. */
+/**
+ * Measures whether a machine is fit to run a node.
+ */
 package io.flotilla.deploy.doctor;

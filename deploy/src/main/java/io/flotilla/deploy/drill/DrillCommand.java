@@ -35,11 +35,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drill",
     description =
-        "Change and hurt a cluster while clients use it, and judge what they saw: join-leave,"
-            + " move-storm, kill-leaders, move-and-kill, kill-any, pause, partition,"
-            + " rolling-restart, wipe-node, replace-node, or all of them. Exit code 0 if it was"
-            + " linearizable, exactly once, nothing lost and every shard owned once; 1 if not; 5 if"
-            + " undecided.")
+        "Reconfigure a cluster and inject faults under client load, then check the"
+ + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
+ + " partition, rolling-restart, wipe-node, replace-node, or all of them. Exit code"
+ + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
+ + " once; 1 if not; 5 if undecided.")
 public final class DrillCommand extends FlotillaCommand {
   private static final String ALL = "all";
   private static final int PORTS_TRIED_MAX = 100;
@@ -51,7 +51,7 @@ public final class DrillCommand extends FlotillaCommand {
   @Option(names = "--seconds", paramLabel = "S", description = "For each drill (default 60).")
   private double seconds = 60;
 
-  @Option(names = "--seed", paramLabel = "N", description = "What is done follows from it.")
+  @Option(names = "--seed", paramLabel = "N", description = "Seed for the random actions.")
   private Optional<Long> seed = Optional.empty();
 
   @Option(
@@ -66,13 +66,13 @@ public final class DrillCommand extends FlotillaCommand {
       names = "--endpoints",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "A cluster that runs; its processes are left alone.")
+      description = "Use this running cluster; its processes are left alone.")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "Of the cluster it starts (default: one that is free).")
+      description = "Base port of the drill's own cluster (default: a free one).")
   private Optional<Integer> basePort = Optional.empty();
 
   public DrillCommand(Shell shell) {
@@ -154,7 +154,7 @@ public final class DrillCommand extends FlotillaCommand {
     Path dir = plan.directory().resolve("cluster");
     if (Files.exists(dir)) {
       throw CommandFailure.usage(
-          "%s holds the cluster of an earlier drill; take another --report", plan.directory());
+          "%s holds the cluster of an earlier drill; choose another --report", plan.directory());
     }
     Files.createDirectories(dir);
     DrillGround ground =
@@ -165,7 +165,7 @@ public final class DrillCommand extends FlotillaCommand {
             drill.needsSpareNode(),
             line -> shell().say("drill %s: %s", drill.word(), line));
     DrillReport held;
-    // Cut short, a drill has decided nothing.
+    // An interrupted drill is undecided.
     try (ground;
         SignalStop stop = new SignalStop(shell(), ground::close, Exit.UNDECIDED)) {
       stop.arm();
@@ -205,14 +205,14 @@ public final class DrillCommand extends FlotillaCommand {
       throw failure.getCause() instanceof FlotillaException known
           ? CommandFailure.of(
               Exit.UNDECIDED,
-              "drill %s was given up, the cluster does not answer: %s",
+              "drill %s was aborted, the cluster does not answer: %s",
               drill.word(),
               CommandFailure.reasonOf(known))
           : failure;
     } catch (IOException failure) {
       throw CommandFailure.of(
           Exit.UNDECIDED,
-          "drill %s was given up: %s",
+          "drill %s was aborted: %s",
           drill.word(),
           CommandFailure.reasonOf(failure));
     }

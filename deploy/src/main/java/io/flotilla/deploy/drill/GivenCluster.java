@@ -7,9 +7,10 @@ import io.flotilla.v1.JoinGroup;
 import java.util.List;
 
 /**
- * Somebody else's cluster: its configuration may be changed, its processes are out of reach.
+ * An existing cluster. A drill may change its configuration but cannot control its processes.
  *
  * @param endpoints client addresses
+ *
  * @param model a group of the cluster; groups that join have the same nodes
  */
 record GivenCluster(List<String> endpoints, GroupMembers model) implements DrillSite {

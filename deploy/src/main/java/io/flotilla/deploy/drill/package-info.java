@@ -1,2 +1,4 @@
-/** Drills from the command line: which, on which cluster, and what their verdict means. */
+/**
+ * The drill command: selects drills and a cluster, and turns verdicts into exit codes.
+ */
 package io.flotilla.deploy.drill;

@@ -14,16 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The page of a cluster, its two files, and {@code /api/status}, {@code nodes}, {@code moves} and
- * {@code map}.
+ * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves} and {@code map}.
  *
- * <p>The cluster is asked through a client port, as anybody asks it: a page cannot do to a node
- * what a client could not. The client is made when somebody looks for the first time. While an
- * answer is on its way no thread of the port is held, so that probes of health are never kept
- * waiting by it. Any thread.
+ * <p>The page queries the cluster through a client port, so it can do no more than any client. The client is created on first use. A pending query holds no HTTP thread, so it never delays health probes. Any thread.
  */
 public final class ClusterPage implements HttpHandler, AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final String HTML = "text/html; charset=utf-8";
   private static final String JSON = "application/json";
   private static final String PLAIN = "text/plain; charset=utf-8";
@@ -33,7 +29,9 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private static final int NOT_ALLOWED = 405;
   private static final int NOT_NOW = 503;
 
-  /** What the page may load: itself. Names in it come from whoever runs nodes. */
+  /**
+ * The page may load only its own resources, because it displays names that nodes supply.
+ */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
 
@@ -45,14 +43,15 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private final String endpoint;
   private final Executor threads;
-  private final Answers answers = new Answers();
+  private final ResponseCache answers = new ResponseCache();
   private Optional<FlotillaClient> client = Optional.empty();
   private boolean isClosed;
 
   /**
-   * @param endpoint the client port to ask, {@code host:port}
-   * @param threads answer browsers
-   */
+ * @param endpoint the client port to query, {@code host:port}
+ *
+ * @param threads write the HTTP responses
+ */
   public ClusterPage(String endpoint, Executor threads) {
     this.endpoint = endpoint;
     this.threads = threads;
@@ -73,8 +72,8 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   public void handle(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     Optional<StaticFile> file = Optional.ofNullable(FILES.get(path));
-    Optional<Question> question = Question.at(path);
-    if (file.isEmpty() && question.isEmpty()) {
+    Optional<ApiQuery> query = ApiQuery.at(path);
+    if (file.isEmpty() && query.isEmpty()) {
       respond(exchange, NOT_FOUND, PLAIN, text("not found\n"));
     } else if (!METHODS.contains(exchange.getRequestMethod())) {
       exchange.getResponseHeaders().set("Allow", String.join(", ", METHODS));
@@ -82,11 +81,13 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     } else if (file.isPresent()) {
       respond(exchange, OK, file.get().type(), file.get().read());
     } else {
-      answer(exchange, question.get());
+      answer(exchange, query.get());
     }
   }
 
-  /** Ends the client; who still waits is told that there is no answer. */
+  /**
+ * Closes the client. Pending requests get an error response.
+ */
   @Override
   public void close() {
     Optional<FlotillaClient> last;
@@ -98,14 +99,14 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     last.ifPresent(FlotillaClient::close);
   }
 
-  private void answer(HttpExchange exchange, Question question) throws IOException {
+  private void answer(HttpExchange exchange, ApiQuery query) throws IOException {
     Optional<FlotillaClient> asking = client();
     if (asking.isEmpty()) {
       respond(exchange, NOT_NOW, PLAIN, text("this node is stopping\n"));
       return;
     }
     answers
-        .to(question, asking.get().admin(), System.nanoTime())
+        .to(query, asking.get().admin(), System.nanoTime())
         .whenComplete(
             (json, failure) -> threads.execute(() -> answer(exchange, Optional.ofNullable(json))));
   }
@@ -118,13 +119,13 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
         respond(exchange, NOT_NOW, PLAIN, text("the controller does not answer\n"));
       }
     } catch (IOException gone) {
-      exchange.close(); // Whoever asked has left.
+      exchange.close(); // The browser has disconnected.
     }
   }
 
   private synchronized Optional<FlotillaClient> client() {
     if (client.isEmpty() && !isClosed) {
-      ClientConfig config = ClientConfig.of(List.of(endpoint)).withDeadline(PATIENCE);
+      ClientConfig config = ClientConfig.of(List.of(endpoint)).withDeadline(DEADLINE);
       client = Optional.of(FlotillaClient.connect(config));
     }
     return client;

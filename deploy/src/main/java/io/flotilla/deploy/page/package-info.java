@@ -1,2 +1,4 @@
-/** A cluster to look at: the page on the admin port of every node, and the JSON behind it. */
+/**
+ * The status page on every node's admin port, and its JSON API.
+ */
 package io.flotilla.deploy.page;

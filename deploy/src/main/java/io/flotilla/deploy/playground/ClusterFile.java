@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** {@code cluster.json}: where a playground that serves is to be found. One thread. */
+/**
+ * {@code cluster.json}: the addresses of a running playground. One thread.
+ */
 final class ClusterFile {
   private final Path file;
   private final Path part;
@@ -19,7 +21,9 @@ final class ClusterFile {
     this.part = dir.resolve("cluster.json.part");
   }
 
-  /** Whoever finds the file must find a cluster that serves. */
+  /**
+ * Removes a stale file, because its presence signals that the cluster is serving.
+ */
   void remove() throws IOException {
     Files.deleteIfExists(file);
   }

@@ -32,9 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster changed and hurt while clients use it: keys are loaded, a group is added, shards are
- * moved, a leader is killed and started again. Each step says what it cost; at the end what clients
- * saw is judged. One thread.
+ * Changes a cluster and injects faults under client load: loads keys, adds a group, moves shards, and kills and restarts a leader. Reports the cost of each step, then checks the clients' history. One thread.
  */
 final class Demo {
   private static final int CLIENTS = 24;
@@ -43,7 +41,9 @@ final class Demo {
   private static final long AFTER_MOVES_MILLIS = 1_500;
   private static final long LEADERLESS_MILLIS = 5_000;
 
-  /** For one of the first writes, which all have to succeed on a machine as busy as may be. */
+  /**
+ * The deadline of each initial write. All must succeed, even on a very busy machine.
+ */
   private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
   private static final int IN_FLIGHT_MAX = 256;
@@ -64,7 +64,7 @@ final class Demo {
     try {
       return play();
     } catch (CompletionException failure) {
-      // The operator's own calls; what clients meet is part of the demo.
+      // An admin call failed. Failures of client calls are part of the demo's report.
       throw failure.getCause() instanceof FlotillaException
           ? CommandFailure.of(
               Exit.NO, "the cluster does not answer: %s", CommandFailure.reasonOf(failure))
@@ -204,7 +204,9 @@ final class Demo {
         .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 
-  /** The highest number of a move so far; later ones belong to what comes. */
+  /**
+ * The highest move id so far. Higher ids belong to the next step.
+ */
   private static long moveCount(PatientOperator operator) {
     return operator.ask(admin -> admin.moves(true)).getMovesList().stream()
         .mapToLong(MoveMessage::getId)
@@ -225,7 +227,7 @@ final class Demo {
   private static void until(PatientOperator operator, String what, BooleanSupplier isSo) {
     Optional<String> left = operator.until(isSo);
     if (left.isPresent()) {
-      throw CommandFailure.of(Exit.NO, "waited in vain until %s: %s", what, left.get());
+      throw CommandFailure.of(Exit.NO, "timed out waiting until %s: %s", what, left.get());
     }
   }
 

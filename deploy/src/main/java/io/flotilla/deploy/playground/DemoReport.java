@@ -5,7 +5,9 @@ import io.flotilla.bench.drill.StepCost;
 import io.flotilla.deploy.shell.Shell;
 import java.util.Locale;
 
-/** What the demo prints: a line as soon as there is something to say. */
+/**
+ * Prints the demo's output, flushing each line.
+ */
 final class DemoReport {
   private final Shell shell;
 

@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A playground whose servers may be hurt. One thread, but for closing. */
+/**
+ * A playground with fault injection. One thread, except for close.
+ */
 public final class DrillGround implements DrillSite, AutoCloseable {
   private static final int REPLICAS = 3;
   private static final int GROUPS = 3;
@@ -37,21 +39,25 @@ public final class DrillGround implements DrillSite, AutoCloseable {
     this.servers =
         new ProcessServers(
             layout,
-            // That servers end is what a drill is about.
+            // Server exits are expected in a drill, so they are not reported.
             new Shell(System.in, nowhere, nowhere, Map.of(), false),
             node -> relay.map(open -> open.options(node)).orElse(List.of()));
     this.playground = new Playground(layout, servers, false);
   }
 
   /**
-   * A ground that is not open yet.
-   *
-   * @param dir where everything is kept, absolute
-   * @param basePort as a playground has it
-   * @param withCuts whether servers can be cut off from each other
-   * @param withSpare whether there is a node more than a group has replicas
-   * @param progress hears what is waited for if a server takes long to start
-   */
+ * Creates the cluster without starting it.
+ *
+ * @param dir its directory, absolute
+ *
+ * @param basePort as for a playground
+ *
+ * @param withCuts whether servers can be partitioned
+ *
+ * @param withSpare whether to add a spare node
+ *
+ * @param progress receives status lines if a server is slow to start
+ */
   public static DrillGround at(
       Path dir, int basePort, boolean withCuts, boolean withSpare, Consumer<String> progress)
       throws IOException {
@@ -62,7 +68,9 @@ public final class DrillGround implements DrillSite, AutoCloseable {
         progress);
   }
 
-  /** Whether every port from {@code basePort} on that a ground needs is free now. */
+  /**
+ * Whether all ports needed for {@code basePort} are free now.
+ */
   public static boolean isFree(int basePort) {
     return Playground.portInUse(layout(Path.of("/"), basePort, true)).isEmpty();
   }
@@ -75,7 +83,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   /** Returns when every shard is served. */
   public void open() throws IOException {
     playground.start(progress);
-    // Cuts in a relay that nobody uses would make an easy drill.
+    // If the servers bypassed the relay, partitions would have no effect.
     if (relay.isPresent() && relay.get().carried() < REPLICAS * (REPLICAS - 1)) {
       throw new IOException("the servers do not talk through the relay; no cut would reach them");
     }
@@ -94,7 +102,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
           try {
             open.close();
           } catch (IOException gone) {
-            // It belongs to this process, and goes with it.
+            // The relay ends with this process anyway.
             return;
           }
         });
@@ -188,7 +196,9 @@ public final class DrillGround implements DrillSite, AutoCloseable {
     return new Readiness(layout.admins().get(node - 1));
   }
 
-  /** Whose each port is; the admin ports are nobody's business. */
+  /**
+ * Maps client and peer ports to their nodes. Admin ports are not relayed.
+ */
   private static Map<Integer, Integer> nodesOfPorts(Layout layout) {
     Map<Integer, Integer> nodes = new TreeMap<>();
     for (int node : layout.nodeIds()) {

@@ -13,13 +13,18 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Who is where in a playground.
+ * The nodes, groups, ports and directories of a playground.
  *
- * @param nodes how many; the first three at most hold the controller, all hold data
- * @param groups how many at first
- * @param replicas of each group
+ * @param nodes node count; up to the first three hold the controller, all hold data
+ *
+ * @param groups initial group count
+ *
+ * @param replicas replicas per group
+ *
  * @param shards a power of two
- * @param dir where everything is kept, absolute
+ *
+ * @param dir the root directory, absolute
+ *
  * @param basePort node i: clients at base + i, admin at base + 100 + i, peers at base + 200 + i
  */
 record Layout(int nodes, int groups, int replicas, int shards, Path dir, int basePort) {
@@ -95,14 +100,18 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
     return found;
   }
 
-  /** All groups at first, in one request. */
+  /**
+ * One request that joins all initial groups.
+ */
   JoinRequest firstGroups() {
     JoinRequest.Builder join = JoinRequest.newBuilder();
     IntStream.rangeClosed(1, groups).forEach(gid -> join.addGroups(group(gid)));
     return join.build();
   }
 
-  /** A group on its nodes: replicas are dealt out like cards, so every node has as many. */
+  /**
+ * A group and its nodes. Replicas are assigned round-robin, to balance the nodes.
+ */
   JoinGroup group(int gid) {
     JoinGroup.Builder group = JoinGroup.newBuilder().setGid(gid);
     int dealt = (gid - 1) * replicas;
@@ -120,7 +129,9 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
     return dir.resolve("node" + node + ".yaml");
   }
 
-  /** What is in it. */
+  /**
+ * The content of a node's configuration file.
+ */
   String config(int node) {
     String controllers =
         controllers().entrySet().stream()

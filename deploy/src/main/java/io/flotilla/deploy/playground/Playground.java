@@ -36,10 +36,10 @@ final class Playground implements AutoCloseable {
   }
 
   /**
-   * Returns when every shard is served.
-   *
-   * @param progress hears what is waited for if it takes long
-   */
+ * Returns when every shard is served.
+ *
+ * @param progress receives status lines during a slow start
+ */
   void start(Consumer<String> progress) throws IOException {
     takeDirectory();
     file.remove();
@@ -56,11 +56,13 @@ final class Playground implements AutoCloseable {
     } catch (IOException refused) {
       throw CommandFailure.usage("%s", CommandFailure.reasonOf(refused));
     }
-    new Founding(layout, new StartWait(servers, layout.nodeIds(), progress)).run();
+    new ClusterSetup(layout, new StartWait(servers, layout.nodeIds(), progress)).run();
     announce();
   }
 
-  /** Writes down where the cluster is; again when a server has another process. */
+  /**
+ * Writes cluster.json. Call it again after a server has restarted.
+ */
   void announce() throws IOException {
     file.write(layout, servers.pids());
   }
@@ -73,7 +75,9 @@ final class Playground implements AutoCloseable {
     return servers;
   }
 
-  /** Prints where it is and what to try. */
+  /**
+ * Prints the addresses and example commands.
+ */
   void greet(Shell shell, String command) {
     shell
         .out()
@@ -117,7 +121,7 @@ final class Playground implements AutoCloseable {
       try {
         deleteAll(layout.dir());
       } catch (IOException left) {
-        // What is left of a temporary directory is the system's to clean.
+        // Leave the rest to the system's cleanup of temporary files.
         return;
       }
     }
@@ -137,7 +141,9 @@ final class Playground implements AutoCloseable {
     }
   }
 
-  /** A node that is left out would take its data, and its vote, with it. */
+  /**
+ * Starting without one of the nodes would lose its data and its vote.
+ */
   private void requireSameNodes() {
     int found = 0;
     while (Files.exists(layout.configFile(found + 1))) {
@@ -146,14 +152,15 @@ final class Playground implements AutoCloseable {
     for (int node = 1; node <= found; node++) {
       if (!Files.isDirectory(layout.nodeDir(node))) {
         throw CommandFailure.usage(
-            "%s is gone, and with it what node %d has promised; bring it back, or take another"
-                + " --dir",
+            "%s is missing, and with it the log and votes of node %d; restore it, or choose"
+ + " another --dir",
             layout.nodeDir(node), node);
       }
     }
     if (found > 0 && found != layout.nodes()) {
       throw CommandFailure.usage(
-          "%s holds a playground of %d nodes; start it with --nodes %d, or take another --dir",
+          "%s holds a playground of %d nodes; start it with --nodes %d, or choose another"
+ + " --dir",
           layout.dir(), found, found);
     }
   }
@@ -166,7 +173,9 @@ final class Playground implements AutoCloseable {
     }
   }
 
-  /** A port that the servers would need and somebody has. */
+  /**
+ * The first required port that is in use.
+ */
   static OptionalInt portInUse(Layout layout) {
     for (int port : layout.ports()) {
       try (ServerSocket probe = new ServerSocket()) {

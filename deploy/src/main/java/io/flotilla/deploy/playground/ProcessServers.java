@@ -15,15 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * Each server is a process of its own, started as this one was. It reads from a pipe that only this
- * process holds, and ends when the pipe does: however this process ends, no server outlives it.
+ * Runs each server as a child process, launched like this one. A server exits when its input pipe closes. Only this process holds the pipe, so no server outlives it.
  */
 final class ProcessServers implements Servers {
   private static final String MAIN = "io.flotilla.deploy.cli.Flotilla";
   private static final long STOP_SECONDS_MAX = 10;
 
-  /** For what has to end, however busy the machine is. */
-  private static final long PEACE_SECONDS_MAX = 120;
+  /**
+ * The timeout for an exit that must happen, even on a very busy machine.
+ */
+  private static final long EXIT_SECONDS_MAX = 120;
 
   // The serial collector: G1 takes half as much memory again, with no better p99 during moves.
   private static final List<String> JVM =
@@ -43,8 +44,8 @@ final class ProcessServers implements Servers {
   }
 
   /**
-   * @param options what the JVM of each node is started with besides
-   */
+ * @param options additional JVM options for each node
+ */
   ProcessServers(Layout layout, Shell shell, IntFunction<List<String>> options) {
     this.layout = layout;
     this.shell = shell;
@@ -82,25 +83,29 @@ final class ProcessServers implements Servers {
   public void kill(int node) {
     Process process = process(node);
     process.destroyForcibly();
-    await(process, PEACE_SECONDS_MAX);
+    await(process, EXIT_SECONDS_MAX);
   }
 
-  /** Lets a server end in peace and returns when it has. */
+  /**
+ * Stops a server gracefully and waits for its exit.
+ */
   void stop(int node) throws IOException {
     Process process = process(node);
     process.destroy();
-    if (!await(process, PEACE_SECONDS_MAX)) {
-      throw new IOException("node " + node + " does not stop when it is told to");
+    if (!await(process, EXIT_SECONDS_MAX)) {
+      throw new IOException("node " + node + " did not stop after SIGTERM");
     }
   }
 
-  /** Sends a signal that Java has no word for. */
+  /**
+ * Sends a signal that Java has no API for.
+ */
   void signal(int node, String name) throws IOException {
     Process kill =
         new ProcessBuilder("kill", "-" + name, Long.toString(process(node).pid()))
             .redirectErrorStream(true)
             .start();
-    if (!await(kill, PEACE_SECONDS_MAX) || kill.exitValue() != 0) {
+    if (!await(kill, EXIT_SECONDS_MAX) || kill.exitValue() != 0) {
       throw new IOException("node " + node + " cannot be sent SIG" + name);
     }
   }
@@ -127,7 +132,7 @@ final class ProcessServers implements Servers {
     for (Process process : all) {
       if (!await(process, STOP_SECONDS_MAX)) {
         process.destroyForcibly();
-        await(process, PEACE_SECONDS_MAX);
+        await(process, EXIT_SECONDS_MAX);
       }
     }
   }

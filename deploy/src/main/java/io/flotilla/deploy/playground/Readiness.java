@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/** Whether a node says of itself that it serves. One thread. */
+/**
+ * Polls a node's readiness probe. One thread.
+ */
 final class Readiness {
-  /** A server that has not started refuses at once; this is for one that has no time. */
+  /**
+ * The timeout for an overloaded server. A server that is down fails immediately.
+ */
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private final URI page;

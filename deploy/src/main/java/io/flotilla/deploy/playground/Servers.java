@@ -21,7 +21,9 @@ interface Servers extends AutoCloseable {
   /** Process ids in node order. */
   List<Long> pids();
 
-  /** Stops all, cleanly if they let themselves be stopped. */
+  /**
+ * Stops all servers, gracefully if possible.
+ */
   @Override
   void close();
 }

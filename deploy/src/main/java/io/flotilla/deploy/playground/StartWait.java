@@ -11,11 +11,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Waits for servers that start. On a busy machine that takes long and is not wrong: it is given up
- * when one of them ends, and until then whoever waits is told what for. One thread.
+ * Waits for starting servers, which can be slow on a busy machine. Reports progress, and fails when a server exits. One thread.
  */
 final class StartWait {
-  /** For one step of a start: on a starved machine some take a minute. */
+  /**
+ * The timeout of one startup step. On a starved machine some take a minute.
+ */
   private static final long STEP_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -28,9 +29,10 @@ final class StartWait {
   private long toldNanos = startNanos;
 
   /**
-   * @param nodes who must live
-   * @param progress hears a line every ten seconds
-   */
+ * @param nodes the nodes that must stay alive
+ *
+ * @param progress receives a line every ten seconds
+ */
   StartWait(Servers servers, List<Integer> nodes, Consumer<String> progress) {
     this.servers = servers;
     this.nodes = nodes;
@@ -38,10 +40,10 @@ final class StartWait {
   }
 
   /**
-   * Returns when {@code isSo} says yes; that somebody does not answer it counts as no.
-   *
-   * @throws CommandFailure if a server has ended, or the step takes longer than any does
-   */
+ * Returns when {@code isSo} is true. A failed client call counts as false.
+ *
+ * @throws CommandFailure if a server has exited or the step times out
+ */
   void until(String what, BooleanSupplier isSo) {
     String last = "";
     long stepNanos = System.nanoTime();

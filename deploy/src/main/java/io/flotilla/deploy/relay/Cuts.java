@@ -3,7 +3,9 @@ package io.flotilla.deploy.relay;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Which directions between nodes carry nothing now. Thread-safe. */
+/**
+ * The directions between nodes that are currently cut. Thread-safe.
+ */
 final class Cuts {
   private final Set<Long> cut = new TreeSet<>();
 

@@ -14,13 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Carries every connection that servers open to each other, and stops carrying when told to.
+ * Proxies all connections between servers, and can partition them.
  *
- * <p>Each server is started with an HTTP proxy of its own, which is a port of this class: so the
- * relay knows who calls, the CONNECT says who is called, and neither addresses nor configuration of
- * the servers change. A cut direction loses nothing at once: bytes wait as they would in a network
- * that repeats them, connections are neither refused nor closed, and whoever waits too long finds
- * out by himself. Thread-safe.
+ * <p>Each server uses its own port of this class as its HTTP proxy. The port identifies the caller and the CONNECT request the callee, so the servers' addresses and configuration do not change. A cut holds bytes back, as TCP retransmission would. Connections are neither refused nor closed, so the servers must detect it by their timeouts. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -29,31 +25,33 @@ public final class Relay implements AutoCloseable {
       "HTTP/1.1 200 Connected\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
 
   private final Map<Integer, Integer> nodeOfPort = new TreeMap<>();
-  private final Map<Integer, ServerSocket> doors = new TreeMap<>();
+  private final Map<Integer, ServerSocket> proxies = new TreeMap<>();
   private final Map<Socket, Boolean> open = new ConcurrentHashMap<>();
   private final AtomicInteger carried = new AtomicInteger();
   private final Cuts cuts = new Cuts();
 
   /**
-   * Opens a door for each node.
-   *
-   * @param nodeOfPort whose port each port of the cluster is, on this machine
-   */
+ * Opens a proxy port for each node.
+ *
+ * @param nodeOfPort the node of each local port of the cluster
+ */
   public Relay(Map<Integer, Integer> nodeOfPort) throws IOException {
     this.nodeOfPort.putAll(nodeOfPort);
     for (int node : nodeOfPort.values()) {
-      if (!doors.containsKey(node)) {
-        ServerSocket door = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
-        doors.put(node, door);
-        run("flotilla-relay-" + node, () -> accept(node, door));
+      if (!proxies.containsKey(node)) {
+        ServerSocket proxy = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
+        proxies.put(node, proxy);
+        run("flotilla-relay-" + node, () -> accept(node, proxy));
       }
     }
   }
 
-  /** What the JVM of {@code node} is to be started with. */
+  /**
+ * The JVM options that route {@code node} through the relay.
+ */
   public List<String> options(int node) {
-    ServerSocket door = doors.get(node);
-    int port = door == null ? 0 : door.getLocalPort();
+    ServerSocket proxy = proxies.get(node);
+    int port = proxy == null ? 0 : proxy.getLocalPort();
     return List.of("-Dflotilla.relay=127.0.0.1:" + port);
   }
 
@@ -67,12 +65,16 @@ public final class Relay implements AutoCloseable {
     cuts.add(from, to);
   }
 
-  /** Everything arrives again. */
+  /**
+ * Removes all cuts.
+ */
   public void heal() {
     cuts.clear();
   }
 
-  /** Every connection ends at once, whatever it carries. */
+  /**
+ * Closes every connection immediately.
+ */
   public void hangUp() {
     List.copyOf(open.keySet()).forEach(this::hangUp);
   }
@@ -80,16 +82,16 @@ public final class Relay implements AutoCloseable {
   @Override
   public void close() throws IOException {
     heal();
-    for (ServerSocket door : doors.values()) {
-      door.close();
+    for (ServerSocket proxy : proxies.values()) {
+      proxy.close();
     }
     hangUp();
   }
 
-  private void accept(int node, ServerSocket door) {
-    while (!door.isClosed()) {
+  private void accept(int node, ServerSocket proxy) {
+    while (!proxy.isClosed()) {
       try {
-        Socket caller = door.accept();
+        Socket caller = proxy.accept();
         open.put(caller, true);
         run("flotilla-relay-" + node + "-call", () -> connect(node, caller));
       } catch (IOException closed) {
@@ -136,7 +138,7 @@ public final class Relay implements AutoCloseable {
       }
       cuts.await(from, to);
     } catch (IOException closed) {
-      // One end is gone; so shall be the other.
+      // One side has closed, so close the other.
       hangUp(source);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
@@ -154,7 +156,9 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  /** The head of a CONNECT, byte by byte: what follows it belongs to somebody else. */
+  /**
+ * Reads the CONNECT header byte by byte, so as not to consume tunnelled data.
+ */
   private static String head(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.length() < HEAD_BYTES_MAX && head.indexOf("\r\n\r\n") < 0) {

@@ -1,2 +1,4 @@
-/** Stands between the servers of one machine, so that they can be cut off from each other. */
+/**
+ * A proxy between local servers that can partition them.
+ */
 package io.flotilla.deploy.relay;

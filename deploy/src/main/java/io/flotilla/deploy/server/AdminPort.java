@@ -24,7 +24,9 @@ final class AdminPort implements AutoCloseable {
   private static final int NOT_NOW = 503;
   private static final int BACKLOG = 64;
 
-  /** A request that comes in slowly, or not at all, holds a thread until its time is over. */
+  /**
+ * An incomplete request holds a thread until it times out. With a small pool, a few such requests would block metrics and health probes.
+ */
   private static final int THREADS_MAX = 32;
 
   private static final String REQUEST_SECONDS_MAX = "5";
@@ -42,13 +44,16 @@ final class AdminPort implements AutoCloseable {
   }
 
   /**
-   * Opens the port.
-   *
-   * @param health what is wrong with the process or the node, asked anew each time
-   * @param endpoint the client port that the page asks about the cluster
-   * @param hosts names of this node, for {@link HostCheck}
-   * @throws IOException with one line for the operator
-   */
+ * Opens the port.
+ *
+ * @param health evaluated for each probe
+ *
+ * @param endpoint the client port that the page queries
+ *
+ * @param hosts names of this node, for {@link HostCheck}
+ *
+ * @throws IOException with one line for the operator
+ */
   static AdminPort open(
       HostPort address,
       PrometheusRegistry registry,
@@ -56,7 +61,7 @@ final class AdminPort implements AutoCloseable {
       String endpoint,
       List<String> hosts)
       throws IOException {
-    // The JDK's server reads these once, when its first is made; by itself it waits for ever.
+    // The JDK reads these once, for its first HTTP server. By default it waits forever.
     System.setProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX);
     System.setProperty("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS_MAX);
     HttpServer server;
@@ -114,6 +119,8 @@ final class AdminPort implements AutoCloseable {
     return thread;
   }
 
-  /** What is wrong; an empty text is good. */
+  /**
+ * Each supplier returns the current problem, or an empty string if there is none.
+ */
   record Health(Supplier<String> alive, Supplier<String> ready) {}
 }

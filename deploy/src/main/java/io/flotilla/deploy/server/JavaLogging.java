@@ -10,14 +10,20 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
-/** Hands records of java.util.logging to slf4j; by itself the JDK prints them. Any thread. */
+/**
+ * Forwards java.util.logging records to slf4j; by default the JDK prints them. Any thread.
+ */
 final class JavaLogging extends Handler {
-  /** A record has its message as a pattern, with its arguments beside it. */
+  /**
+ * Substitutes a record's arguments into its message pattern.
+ */
   private final Formatter format = new SimpleFormatter();
 
   private JavaLogging() {}
 
-  /** From now on to the logs of the process. */
+  /**
+ * Sends all further records to the process's log.
+ */
   static void forward() {
     silence();
     Logger root = Logger.getLogger("");
@@ -25,7 +31,9 @@ final class JavaLogging extends Handler {
     root.addHandler(new JavaLogging());
   }
 
-  /** From now on nowhere. */
+  /**
+ * Discards all further records.
+ */
   static void silence() {
     LogManager.getLogManager().reset();
   }
@@ -44,9 +52,8 @@ final class JavaLogging extends Handler {
   }
 
   /**
-   * A warning of a library is mostly about a peer, who can bring it about again and again: a
-   * message that is too large, a name that does not resolve. The places in the library do not help.
-   */
+ * Drops the stack trace of a library warning. Most concern a peer and can repeat often, such as an oversized message or an unresolvable name.
+ */
   private static String line(String message, Optional<Throwable> thrown) {
     String first = message.lines().findFirst().orElse("");
     return thrown

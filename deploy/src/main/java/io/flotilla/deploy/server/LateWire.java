@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A wire whose port opens only when the data directory has turned out to be ours: a node that must
- * not run has never been seen on the network. Frames sent before are lost, as on any wire.
+ * A wire whose port opens only after the data directory is verified, so that a node that must not run never appears on the network. Frames sent earlier are lost, as any wire allows.
  */
 final class LateWire implements Wire, AutoCloseable {
   private final HostPort address;

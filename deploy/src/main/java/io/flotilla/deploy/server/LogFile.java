@@ -9,8 +9,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * A log file that is opened anew when somebody has moved or removed it, as log rotation does; what
- * is written to a file without a name is lost. Any thread.
+ * A log file that is reopened after it was moved or deleted, as by log rotation. Lines written to a deleted file would be lost. Any thread.
  */
 final class LogFile extends RollingFileAppender<ILoggingEvent> {
   /** The file that is written to; empty if the system has no identity for files. */

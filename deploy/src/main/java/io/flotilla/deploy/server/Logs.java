@@ -19,7 +19,9 @@ public final class Logs {
 
   private Logs() {}
 
-  /** From now on to {@code directory}; once a process. */
+  /**
+ * Sends all further logging to {@code directory}. Call it once per process.
+ */
   public static void to(Path directory) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
@@ -37,7 +39,7 @@ public final class Logs {
     SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
     size.setContext(context);
     size.setMaxFileSize(FileSize.valueOf("16MB"));
-    // By default it looks once a minute, in which a node in trouble writes several times as much.
+    // The default checks once a minute, in which a failing node can write several times the limit.
     size.setCheckIncrement(new Duration(0));
     size.start();
     file.setRollingPolicy(names);

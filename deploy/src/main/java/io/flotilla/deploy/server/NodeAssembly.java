@@ -8,9 +8,13 @@ import io.flotilla.shardkv.DataRole;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a node is; whether it holds the controller is not in its configuration. */
+/**
+ * The roles of a node. Every node gets the controller role, because seats can move to it.
+ */
 final class NodeAssembly {
-  /** One part in so many of the heap is for the tables of data groups. */
+  /**
+ * The heap size divided by this is the memory for the tables of data groups.
+ */
   private static final int TABLE_SHARE = 4;
 
   private NodeAssembly() {}

@@ -9,10 +9,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts for Prometheus; a metric appears when it is first used. Any thread.
+ * A meter for Prometheus. A metric appears when it is first used. Any thread.
  *
- * <p>None has exemplars: they point at traces, of which there are none, and to sample them each
- * metric that is in use wakes a thread ten times a second.
+ * <p>Exemplars are off: there are no traces to link to, and sampling them wakes a thread ten times a second for each active metric.
  */
 final class PrometheusMeter implements Meter {
   private final PrometheusRegistry registry;

@@ -30,10 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node on the real seams: its loops, its directory, its three ports.
+ * One node on the real seams: its loops, its directory and its three ports.
  *
- * <p>The ports open after the directory has been locked and found to be this node's, and after its
- * log is recovered. {@link #start} and {@link #close} are called from one thread; each ends.
+ * <p>The ports open after the directory is locked and verified and the log is recovered. {@link #start} and {@link #close} are called from one thread, and both always return.
  */
 public final class ServerNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
@@ -42,7 +41,7 @@ public final class ServerNode implements AutoCloseable {
   private final ServerConfig config;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final Switchboard switchboard = new Switchboard();
+  private final MethodRouter router = new MethodRouter();
   private final CompletableFuture<String> accepted = new CompletableFuture<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final NetworkLoop loop;
@@ -55,10 +54,10 @@ public final class ServerNode implements AutoCloseable {
   private volatile String defect = "";
 
   /**
-   * A node that has done nothing yet.
-   *
-   * @param onDeath hears, once it runs, why it no longer serves; only a restart ends that
-   */
+ * Creates a node without starting it.
+ *
+ * @param onDeath receives the reason if the running node fails; it then needs a restart
+ */
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
     this.config = config;
     this.onDeath = onDeath;
@@ -73,11 +72,10 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
-   * Locks and recovers, starts its roles, opens the ports. Returns when it may be asked, though an
-   * unborn node answers little.
-   *
-   * @throws IOException with one line for the operator; nothing is left open
-   */
+ * Locks the directory, recovers, starts the roles and opens the ports. Returns when the node accepts calls; an uninitialized node serves only a few methods.
+ *
+ * @throws IOException with one line for the operator; nothing is left open
+ */
   public void start() throws IOException {
     try {
       begin();
@@ -100,9 +98,8 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
-   * Lets others lead, stops serving, closes ports and directory; what was acknowledged is on disk
-   * already.
-   */
+ * Transfers leaderships, stops serving, and closes the ports and the directory. Acknowledged writes are already on disk.
+ */
   @Override
   public synchronized void close() {
     if (isClosed) {
@@ -132,7 +129,7 @@ public final class ServerNode implements AutoCloseable {
             loop("reads"),
             disk,
             open(new GrpcRpc(RpcLimits.DEFAULT, loop)),
-            switchboard,
+            router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
             new PrometheusMeter(registry));
@@ -148,14 +145,14 @@ public final class ServerNode implements AutoCloseable {
                 config.raft(),
                 WalConfig.DEFAULT)
             .withClusterName(config.cluster());
-    Node node = new Node(seams, told, NodeAssembly.roles(config), new Ears());
+    Node node = new Node(seams, told, NodeAssembly.roles(config), new Listener());
     running = Optional.of(node);
     node.start();
   }
 
   private void openPorts() throws IOException {
     wire.open();
-    switchboard.connect(clientPort);
+    router.connect(clientPort);
     clientPort.open();
     clientPort.serving(isServing);
     opened.add(
@@ -173,10 +170,12 @@ public final class ServerNode implements AutoCloseable {
         config.listen().admin());
   }
 
-  /** Why nobody should rely on this node now; empty if they may. */
+  /**
+ * Why the node is not ready; empty if it is.
+ */
   private String unreadiness() {
     if (!isServing) {
-      return "not serving: recovering or not born";
+      return "not serving: recovering or not initialized";
     }
     return isCurrent ? defect : "catching up with its groups";
   }
@@ -230,12 +229,12 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /** Called on the node's loop. */
-  private final class Ears implements NodeListener {
+  private final class Listener implements NodeListener {
     private String lastRefusal = "";
 
     @Override
     public void waiting() {
-      LOG.info("node {} belongs to no cluster yet and waits to be born", config.node());
+      LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
       accepted.complete("");
     }
 
@@ -265,7 +264,7 @@ public final class ServerNode implements AutoCloseable {
     public void refused(String reason) {
       if (!reason.equals(lastRefusal)) {
         lastRefusal = reason;
-        LOG.warn("the cluster does not take node {}: {}", config.node(), reason);
+        LOG.warn("the cluster refuses node {}: {}", config.node(), reason);
       }
     }
 
@@ -277,7 +276,7 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void latched(String reason) {
       LOG.error("the disk of node {} has failed: {}", config.node(), reason);
-      die("the disk has failed, only a restart ends this: " + reason);
+      die("the disk has failed, the node must be restarted: " + reason);
     }
   }
 }

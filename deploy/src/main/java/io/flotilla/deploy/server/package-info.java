@@ -1,2 +1,4 @@
-/** The server process: real seams, the node on them, its ports, its metrics and its end. */
+/**
+ * The server process: the node on real seams, its ports, metrics and shutdown.
+ */
 package io.flotilla.deploy.server;

@@ -6,16 +6,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the client, whose failures are thrown as they are. */
+/**
+ * Waits for client futures and rethrows their failures unwrapped.
+ */
 public final class Await {
   private Await() {}
 
-  /** The result of work that ends by itself, however long it takes. */
+  /**
+ * Waits without a time limit.
+ */
   public static <T> T end(CompletableFuture<T> call) {
     return answer(call, Long.MAX_VALUE);
   }
 
-  /** The result of a call that has a deadline of its own, before {@code seconds} are over. */
+  /**
+ * Waits at most {@code seconds} for a call that has its own deadline.
+ */
   public static <T> T answer(CompletableFuture<T> call, long seconds) {
     try {
       return call.get(seconds, TimeUnit.SECONDS);

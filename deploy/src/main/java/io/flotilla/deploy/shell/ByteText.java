@@ -13,8 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Bytes as text and back without loss. The text is UTF-8; a byte that belongs to no character of it
- * becomes one of U+DC80 to U+DCFF, which no valid text contains by itself.
+ * Converts bytes to text and back without loss. Valid UTF-8 is decoded. Any other byte becomes an unpaired surrogate from U+DC80 to U+DCFF, which valid text never contains.
  */
 public final class ByteText {
   private static final char FIRST = '\udc80';
@@ -55,9 +54,8 @@ public final class ByteText {
   }
 
   /**
-   * The file of that name. A path made of text is encoded as the locale says, which may have no
-   * such character; one made of a URI has the bytes that the URI names.
-   */
+ * The path with exactly these bytes. It is built from a URI, because a path built from text uses the locale's encoding, which may lack a character.
+ */
   public static Path path(String text) {
     Path path = exactPath(text);
     boolean isCwdLost = System.getProperty("user.dir", "").contains("\ufffd");

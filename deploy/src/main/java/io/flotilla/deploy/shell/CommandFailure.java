@@ -33,12 +33,16 @@ public final class CommandFailure extends RuntimeException {
     return of(Exit.USAGE, format, arguments);
   }
 
-  /** Ends a command with an exit code alone: there is nothing to tell. */
+  /**
+ * Ends a command with an exit code and no message.
+ */
   static CommandFailure silent(int exit) {
     return new CommandFailure(exit, SILENCE);
   }
 
-  /** What a failure says of itself; its kind if it says nothing. */
+  /**
+ * The failure's message, or its class name if it has none.
+ */
   public static String reasonOf(Throwable failure) {
     Throwable cause = failure.getCause();
     Throwable root = failure instanceof CompletionException && cause != null ? cause : failure;
@@ -49,7 +53,9 @@ public final class CommandFailure extends RuntimeException {
     return message == null ? root.getClass().getSimpleName() : message;
   }
 
-  /** The common failures of files are told by their class, not by their message. */
+  /**
+ * Common file errors are identified by their class and have no reason text.
+ */
   private static String reasonOf(FileSystemException refused) {
     if (refused instanceof NoSuchFileException) {
       return "no such file or directory";
@@ -64,7 +70,9 @@ public final class CommandFailure extends RuntimeException {
     return reason == null ? refused.getClass().getSimpleName() : reason;
   }
 
-  /** Whether the exit code says it all. */
+  /**
+ * Whether there is no message to print.
+ */
   public boolean isSilent() {
     return SILENCE.equals(getMessage());
   }

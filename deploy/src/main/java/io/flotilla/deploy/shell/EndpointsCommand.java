@@ -6,9 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** A command that is told which servers to ask, and how long to wait for them. */
+/**
+ * A command with the options --endpoints and --timeout.
+ */
 public abstract class EndpointsCommand extends FlotillaCommand {
-  /** Where a cluster is looked for when nobody says. */
+  /**
+ * The endpoint used if none is given.
+ */
   public static final String ENDPOINT_DEFAULT = "127.0.0.1:7101";
 
   /** The variable that names endpoints. */
@@ -40,7 +44,9 @@ public abstract class EndpointsCommand extends FlotillaCommand {
     return timeout;
   }
 
-  /** The client's configuration as the options and the environment have it. */
+  /**
+ * The client configuration from the options and the environment.
+ */
   protected final ClientConfig config() {
     return ClientConfig.of(endpoints()).withDeadline(timeout);
   }

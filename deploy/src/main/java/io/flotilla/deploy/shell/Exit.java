@@ -24,7 +24,9 @@ public final class Exit {
 
   private Exit() {}
 
-  /** What a failed call of the client means to the shell. */
+  /**
+ * The exit code for a failed client call.
+ */
   public static int of(FlotillaException.Code code) {
     return switch (code) {
       case INVALID_ARGUMENT -> USAGE;

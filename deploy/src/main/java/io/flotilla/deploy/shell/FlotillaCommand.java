@@ -24,7 +24,9 @@ public abstract class FlotillaCommand implements Callable<Integer> {
     return shell;
   }
 
-  /** Asked for by name; the parser prints the help and runs nothing. */
+  /**
+ * Only declares the option. The parser prints the help and runs nothing.
+ */
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,

@@ -3,7 +3,9 @@ package io.flotilla.deploy.shell;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** One line on a terminal that says how far a long command is, how fast, and how long still. */
+/**
+ * A terminal line with the progress, rate and remaining time of a long command.
+ */
 public final class Progress {
   private static final long DRAW_NANOS = 200_000_000L;
   private static final double NANOS = 1e9;
@@ -21,11 +23,12 @@ public final class Progress {
   }
 
   /**
-   * Redraws the line, a few times a second, if somebody watches.
-   *
-   * @param done how many so far
-   * @param fraction part of the whole, between 0 and 1; 0 if not known
-   */
+ * Redraws the line a few times a second, on a terminal only.
+ *
+ * @param done items so far
+ *
+ * @param fraction completed part, between 0 and 1; 0 if unknown
+ */
   public void at(long done, double fraction) {
     long now = System.nanoTime();
     if (!shell.terminal() || now - drawnNanos < DRAW_NANOS) {
@@ -50,7 +53,9 @@ public final class Progress {
     shell.err().flush();
   }
 
-  /** Removes the line and says the whole in one. */
+  /**
+ * Replaces the line with a summary.
+ */
   public void end(String verb, long done) {
     if (drawn) {
       shell.err().print("\r\u001b[K");

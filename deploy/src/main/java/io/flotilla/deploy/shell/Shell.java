@@ -11,19 +11,25 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The surroundings of a command.
+ * The streams and environment of a command.
  *
  * @param in standard input
- * @param out results and nothing else
+ *
+ * @param out results only
+ *
  * @param err progress and errors
+ *
  * @param env the environment
- * @param terminal whether somebody watches standard error, so that progress may be drawn
+ *
+ * @param terminal whether standard error is a terminal, so that progress may be drawn
  */
 public record Shell(
     InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean terminal) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
-  /** The real one. The start script says by a property whether standard error is a terminal. */
+  /**
+ * The shell of this process. The start script sets a property if standard error is a terminal.
+ */
   public static Shell real() {
     PrintStream out =
         new PrintStream(
@@ -36,7 +42,9 @@ public record Shell(
     return new Shell(System.in, out, err, System.getenv(), Boolean.getBoolean("flotilla.terminal"));
   }
 
-  /** Says one line of progress or error; what was typed stands in it with the bytes it had. */
+  /**
+ * Prints one line to standard error. Quoted arguments keep their original bytes.
+ */
   @FormatMethod
   public void say(String format, Object... arguments) {
     String line = String.format(Locale.ROOT, format, arguments) + System.lineSeparator();

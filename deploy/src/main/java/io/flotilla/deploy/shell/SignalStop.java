@@ -8,11 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jline.utils.Signals;
 
 /**
- * Closes something when the process is told to end by INT, TERM or HUP, and says by the exit code
- * what that means. Closed itself, it does nothing any more. Any thread.
+ * Runs a stop action on INT, TERM or HUP, and exits with a given code. Closing restores the previous handlers. Any thread.
  *
- * <p>It handles the signals itself. As a shutdown hook it could set the exit code only by halting,
- * which cuts off the hooks of others: flight recordings would stay empty.
+ * <p>A shutdown hook could set the exit code only by halting. That would cut off other hooks and leave flight recordings empty.
  */
 public final class SignalStop implements AutoCloseable {
   private static final List<String> STOPS = List.of("INT", "TERM");
@@ -24,7 +22,9 @@ public final class SignalStop implements AutoCloseable {
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final Map<String, Object> before = new LinkedHashMap<>();
 
-  /** Does nothing before it is armed; then a stop that was asked for is no failure. */
+  /**
+ * Exits with code 0 after a signal. Inactive until armed.
+ */
   public SignalStop(Shell shell, Runnable stop) {
     this(shell, stop, Exit.DONE);
   }
@@ -40,13 +40,17 @@ public final class SignalStop implements AutoCloseable {
     this.exit = exit;
   }
 
-  /** From now on a signal stops what was named. */
+  /**
+ * Installs the signal handlers.
+ */
   public void arm() {
     armService();
     handle(HANG_UP, this::end);
   }
 
-  /** The same for a service: it stays when its terminal goes or when its logs are rotated. */
+  /**
+ * Like {@link #arm}, but ignores HUP, so that a service survives a closed terminal or log rotation.
+ */
   public void armService() {
     handle(HANG_UP, () -> {});
     STOPS.forEach(each -> handle(each, this::end));
@@ -55,7 +59,7 @@ public final class SignalStop implements AutoCloseable {
   @Override
   public void close() {
     if (isStopping.get()) {
-      // The process ends by the signal. This thread fails at what is being closed: no news.
+      // The signal handler ends the process. Do not report errors that its closing causes.
       sleepForEver();
     }
     before.forEach(Signals::unregister);

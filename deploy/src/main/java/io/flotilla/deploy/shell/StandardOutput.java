@@ -5,11 +5,12 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /**
- * Ends the command when its output cannot be written. A {@code PrintStream} keeps such a failure to
- * itself, and output that is cut off would look complete.
+ * Ends the command when its output cannot be written. A {@code PrintStream} swallows such failures, so truncated output would look complete.
  */
 final class StandardOutput extends OutputStream {
-  /** What systems say when the reader has closed its end, as {@code head} does. */
+  /**
+ * The system's message when the reader has closed the pipe, as {@code head} does.
+ */
   private static final String CLOSED = "Broken pipe";
 
   private final OutputStream out;

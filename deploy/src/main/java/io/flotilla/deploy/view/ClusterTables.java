@@ -6,7 +6,9 @@ import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.ReplacementMessage;
 
-/** What the controller lists, as tables. */
+/**
+ * Formats the controller's lists as tables.
+ */
 public final class ClusterTables {
   private ClusterTables() {}
 
@@ -38,7 +40,9 @@ public final class ClusterTables {
     return table;
   }
 
-  /** Replicas on their way to another node. */
+  /**
+ * The replica replacements.
+ */
   public static Table replacements(MovesResponse moves) {
     Table table = new Table("move", "group", "from", "to", "phase", "reason");
     for (ReplacementMessage each : moves.getReplacementsList()) {
@@ -53,7 +57,9 @@ public final class ClusterTables {
     return table;
   }
 
-  /** Shards on their way to another group, and what has come of each. */
+  /**
+ * The shard moves and their progress.
+ */
   public static Table moves(MovesResponse moves) {
     Table table =
         new Table(

@@ -8,7 +8,9 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 
-/** What can write itself as JSON, as text. */
+/**
+ * A value that can write itself as JSON.
+ */
 public interface JsonText {
   /** Writes one value. */
   void write(JsonGenerator json) throws IOException;

@@ -1,5 +1,4 @@
 /**
- * What the controller answers, as tables and as JSON: the shell prints it, and the page of a node
- * shows it.
+ * Formats the controller's responses as tables and JSON, for the command line and the status page.
  */
 package io.flotilla.deploy.view;

@@ -1,10 +1,10 @@
 'use strict';
 
-/** Between two looks at the cluster; the node asks it no more often than that. */
+/** The polling interval. The node caches its responses for about as long. */
 const EVERY_MS = 1000;
 const POINTS_MAX = 300;
 
-/** Over which a speed is taken. */
+/** The number of polls that a rate is averaged over. */
 const LOOKS = 4;
 
 const at = id => document.getElementById(id);
@@ -12,7 +12,7 @@ const count = new Intl.NumberFormat('en');
 const short = new Intl.NumberFormat('en', {notation: 'compact', maximumFractionDigits: 1});
 const sum = (list, of) => list.reduce((all, each) => all + of(each), 0);
 
-/** Everything shown is set as text: names and reasons come from whoever runs the nodes. */
+/** Sets text, never HTML: names and reasons come from the nodes and are untrusted. */
 function element(tag, text = '', classes = '') {
   const made = document.createElement(tag);
   made.textContent = text;
@@ -66,7 +66,7 @@ function problems({status, nodes}) {
 
 function showHealth(found, working) {
   const health = at('health');
-  health.textContent = found.length ? 'look at this' : working;
+  health.textContent = found.length ? 'needs attention' : working;
   health.className = `pill ${found.length ? 'bad' : 'good'}`;
   at('problems').replaceChildren(...found.map(line => element('li', line)));
 }
@@ -90,8 +90,8 @@ function showTiles({status, nodes, map}) {
 const commits = {looks: [], points: []};
 
 /**
- * Over a few looks, since the node may answer twice with what it heard once. A group that could not
- * be asked, or has come or gone since, says nothing about speed.
+ * Averages over a few polls, because the node may repeat a cached response. Ignores groups that
+ * did not respond, joined or left.
  */
 function showCommits({status}) {
   const now = {ms: performance.now(), of: new Map(status.groups.map(group => [group.gid, group.commit_index]))};
@@ -128,7 +128,7 @@ function showShards({status, map}) {
     cell.classList.toggle('moving', Boolean(isMoving));
     cell.classList.toggle('hot', hot.has(shard));
     cell.title = `shard ${shard}: ${owner ? `group ${owner}` : 'no group'}`
-        + (isMoving ? `, on its way to group ${target}` : '')
+        + (isMoving ? `, moving to group ${target}` : '')
         + (hot.has(shard) ? `, ${count.format(hot.get(shard))} calls in the last minute` : '');
     return cell;
   }));
@@ -164,7 +164,7 @@ function showGroups({status}) {
 function showMoves({moves: all}) {
   const moves = all.filter(move => move.phase !== 'WAITING');  // there may be thousands
   at('moving').hidden = moves.length === 0;
-  table('moves', ['shard', 'from', 'to', 'phase', 'copied', '', 'a second', 'left'], moves.map(move => {
+  table('moves', ['shard', 'from', 'to', 'phase', 'copied', '', 'per second', 'left'], moves.map(move => {
     const bar = document.createElement('td');
     const progress = document.createElement('progress');
     progress.max = Math.max(1, move.of_bytes);

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a shell sees of a command that does not get as far as a cluster. */
+/**
+ * The output and exit codes of commands that do not reach a cluster.
+ */
 final class CommandTreeTest {
   @TempDir Path temp;
 
@@ -84,7 +86,7 @@ final class CommandTreeTest {
   }
 
   @Test
-  void anUnknownSituationIsAnsweredWithTheOnesThereAre() {
+  void unknownLabScenarioListsTheKnownOnes() {
     assertThat(run("lab", "figure-9")).isEqualTo(2);
     assertThat(err())
         .hasLineCount(1)
@@ -94,7 +96,7 @@ final class CommandTreeTest {
   }
 
   @Test
-  void labAloneListsItsSituationsAndLabWithANameTellsOne() {
+  void labListsItsScenariosOrRunsTheNamedOne() {
     assertThat(run("lab")).isZero();
     assertThat(out()).hasLineCount(10).contains("split-brain  ");
     assertThat(run("lab", "split-brain", "--policy=all")).isZero();
@@ -111,7 +113,7 @@ final class CommandTreeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "get", "ctl", "ctl join"})
-  void helpAsAWordSaysWhatTheOptionSays(String command) {
+  void helpCommandMatchesTheHelpOption(String command) {
     assertThat(run((command + " --help").trim().split(" "))).isZero();
     String help = out();
     assertThat(run(("help " + command).trim().split(" "))).isZero();
@@ -119,7 +121,7 @@ final class CommandTreeTest {
   }
 
   @Test
-  void versionNamesItselfAndItsJava() {
+  void versionShowsFlotillaAndJava() {
     assertThat(run("--version")).isZero();
     assertThat(out())
         .hasLineCount(2)
@@ -131,7 +133,7 @@ final class CommandTreeTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"get % k", "put % -- -k -v", "put % k -", "ctl status %", "scan %", "export %"})
-  void aClusterThatIsNotThereIsCode3(String line) throws IOException {
+  void unreachableClusterIsCode3(String line) throws IOException {
     String all = line.replace("%", "--timeout 200ms --endpoints " + nobody());
     assertThat(run(all.split(" "))).isEqualTo(3);
     assertThat(err()).startsWith("flotilla: ").hasLineCount(1);
@@ -144,7 +146,7 @@ final class CommandTreeTest {
   }
 
   @Test
-  void valueThatBeginsWithADashIsToldHowToBeWritten() {
+  void valueWithLeadingDashGetsAHint() {
     assertThat(run("put", "k", "--- x")).isEqualTo(2);
     assertThat(err())
         .hasLineCount(1)
@@ -172,7 +174,7 @@ final class CommandTreeTest {
   }
 
   @Test
-  void drillThatCannotBeHeldIsRefusedInOneLine() {
+  void impossibleDrillIsRefusedInOneLine() {
     assertThat(run("drill", "wipe-node", "--endpoints", "127.0.0.1:1")).isEqualTo(2);
     assertThat(err()).contains("a given cluster does not have").hasLineCount(1);
     assertThat(run("drill", "earthquake")).isEqualTo(2);
@@ -214,7 +216,9 @@ final class CommandTreeTest {
     return err.toString(StandardCharsets.UTF_8);
   }
 
-  /** An address where nobody listens. */
+  /**
+ * An address without a listener.
+ */
   private static String nobody() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return "127.0.0.1:" + socket.getLocalPort();

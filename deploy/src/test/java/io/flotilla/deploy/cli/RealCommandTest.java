@@ -9,7 +9,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only a process of its own shows: the bytes of its arguments and the end of its output. */
+/**
+ * Behaviour that needs a separate process: argument bytes and failing output.
+ */
 @EnabledOnOs(OS.LINUX)
 final class RealCommandTest {
   private static final String FLOTILLA =
@@ -68,7 +70,9 @@ final class RealCommandTest {
                     .endsWith("No space left on device"));
   }
 
-  /** What {@code script} says on standard error, byte for byte. */
+  /**
+ * The standard error of {@code script}, byte for byte.
+ */
   private Said run(String script) throws Exception {
     Process shell =
         new ProcessBuilder(

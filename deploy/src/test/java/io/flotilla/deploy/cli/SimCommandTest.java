@@ -23,7 +23,7 @@ final class SimCommandTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   @Test
-  void theLastLineTellsTheTotals() {
+  void lastLineShowsTheTotals() {
     assertThat(run("sim --seeds 4-5")).isZero();
 
     List<String> lines = lines();
@@ -60,7 +60,7 @@ final class SimCommandTest {
   }
 
   @Test
-  void whatIsLeftOutDoesNotHappen() {
+  void excludedFaultsDoNotOccur() {
     run("sim --seed 3 --trace --without moves,kill --clients 1 --strikes 2-3");
 
     assertThat(lines())
@@ -83,7 +83,7 @@ final class SimCommandTest {
         "sim --seed 1 --strikes 3",
         "sim --scenario frozen-source --seed 1 --shrink"
       })
-  void whatMakesNoSenseIsRefusedInOneLine(String command) {
+  void invalidOptionsAreRefusedInOneLine(String command) {
     assertThat(run(command)).isEqualTo(2);
     assertThat(err.toString(StandardCharsets.UTF_8).lines()).hasSize(1);
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class LoadShiftTest {
   @Test
-  void whatOneGroupIsRidOfAnotherHasToDo() throws IOException {
+  void movedLoadIsSubtractedFromSourceAndAddedToTarget() throws IOException {
     assertThat(
             lines(List.of(group(1, 100), group(2, 900)), List.of(move(2, 1, 450), move(1, 2, 50))))
         .containsExactly(

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Records survive the way through a file, and nothing else gets in. */
+/**
+ * Records round-trip through a file, and malformed lines are refused.
+ */
 final class RecordFormatTest {
   @Test
   void anyBytesComeBackFromJson() throws Exception {
@@ -31,7 +33,7 @@ final class RecordFormatTest {
   }
 
   @Test
-  void textStandsAsTextAndOtherBytesAsBase64() throws Exception {
+  void textIsWrittenAsTextAndOtherBytesAsBase64() throws Exception {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     JsonLine.write(
         line, ByteString.copyFromUtf8("k\u00e9\ud83c\udf61"), ByteString.fromHex("ff00"));

@@ -20,13 +20,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The page over HTTP, of a cluster that accepts connections and says nothing. */
+/**
+ * The page over HTTP, for a cluster that accepts connections but never responds.
+ */
 final class ClusterPageTest {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
   private final HttpClient browser = HttpClient.newHttpClient();
 
-  /** One is enough: none is held by who waits for an answer of the cluster. */
+  /**
+ * One thread is enough, because a pending query holds none.
+ */
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
   private ServerSocket silent;
@@ -63,7 +67,7 @@ final class ClusterPageTest {
   }
 
   @Test
-  void whatIsNotThereIsSaidSo() {
+  void unknownPathIsNotFound() {
     assertThat(get("/page.html").join().statusCode()).isEqualTo(404);
     assertThat(get("/api/").join().statusCode()).isEqualTo(404);
     assertThat(get("/api/status/1").join().statusCode()).isEqualTo(404);
@@ -73,7 +77,7 @@ final class ClusterPageTest {
   }
 
   @Test
-  void whoWaitsForTheClusterKeepsNobodyElseWaiting() {
+  void pendingQueryDoesNotBlockOtherRequests() {
     CompletableFuture<HttpResponse<String>> waiting = get("/api/status");
     assertThat(get("/").join().statusCode()).isEqualTo(200);
     assertThat(waiting).isNotDone();

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data of one cluster in another, by way of a directory. */
+/**
+ * Backup from one cluster and restore into another.
+ */
 final class BackupTest {
   private static final int RECORDS = 4_000;
 
@@ -63,7 +65,7 @@ final class BackupTest {
   }
 
   @Test
-  void whatIsSavedWhileShardsMoveComesBackInAnotherCluster() throws Exception {
+  void backupTakenDuringMovesRestoresIntoAnotherCluster() throws Exception {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < RECORDS; i++) {
       lines.add("{\"key\":\"k" + i + "\",\"value\":\"" + "v".repeat(500) + i + "\"}");
@@ -120,12 +122,12 @@ final class BackupTest {
     Files.write(sums, new byte[] {'x', (byte) 0xff, '\n'});
     restored = run(target, "ctl", "restore", saved.toString());
     assertThat(restored.exit).isEqualTo(1);
-    assertThat(restored.err).contains("a line that is no checksum").hasLineCount(1);
+    assertThat(restored.err).contains("malformed checksum line").hasLineCount(1);
 
     Files.delete(sums);
     restored = run(target, "ctl", "restore", saved.toString());
     assertThat(restored.exit).isEqualTo(2);
-    assertThat(restored.err).contains("is no backup").hasLineCount(1);
+    assertThat(restored.err).contains("is not a complete backup").hasLineCount(1);
     assertThat(run(source, "delete", "damaged").exit).isZero();
   }
 
@@ -134,11 +136,11 @@ final class BackupTest {
     Path file = Files.writeString(temp.resolve("file"), "");
     Output refused = run(source, "ctl", "backup", file.resolve("below").toString());
     assertThat(refused.exit).isEqualTo(2);
-    assertThat(refused.err).contains("cannot be made").doesNotContain("--debug").hasLineCount(1);
+    assertThat(refused.err).contains("cannot be created").doesNotContain("--debug").hasLineCount(1);
   }
 
   @Test
-  void aPartOfABackupIsNotTakenForTheWhole() throws Exception {
+  void partialBackupIsNotRestoredAsComplete() throws Exception {
     Path saved = temp.resolve("part");
     assertThat(run(source, "ctl", "backup", saved.toString()).exit).isZero();
     Path about = saved.resolve("backup.json");

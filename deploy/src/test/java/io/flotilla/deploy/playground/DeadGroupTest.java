@@ -51,7 +51,7 @@ final class DeadGroupTest {
   }
 
   @Test
-  void isGivenUpThoughNothingIsLeftToSave() {
+  void groupWithoutSurvivingReplicasCanBeAbandoned() {
     registerNodeThatIsGone(9);
     assertThat(run("join", "7", "9")).isZero();
     assertThat(run("leave", "7")).isZero();

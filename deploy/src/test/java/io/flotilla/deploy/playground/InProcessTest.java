@@ -69,7 +69,7 @@ final class InProcessTest {
     assertThat(err()).isEmpty();
   }
 
-  @Test // the parser of the command line could read them from files, and would take an @ away
+  @Test // picocli would by default read them from files, and strip an @
   void valuesThatBeginWithAnAtAreValues() throws IOException {
     Path file = Files.writeString(temp.resolve("at"), "of the file");
     for (String value : List.of("@" + file, "@@twice", "@nobody", "@")) {
@@ -97,7 +97,7 @@ final class InProcessTest {
   }
 
   @Test
-  void whatIsImportedIsExportedSorted() throws IOException {
+  void importedRecordsAreExportedSorted() throws IOException {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
       lines.add("{\"key\":\"import/" + (i * 7919) % 3_000 + "\",\"value\":\"v\u00e9 " + i + "\"}");
@@ -129,7 +129,7 @@ final class InProcessTest {
   }
 
   @Test
-  void thePageIsToldWhatTheShellPrints() throws IOException {
+  void pageApiReturnsTheSameJsonAsCtl() throws IOException {
     for (String[] same : new String[][] {{"nodes", "nodes"}, {"query", "map"}}) {
       assertThat(run("ctl", same[0], "-o", "json")).isZero();
       URI json = URI.create("http://" + layout.admins().get(0) + "/api/" + same[1]);
@@ -179,7 +179,7 @@ final class InProcessTest {
   }
 
   @Test
-  void groupsComeAndGoUnderData() {
+  void dataSurvivesJoinAndLeave() {
     assertThat(run("put", "{moved}", "still here")).isZero();
     assertThat(run("ctl", "join", "9", "1,2,3", "--no-rebalance")).isZero();
     assertThat(run("ctl", "rebalance", "--dry-run")).isZero();
@@ -227,21 +227,21 @@ final class InProcessTest {
   }
 
   @Test
-  void initIsRefusedWhereAClusterIs() {
+  void initIsRefusedOnAnExistingCluster() {
     String all = "1=%s,2=%s,3=%s".formatted(layout.endpoints().toArray());
     assertThat(runAs("init", "--controllers", all, "--shards", "32")).isEqualTo(2);
     assertThat(err()).contains("already belongs to cluster playground-");
   }
 
   @Test
-  void garbageOnAPortHarmsNobody() throws IOException {
+  void garbageOnAPortDoesNotAffectClients() throws IOException {
     for (int port : layout.ports()) {
       try (Socket stranger = new Socket(InetAddress.getLoopbackAddress(), port)) {
         stranger
             .getOutputStream()
             .write("\u0016\u0003garbage\r\n\r\n".repeat(100).getBytes(StandardCharsets.UTF_8));
       } catch (IOException cutOff) {
-        // As it should be.
+        // Expected.
         continue;
       }
     }
@@ -249,7 +249,7 @@ final class InProcessTest {
   }
 
   @Test
-  void requestsThatNeverEndDoNotKeepTheAdminPortFromAnswering() throws IOException {
+  void incompleteRequestsDoNotBlockTheAdminPort() throws IOException {
     String[] admin = layout.admins().get(0).split(":", 2);
     List<Socket> strangers = new ArrayList<>();
     try {

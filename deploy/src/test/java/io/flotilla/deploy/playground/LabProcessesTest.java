@@ -104,7 +104,9 @@ final class LabProcessesTest {
 
   // --- lab 3 ---
 
-  /** A leader whose followers stand still acknowledges nothing; it is all done once they go on. */
+  /**
+ * A leader with paused followers acknowledges nothing. All writes complete when they resume.
+ */
   @Test
   void failNoAgree3B() throws IOException {
     lab.count("alone", 10);
@@ -141,7 +143,9 @@ final class LabProcessesTest {
         });
   }
 
-  /** What is asked during a cut is done once, whoever heard of it first. */
+  /**
+ * A write during a partition executes once, whichever node received it first.
+ */
   @Test
   void leaderPartition4A() throws IOException {
     lab.count("partition", 10);
@@ -150,7 +154,9 @@ final class LabProcessesTest {
     assertThat(lab.strokes("partition")).isEqualTo(120);
   }
 
-  /** All servers are killed with calls on their way; each is done once, before or after. */
+  /**
+ * All servers are killed with calls in flight. Each call executes exactly once.
+ */
   @Test
   void restartSubmit4A() throws IOException {
     lab.count("restarted", 100);
@@ -178,7 +184,9 @@ final class LabProcessesTest {
         });
   }
 
-  /** Whoever leads is killed and comes back from its disk, twice, while clerks go on. */
+  /**
+ * The leader is killed and restarted twice while clients keep working.
+ */
   @Test
   void persistConcurrent4B() throws IOException {
     lab.judged(
@@ -191,7 +199,9 @@ final class LabProcessesTest {
         });
   }
 
-  /** A server that was away while the others cut their log off gets a snapshot instead. */
+  /**
+ * A server that was down while the others compacted their logs gets a snapshot.
+ */
   @Test
   void snapshotRpc4C() throws IOException {
     int leader = lab.leaderOf("large");
@@ -203,7 +213,9 @@ final class LabProcessesTest {
 
   // --- the older lab of a controller ---
 
-  /** Every server tells the same history. */
+  /**
+ * Every server returns the same map history.
+ */
   @Test
   void historicalQueries() {
     List<List<ShardMap>> histories = new ArrayList<>();
@@ -254,7 +266,9 @@ final class LabProcessesTest {
         });
   }
 
-  /** Connections between servers break again and again, whatever they carry. */
+  /**
+ * Connections between servers are reset repeatedly.
+ */
   @Test
   void manyConcurrentClerkUnreliable5A() throws IOException {
     lab.judged(

@@ -31,7 +31,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Three real processes and two who talk to them: what cases of the labs are made of. */
+/**
+ * The fixture of the lab cases: three server processes and two clients.
+ */
 final class LabServers implements AutoCloseable {
   private static final long THINK_NANOS = 5_000_000;
   private static final long POLL_NANOS = 10_000_000;
@@ -40,7 +42,9 @@ final class LabServers implements AutoCloseable {
   private static final String CHECKPOINTS = "flotilla_store_checkpoint_seconds_count";
   private static final int VALUE_BYTES = 1 << 20;
 
-  /** So many such values in a log are fewer than make a checkpoint due. */
+  /**
+ * This many values are too few to trigger a checkpoint.
+ */
   private static final int UNCOMPACTED = 60;
 
   private final Path directory;
@@ -48,7 +52,9 @@ final class LabServers implements AutoCloseable {
   private final FlotillaClient client;
   private final FlotillaClient operator;
 
-  /** What happens while something else is as a case wants it. */
+  /**
+ * The steps to run during a fault or a load.
+ */
   interface Steps {
     void happen() throws IOException;
   }
@@ -75,7 +81,9 @@ final class LabServers implements AutoCloseable {
     return ground;
   }
 
-  /** Waits for as long as the busiest machine may take. */
+  /**
+ * A client whose deadline is long enough for a very busy machine.
+ */
   FlotillaClient client() {
     return client;
   }
@@ -85,7 +93,9 @@ final class LabServers implements AutoCloseable {
     return operator;
   }
 
-  /** Clerks work while {@code steps} happen; what they saw must be linearizable. */
+  /**
+ * Runs clients during {@code steps} and checks that their history is linearizable.
+ */
   void judged(String name, int clerks, Steps steps) throws IOException {
     SortedMap<String, String> loaded = new TreeMap<>();
     for (int number = 0; number < LOADED; number++) {
@@ -110,14 +120,18 @@ final class LabServers implements AutoCloseable {
     }
   }
 
-  /** Adds so many strokes to a key, some of them at the same time. */
+  /**
+ * Appends to a key {@code strokes} times, partly concurrently.
+ */
   void count(String key, int strokes) {
     for (int left = strokes; left > 0; left -= 5) {
       begin(key, Math.min(left, 5)).forEach(CompletableFuture::join);
     }
   }
 
-  /** The same, all at the same time and without waiting for them. */
+  /**
+ * Starts all appends concurrently and does not wait.
+ */
   List<CompletableFuture<Void>> begin(String key, int strokes) {
     List<CompletableFuture<Void>> calls = new ArrayList<>();
     for (int stroke = 0; stroke < strokes; stroke++) {
@@ -126,7 +140,9 @@ final class LabServers implements AutoCloseable {
     return calls;
   }
 
-  /** Writes one key again and again until {@code leader} has a checkpoint for what it lets go. */
+  /**
+ * Overwrites one key until {@code leader} has checkpointed and compacted its log.
+ */
   void writeUntilCompacted(String key, int leader) {
     ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
     for (int written = 0; written < UNCOMPACTED; written++) {
@@ -173,7 +189,9 @@ final class LabServers implements AutoCloseable {
     }
   }
 
-  /** Keeps a server from hearing the others, and them from hearing it, during {@code steps}. */
+  /**
+ * Partitions a server from the others in both directions during {@code steps}.
+ */
   void cutOff(int node, Steps steps) throws IOException {
     for (int other : others(node)) {
       ground.cut(node, other);
@@ -219,7 +237,9 @@ final class LabServers implements AutoCloseable {
     return insist(admin -> admin.query(-1));
   }
 
-  /** Who leads the group of a key; it may be between two leaders for a moment. */
+  /**
+ * The leader of a key's group. Waits for an election if needed.
+ */
   int leaderOf(String key) {
     while (true) {
       int gid = ownerOf(key);
@@ -239,7 +259,9 @@ final class LabServers implements AutoCloseable {
     return map.shard(map.shardOf(bytes(key))).owner();
   }
 
-  /** Whether all replicas of a key's group have read all they hold, and hold the same. */
+  /**
+ * Whether all replicas of a key's group were verified and are equal.
+ */
   boolean isSameEverywhere(String key) {
     List<ReplicaDigest> replicas =
         client.replicas().verify(map().groups().get(ownerOf(key)), (rows, shard) -> {}).join();
@@ -247,7 +269,9 @@ final class LabServers implements AutoCloseable {
         && replicas.stream().map(ReplicaDigest::shards).distinct().count() == 1;
   }
 
-  /** What a server counts under a name; 0 if it has not begun to. */
+  /**
+ * The value of a server's metric; 0 if it does not exist yet.
+ */
   double counted(int node, String name) {
     URI metrics = URI.create("http://" + ground.admins().get(node - 1) + "/metrics");
     try (InputStream page = metrics.toURL().openStream()) {
@@ -265,7 +289,9 @@ final class LabServers implements AutoCloseable {
     return FlotillaClient.connect(ClientConfig.of(ground.endpoints()).withDeadline(deadline));
   }
 
-  /** Asks the controller until it answers; nothing that is asked for here matters if done twice. */
+  /**
+ * Retries an idempotent controller call until it succeeds.
+ */
   <T> T insist(Function<AdminClient, CompletableFuture<T>> question) {
     while (true) {
       try {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LayoutTest {
   @ParameterizedTest
   @CsvSource({"6, 4, 3", "3, 2, 3", "5, 5, 3", "4, 4, 1", "7, 9, 5"})
-  void everyNodeHasAsManyReplicasAsAnother(int nodes, int groups, int replicas) {
+  void replicasAreSpreadEvenly(int nodes, int groups, int replicas) {
     Layout layout = new Layout(nodes, groups, replicas, 64, Path.of("/"), 7100);
     Map<Integer, Integer> held = new HashMap<>();
     layout.nodeIds().forEach(node -> held.put(node, 0));

@@ -7,7 +7,9 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports that nobody has now. */
+/**
+ * Finds free ports.
+ */
 public final class Ports {
   private Ports() {}
 

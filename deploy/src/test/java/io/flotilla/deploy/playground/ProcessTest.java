@@ -36,7 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, real kills. */
 final class ProcessTest {
-  /** For what takes a second on a quiet machine: a test must not depend on a quiet one. */
+  /**
+ * Generous, so that the test does not depend on an idle machine.
+ */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir Path temp;
@@ -50,7 +52,7 @@ final class ProcessTest {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
-  void nothingAcknowledgedIsLostWhoeverIsKilled() throws Exception {
+  void acknowledgedWritesSurviveKillsAndAddressChanges() throws Exception {
     Path dir = temp.resolve("cluster");
     Process playground = start(dir, Ports.base(3));
     JsonNode cluster = served(playground, dir);
@@ -64,14 +66,14 @@ final class ProcessTest {
       requireAll(client, acknowledged);
     }
 
-    // Killed, the playground can say nothing to its servers: they must notice by themselves.
+    // A killed playground cannot stop its servers; they must notice its death themselves.
     List<ProcessHandle> servers = handles(cluster);
     playground.destroyForcibly().waitFor();
     for (ProcessHandle server : servers) {
       server.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    // What was written carries on elsewhere: a directory is whose it is, not where.
+    // Restart on other ports: a node's identity is in its directory, not its address.
     Process again = start(dir, Ports.base(3));
     JsonNode revived = served(again, dir);
     assertThat(texts(revived.get("endpoints"))).doesNotContain(endpoints);
@@ -86,7 +88,9 @@ final class ProcessTest {
     logsAreListedAndDamageIsNamed(dir.resolve("node1"));
   }
 
-  /** Offline, on what those kills have left. */
+  /**
+ * Inspects offline the logs that the kills left.
+ */
   private static void logsAreListedAndDamageIsNamed(Path node) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -140,7 +144,9 @@ final class ProcessTest {
     return process;
   }
 
-  /** What the playground wrote down; an old file would be gone before any port opened. */
+  /**
+ * Reads cluster.json. A stale file is removed before any port opens.
+ */
   private JsonNode served(Process playground, Path dir) throws IOException {
     BufferedReader said = playground.inputReader();
     String line = said.readLine();

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The controller on other nodes than those it was born on, as real processes. */
+/**
+ * Moves the controller away from its initial nodes, with real processes.
+ */
 final class SeatsProcessTest {
   @TempDir Path temp;
 
@@ -60,7 +62,7 @@ final class SeatsProcessTest {
     run(4, "ctl", "status");
     assertThat(out()).contains("controller on nodes 1,3,4, led by");
 
-    // Its configuration still says what it said at first.
+    // Its configuration still lists the initial controllers.
     servers.kill(2);
     servers.start(2);
     run(2, "get", "k");

@@ -21,7 +21,7 @@ final class StartWaitTest {
   }
 
   @Test
-  void givesUpWhenOneHasEnded() {
+  void failsWhenAServerExits() {
     assertThatThrownBy(
             () ->
                 startOf(1, 2)
@@ -39,7 +39,9 @@ final class StartWaitTest {
     return new StartWait(new Processes(), List.of(nodes), told::add);
   }
 
-  /** Of which node 2 may have ended. */
+  /**
+ * Fake servers, of which node 2 may have exited.
+ */
   private final class Processes implements Servers {
     @Override
     public void start(int node) {}

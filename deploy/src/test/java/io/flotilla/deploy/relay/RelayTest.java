@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Node 1 calls node 2 through its door. */
+/**
+ * Node 1 connects to node 2 through its proxy port.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RelayTest {
   private static final int SILENCE_MILLIS = 100;
@@ -71,7 +73,7 @@ final class RelayTest {
   }
 
   @Test
-  void nobodyIsConnectedAcrossACut() throws IOException {
+  void noConnectionOpensAcrossACut() throws IOException {
     relay.cut(2, 1);
     try (Socket again = call()) {
       again.setSoTimeout(SILENCE_MILLIS);
@@ -80,13 +82,13 @@ final class RelayTest {
   }
 
   @Test
-  void endOfOneSideIsTheEndOfTheOther() throws IOException {
+  void closingOneSideClosesTheOther() throws IOException {
     caller.close();
     assertThat(called.getInputStream().read()).isEqualTo(-1);
   }
 
   @Test
-  void hangingUpEndsWhatIsOpenAndNothingElse() throws IOException {
+  void hangUpClosesOpenConnectionsAndAllowsNewOnes() throws IOException {
     relay.hangUp();
     assertThat(caller.getInputStream().read()).isEqualTo(-1);
     assertThat(called.getInputStream().read()).isEqualTo(-1);

@@ -55,7 +55,7 @@ final class AdminPortTest {
   }
 
   @Test
-  void anotherMethodIsToldWhatIsAllowed() throws IOException {
+  void unsupportedMethodGetsTheAllowHeader() throws IOException {
     assertThat(ask("POST /api/status", "localhost"))
         .startsWith("HTTP/1.1 405")
         .contains("Allow: GET, HEAD");

@@ -31,7 +31,7 @@ final class LogsTest {
   void logNowhere() {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    new Silence().configure(context);
+    new SilentLogging().configure(context);
     Logs.silence();
   }
 

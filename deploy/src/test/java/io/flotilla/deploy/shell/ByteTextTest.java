@@ -13,7 +13,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys, values and file names are bytes; none may become another on its way through text. */
+/**
+ * Keys, values and file names are bytes, and conversion to text must preserve them.
+ */
 final class ByteTextTest {
   private static final byte[] NOT_UTF_8 = {'k', (byte) 0xff};
 

@@ -37,7 +37,9 @@ final class SignalStopTest {
     }
   }
 
-  /** Says what happens to it. */
+  /**
+ * A service that prints its lifecycle events.
+ */
   static final class Service {
     private Service() {}
 

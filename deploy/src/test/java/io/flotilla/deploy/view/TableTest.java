@@ -12,7 +12,7 @@ class TableTest {
   private final Table table = new Table("shard", "eta_s", "nodes");
 
   @Test
-  void peopleReadOneDecimalAndProgramsAll() throws IOException {
+  void textRoundsToOneDecimalAndJsonDoesNot() throws IOException {
     table.row(7, 1.5965149354812886, "1,2");
     assertThat(printed(Table.Format.TABLE))
         .isEqualToNormalizingNewlines("shard  eta_s  nodes\n7      1.6    1,2\n");

@@ -22,20 +22,26 @@ public final class LevelDriver {
   private final Nodes nodes;
   private final int understood;
 
-  /** Counts the times this node has begun or ceased to lead: an earlier time asks no more. */
+  /**
+ * Increases when leadership starts or ends, which stops the polling of earlier generations.
+ */
   private long generation;
 
   /** Asks every registered node. */
   public interface Nodes {
-    /** {@code then} hears, on the loop, what each node that answers understands. */
+    /**
+ * Calls {@code then} on the loop with the highest level of each node that responds.
+ */
     void ask(Consumer<SortedMap<Integer, Integer>> then);
   }
 
   /**
-   * @param state the state as applied here, whichever object that is at the moment
-   * @param decisions the controller's log
-   * @param understood the highest level of this node
-   */
+ * @param state supplies the current applied state
+ *
+ * @param decisions the controller's log
+ *
+ * @param understood the highest level of this node
+ */
   public LevelDriver(
       EventLoop loop,
       Supplier<ControllerState> state,
@@ -55,7 +61,9 @@ public final class LevelDriver {
     ask(generation);
   }
 
-  /** This node leads no longer. */
+  /**
+ * Called when this node loses leadership.
+ */
   public void stop() {
     generation++;
   }

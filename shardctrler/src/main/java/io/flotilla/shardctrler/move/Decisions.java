@@ -3,11 +3,12 @@ package io.flotilla.shardctrler.move;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import java.util.function.Consumer;
 
-/** Where what should happen becomes an entry of the controller's log. */
+/**
+ * Proposes commands to the controller's log.
+ */
 public interface Decisions {
   /**
-   * Proposes {@code command}. {@code onOver} is called once, on the loop: true if it has been
-   * applied here, false if it was refused by the log or its fate is not known.
-   */
+ * Proposes {@code command}. {@code onOver} is called once, on the loop: true if it was applied here, false if the log refused it or the outcome is unknown.
+ */
   void propose(CtrlCommand command, Consumer<Boolean> onOver);
 }

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the controller tells groups, as messages. Stateless. */
+/**
+ * Builds and sends the controller's commands to groups. Stateless.
+ */
 public final class GroupCommands {
   private static final String METHOD = "flotilla.internal.v1.Group/Command";
 
@@ -59,7 +61,9 @@ public final class GroupCommands {
     return request.build();
   }
 
-  /** Tells {@code group}; {@code then} hears on the loop what was applied, empty if nobody led. */
+  /**
+ * Sends a command to {@code group}. Calls {@code then} on the loop with the result; empty if no leader responded.
+ */
   static void tell(
       GroupCalls calls,
       ControllerState sender,
@@ -79,12 +83,16 @@ public final class GroupCommands {
         : GroupCalls.Heard.notLeader(response.getNotLeader().getLeader());
   }
 
-  /** Tells a group that the sessions of lower blocks are over. */
+  /**
+ * The command that expires the sessions of lower blocks.
+ */
   public static GroupCommandRequest expireBefore(GroupId group, long block) {
     return to(group).setExpireBefore(ExpireBefore.newBuilder().setBlock(block)).build();
   }
 
-  /** Whom {@code step} is for. */
+  /**
+ * The group that receives {@code step}.
+ */
   static GroupId group(Step step, Move move) {
     return step.isToTarget()
         ? new GroupId(move.to(), move.toIncarnation())

@@ -25,15 +25,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Brings moves to their end while this node leads the controller. It acts on the log's state alone,
- * so a new leader goes on where the old one stopped; everything it sends may be sent again. Owned
- * by the loop.
+ * Drives moves to completion while this node leads the controller. It acts only on replicated state, so a new leader continues where the old one stopped. All its commands are idempotent. Owned by the loop.
  */
 public final class MoveDriver {
-  /** While rows travel the target is asked this often, in case its report is lost. */
+  /**
+ * How often the target is polled during a copy, in case its report is lost.
+ */
   private static final long POLL_NANOS = 150_000_000L;
 
-  /** A move of which nothing new was heard for so long keeps no place from others. */
+  /**
+ * A move without progress for this long is stalled and no longer blocks other moves.
+ */
   private static final long STALL_NANOS = 5_000_000_000L;
 
   private static final long WAKE_NANOS_MAX = 1_000_000_000L;
@@ -46,18 +48,19 @@ public final class MoveDriver {
   private final Decisions decisions;
   private final MoveLimits limits;
   private final TreeMap<Long, Track> tracks = new TreeMap<>();
-  private final Resting resting = new Resting();
+  private final ShardBackoff shardBackoff = new ShardBackoff();
   private Optional<Timeout> wake = Optional.empty();
   private boolean isPumpComing;
   private boolean isStarting;
   private boolean isRunning;
-  private long life;
+  private long generation;
   private long proposeNanos;
 
   /**
-   * @param state the state as applied here, whichever object that is at the moment
-   * @param decisions the controller's log
-   */
+ * @param state supplies the current applied state
+ *
+ * @param decisions the controller's log
+ */
   public MoveDriver(
       EventLoop loop,
       Rpc rpc,
@@ -74,38 +77,46 @@ public final class MoveDriver {
   /** This node leads, and has applied what was committed before. */
   public void start() {
     isRunning = true;
-    life++;
+    generation++;
     proposeNanos = loop.nanoTime();
     pump();
   }
 
-  /** This node leads no longer. What it has sent may still have an effect; that is harmless. */
+  /**
+ * Called when this node loses leadership. Commands in flight may still take effect, which is harmless.
+ */
   public void stop() {
     isRunning = false;
-    life++;
+    generation++;
     isStarting = false;
     tracks.clear();
-    resting.clear();
+    shardBackoff.clear();
     wake.ifPresent(Timeout::cancel);
     wake = Optional.empty();
   }
 
-  /** The log went on. */
+  /**
+ * Called after entries were applied.
+ */
   public void onApplied() {
     pumpSoon();
   }
 
-  /** A group says how it stands to a shard, unasked. */
+  /**
+ * Handles a group's unsolicited report about a shard.
+ */
   public void onReport(ShardStatus status) {
     Track track = tracks.get(status.getStamp().getMove());
     if (track != null) {
-      Reading reading = MoveSteps.readReport(track.move(), status);
-      track.hear(reading, Step.BEGIN_IMPORT, status, loop.nanoTime());
+      StepOutcome outcome = MoveSteps.readReport(track.move(), status);
+      track.hear(outcome, Step.BEGIN_IMPORT, status, loop.nanoTime());
       pumpSoon();
     }
   }
 
-  /** How far the copy of a move is, as far as this leader has heard. */
+  /**
+ * The progress of a move's copy, as last reported to this leader.
+ */
   public Optional<MoveProgress> progress(long move) {
     long now = loop.nanoTime();
     return Optional.ofNullable(tracks.get(move))
@@ -114,9 +125,8 @@ public final class MoveDriver {
   }
 
   /**
-   * Once for all that has come in: to look at every move and every shard after each report that one
-   * of 16,384 shards has its first owner kept a new controller from saying that it still leads.
-   */
+ * Coalesces events into one pass over all moves and shards. With 16,384 shards, a pass per report would delay a new controller's heartbeats until it lost leadership.
+ */
   private void pumpSoon() {
     if (!isPumpComing) {
       isPumpComing = true;
@@ -141,21 +151,23 @@ public final class MoveDriver {
     arm(now);
   }
 
-  /** Brings the tracks up to what the log says. */
+  /**
+ * Updates the tracks from the applied state.
+ */
   private void follow(long now) {
     for (Track track : List.copyOf(tracks.values())) {
       Move before = track.move();
       if (state.get().move(before.id()).isEmpty()) {
         tracks.remove(before.id());
         if (before.phase() == Move.Phase.COMMITTED) {
-          resting.succeeded(before.shard());
+          shardBackoff.succeeded(before.shard());
         }
       }
     }
     for (Move move : state.get().moves()) {
       Track track = tracks.computeIfAbsent(move.id(), id -> new Track(move, now));
       if (track.move().phase() == Move.Phase.COPY && move.phase() == Move.Phase.ABORTED) {
-        resting.failed(move.shard(), now);
+        shardBackoff.failed(move.shard(), now);
       }
       track.follow(move, now);
     }
@@ -166,11 +178,11 @@ public final class MoveDriver {
     Map<GroupId, List<Move>> activations = new TreeMap<>();
     for (Track track : List.copyOf(tracks.values())) {
       for (Step step : track.due()) {
-        Telling telling = track.telling(step, now);
-        if (!telling.isDue(now)) {
+        CommandRetry retry = track.retry(step, now);
+        if (!retry.isDue(now)) {
           continue;
         }
-        telling.sent();
+        retry.sent();
         if (GroupCommands.isShared(step, track.move())) {
           (step == Step.ACTIVATE ? activations : imports)
               .computeIfAbsent(GroupCommands.group(step, track.move()), id -> new ArrayList<>())
@@ -186,10 +198,10 @@ public final class MoveDriver {
 
   private void send(Step step, List<Move> moves) {
     GroupId group = GroupCommands.group(step, moves.get(0));
-    long sentIn = life;
+    long sentIn = generation;
     Consumer<Optional<Applied>> then =
         answer -> {
-          if (life == sentIn) {
+          if (generation == sentIn) {
             answer.ifPresentOrElse(
                 applied -> heard(step, moves, applied.getShardsList()),
                 () -> unanswered(step, moves));
@@ -206,7 +218,7 @@ public final class MoveDriver {
   private void unanswered(Step step, List<Move> moves) {
     long now = loop.nanoTime();
     for (Move move : moves) {
-      trackInPhase(move).ifPresent(track -> track.telling(step, now).unanswered(now, BACKOFF));
+      trackInPhase(move).ifPresent(track -> track.retry(step, now).unanswered(now, BACKOFF));
     }
     pumpSoon();
   }
@@ -223,16 +235,18 @@ public final class MoveDriver {
   }
 
   private static void heard(Step step, Track track, ShardStatus status, long now) {
-    Reading reading = MoveSteps.read(track.move(), step, status);
-    track.hear(reading, step, status, now);
-    if (reading == Reading.NOTHING) {
-      track.telling(step, now).failed(now, BACKOFF);
+    StepOutcome outcome = MoveSteps.read(track.move(), step, status);
+    track.hear(outcome, step, status, now);
+    if (outcome == StepOutcome.NOTHING) {
+      track.retry(step, now).failed(now, BACKOFF);
     } else {
-      track.telling(step, now).heard(now + POLL_NANOS);
+      track.retry(step, now).heard(now + POLL_NANOS);
     }
   }
 
-  /** The track of {@code move}, unless the log has gone on since it was told to somebody. */
+  /**
+ * The track of {@code move}, unless its phase has changed since the command was sent.
+ */
   private Optional<Track> trackInPhase(Move move) {
     return Optional.ofNullable(tracks.get(move.id()))
         .filter(track -> track.move().phase() == move.phase());
@@ -245,8 +259,8 @@ public final class MoveDriver {
     List<Ack> acks = new ArrayList<>();
     for (Track track : List.copyOf(tracks.values())) {
       Move move = track.move();
-      if (!track.hopeless().isEmpty()) {
-        propose(new CtrlCommand.AbortMove(move.id(), track.hopeless()), List.of(track));
+      if (!track.abortReason().isEmpty()) {
+        propose(new CtrlCommand.AbortMove(move.id(), track.abortReason()), List.of(track));
       } else if (track.ready().isPresent()) {
         ready.add(new Ready(move.id(), move.toIncarnation(), track.ready().get()));
         committing.add(track);
@@ -268,7 +282,7 @@ public final class MoveDriver {
     List<Route> live =
         tracks.values().stream().map(track -> track.route(now, STALL_NANOS)).toList();
     List<Integer> shards =
-        MovePlanner.plan(state.get().map(), live, state.get().leaving(), resting.now(now), limits);
+        MovePlanner.plan(state.get().map(), live, state.get().leaving(), shardBackoff.now(now), limits);
     if (!isStarting && !shards.isEmpty()) {
       isStarting = true;
       propose(new CtrlCommand.StartMoves(shards), List.of());
@@ -276,13 +290,13 @@ public final class MoveDriver {
   }
 
   private void propose(CtrlCommand command, List<Track> about) {
-    long proposedIn = life;
+    long proposedIn = generation;
     about.forEach(Track::propose);
     boolean isStart = command instanceof CtrlCommand.StartMoves;
     decisions.propose(
         command,
         isApplied -> {
-          if (life != proposedIn) {
+          if (generation != proposedIn) {
             return;
           }
           about.forEach(track -> track.proposed(isApplied));
@@ -297,14 +311,14 @@ public final class MoveDriver {
   private void arm(long now) {
     wake.ifPresent(Timeout::cancel);
     wake = Optional.empty();
-    boolean isIdle = tracks.isEmpty() && resting.now(now).isEmpty() && now - proposeNanos >= 0;
+    boolean isIdle = tracks.isEmpty() && shardBackoff.now(now).isEmpty() && now - proposeNanos >= 0;
     if (isIdle) {
       return;
     }
     long delay = WAKE_NANOS_MAX;
     for (Track track : tracks.values()) {
       for (Step step : track.due()) {
-        delay = Math.min(delay, track.telling(step, now).remaining(now));
+        delay = Math.min(delay, track.retry(step, now).remaining(now));
       }
     }
     if (now - proposeNanos < 0) {

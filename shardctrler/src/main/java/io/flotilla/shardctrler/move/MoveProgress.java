@@ -3,21 +3,27 @@ package io.flotilla.shardctrler.move;
 import io.flotilla.shardctrler.state.MoveTally;
 
 /**
- * How far a copy is: a figure for people, nothing is decided by it. Immutable.
+ * The progress of a copy, for display only. Immutable.
  *
- * @param come what has come to the target
- * @param totalBytes what the source had when it began; 0 if that is not known
- * @param elapsedNanos since this leader has known of the move
+ * @param come what the target has received
+ *
+ * @param totalBytes the source's size at the start; 0 if unknown
+ *
+ * @param elapsedNanos time since this leader first saw the move
  */
 public record MoveProgress(MoveTally come, long totalBytes, long elapsedNanos) {
   private static final double SECOND_NANOS = 1e9;
 
-  /** On average until now. */
+  /**
+ * The average rate so far.
+ */
   public long bytesPerSecond() {
     return elapsedNanos <= 0 ? 0 : (long) (come.bytes() / (elapsedNanos / SECOND_NANOS));
   }
 
-  /** What is left at that rate; 0 if nobody can say. */
+  /**
+ * The remaining time at that rate; 0 if unknown.
+ */
   public double etaSeconds() {
     long left = totalBytes - come.bytes();
     return left <= 0 || bytesPerSecond() == 0 ? 0 : (double) left / bytesPerSecond();

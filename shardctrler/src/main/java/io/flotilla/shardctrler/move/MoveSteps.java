@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The controller's part in a move: what to say now, and what an answer means. Pure.
+ * The controller's part in a move: which commands are due, and what a response means. Pure.
  *
  * <pre>
  *   COPY       BEGIN_IMPORT to the target until it is READY; once it imports, BEGIN_EXPORT
@@ -14,23 +14,23 @@ import java.util.List;
  *   ABORTED    END to the source, DROP to the target, in any order
  * </pre>
  *
- * <p>What has been begun is not in the log: a new leader begins again, and groups take repetitions
- * for what they are. No passing of time decides anything here.
+ * <p>The log does not record which commands were sent. A new leader sends them again, and they are idempotent. No decision depends on a timeout.
  */
 public final class MoveSteps {
   private MoveSteps() {}
 
   /**
-   * What groups have to be told, again and again until they say that it is done.
-   *
-   * @param isImporting whether the target is known to take the shard in
-   * @param isExporting whether the source is known to give it
-   */
+ * The steps to send now. Each is repeated until its group confirms it.
+ *
+ * @param isImporting whether the target has confirmed BEGIN_IMPORT
+ *
+ * @param isExporting whether the source has confirmed BEGIN_EXPORT
+ */
   public static List<Step> due(Move move, boolean isImporting, boolean isExporting) {
     List<Step> due = new ArrayList<>();
     switch (move.phase()) {
       case COPY -> {
-        // Repeated while rows travel: its answer tells READY even if the report of it is lost.
+        // Repeated during the copy: its response shows READY even if the report is lost.
         due.add(Step.BEGIN_IMPORT);
         if (isImporting && !isExporting && !move.isFirstOwnership()) {
           due.add(Step.BEGIN_EXPORT);
@@ -51,9 +51,9 @@ public final class MoveSteps {
   }
 
   /** What {@code status}, the answer to {@code step}, means for {@code move}. */
-  public static Reading read(Move move, Step step, ShardStatus status) {
+  public static StepOutcome read(Move move, Step step, ShardStatus status) {
     if (!isAbout(move, step.isToTarget(), status)) {
-      return Reading.NOTHING;
+      return StepOutcome.NOTHING;
     }
     boolean isOfThePhase =
         switch (step) {
@@ -62,46 +62,50 @@ public final class MoveSteps {
           case END, DROP -> move.phase() == Move.Phase.ABORTED;
         };
     if (!isOfThePhase) {
-      return Reading.NOTHING;
+      return StepOutcome.NOTHING;
     }
     if (move.phase() == Move.Phase.COPY) {
       return readCopy(move, step.isToTarget(), status);
     }
-    // Below the fence it is over as well: nothing this command wants is still to be done.
-    return status.getRefused() ? Reading.NOTHING : Reading.ACKNOWLEDGED;
+    // A command below the fence also counts as done: the group is already past it.
+    return status.getRefused() ? StepOutcome.NOTHING : StepOutcome.ACKNOWLEDGED;
   }
 
-  /** What {@code status}, reported by a group unasked, means for {@code move}. */
-  public static Reading readReport(Move move, ShardStatus status) {
+  /**
+ * What an unsolicited {@code status} means for {@code move}.
+ */
+  public static StepOutcome readReport(Move move, ShardStatus status) {
     boolean isTarget = status.getStamp().getGid() == move.to();
     return move.phase() == Move.Phase.COPY && isAbout(move, isTarget, status)
         ? readCopy(move, isTarget, status)
-        : Reading.NOTHING;
+        : StepOutcome.NOTHING;
   }
 
-  private static Reading readCopy(Move move, boolean isTarget, ShardStatus status) {
+  private static StepOutcome readCopy(Move move, boolean isTarget, ShardStatus status) {
     boolean isInThisMove = status.getStamp().getMove() == move.id();
     if (!isInThisMove) {
-      // At or above this epoch without being in this move: it can never begin here.
+      // The group's fence has reached this epoch outside this move, so the move can never begin.
       boolean isShutOut =
           (status.getRefused() || status.getSuperseded()) && status.getFence() >= move.newEpoch();
-      return isShutOut ? Reading.HOPELESS : Reading.NOTHING;
+      return isShutOut ? StepOutcome.MUST_ABORT : StepOutcome.NOTHING;
     }
     if (!status.getReason().isEmpty()) {
-      return Reading.HOPELESS;
+      return StepOutcome.MUST_ABORT;
     }
     return switch (status.getState()) {
-      case STAGING -> isTarget ? Reading.IMPORTING : Reading.NOTHING;
+      case STAGING -> isTarget ? StepOutcome.IMPORTING : StepOutcome.NOTHING;
       case READY ->
           isTarget && status.getStamp().getEpoch() == move.newEpoch()
-              ? Reading.READY
-              : Reading.NOTHING;
-      case EXPORTING, FROZEN -> isTarget ? Reading.NOTHING : Reading.EXPORTING;
-      default -> Reading.NOTHING;
+              ? StepOutcome.READY
+              : StepOutcome.NOTHING;
+      case EXPORTING, FROZEN -> isTarget ? StepOutcome.NOTHING : StepOutcome.EXPORTING;
+      default -> StepOutcome.NOTHING;
     };
   }
 
-  /** Whether the present life of the right group speaks of the right shard. */
+  /**
+ * Whether the status is about the move's shard, from the expected group and incarnation.
+ */
   private static boolean isAbout(Move move, boolean isTarget, ShardStatus status) {
     return status.getStamp().getShard() == move.shard()
         && status.getStamp().getGid() == (isTarget ? move.to() : move.from())

@@ -14,11 +14,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Lets the log's time go on while this node leads, and tells every group which sessions are over.
- * Owned by the loop.
+ * Advances the log's time while this node leads, and tells every group which sessions have expired. Owned by the loop.
  *
- * <p>Sessions end a quarter of a block's life after nobody may use them any more: clients stop by
- * their own clocks, and clocks may differ in rate.
+ * <p>Sessions expire a quarter of a block's lifetime after clients must stop using them, because clients use their own clocks and clock rates differ.
  */
 public final class SessionExpiry {
   private static final Backoff BACKOFF = new Backoff(1_000_000_000L, 30_000_000_000L);
@@ -29,11 +27,11 @@ public final class SessionExpiry {
   private final Decisions decisions;
   private final long lifeNanos;
   private final TreeMap<GroupId, Long> told = new TreeMap<>();
-  private final TreeMap<GroupId, Telling> tellings = new TreeMap<>();
+  private final TreeMap<GroupId, CommandRetry> retries = new TreeMap<>();
   private Optional<Timeout> wake = Optional.empty();
   private boolean isRunning;
   private boolean isAdvancing;
-  private long life;
+  private long generation;
   private long stampNanos;
 
   /**
@@ -55,27 +53,27 @@ public final class SessionExpiry {
   /** This node leads. */
   public void start() {
     isRunning = true;
-    life++;
+    generation++;
     stampNanos = loop.nanoTime();
     wake();
   }
 
-  /** This node leads no longer; what it measured and did not stamp is lost, which is harmless. */
+  /**
+ * Called when this node loses leadership. Time that was not yet stamped is lost, which is harmless.
+ */
   public void stop() {
     isRunning = false;
     isAdvancing = false;
-    life++;
+    generation++;
     told.clear();
-    tellings.clear();
+    retries.clear();
     wake.ifPresent(Timeout::cancel);
     wake = Optional.empty();
   }
 
   /**
-   * Time since the last stamp of this leader; the caller's entry is the next stamp. None passes
-   * before {@link #start}: a new leader serves already, and its last stamp, if it has led before,
-   * lies as far back as that leadership.
-   */
+ * Returns the time since this leader's last stamp, for the caller's log entry. It is 0 before {@link #start}: a new leader already serves then, and its last stamp may date from an earlier leadership.
+ */
   public long stamp() {
     if (!isRunning) {
       return 0;
@@ -91,11 +89,11 @@ public final class SessionExpiry {
     long step = lifeNanos / 16;
     if (!isAdvancing && now - stampNanos >= step && state.get().hasLiveBlocks()) {
       isAdvancing = true;
-      long advancedIn = life;
+      long advancedIn = generation;
       decisions.propose(
           new CtrlCommand.AdvanceTime(stamp(), lifeNanos + lifeNanos / 4),
           isApplied -> {
-            if (life == advancedIn) {
+            if (generation == advancedIn) {
               isAdvancing = false;
               tell();
             }
@@ -115,38 +113,40 @@ public final class SessionExpiry {
     forgetOthers();
     for (GroupMembers group : state.get().map().groups().values()) {
       GroupId id = new GroupId(group.gid(), group.incarnation());
-      Telling telling = tellings.computeIfAbsent(id, unused -> new Telling(now));
-      if (told.getOrDefault(id, 0L) < block && telling.isDue(now)) {
-        telling.sent();
-        long toldIn = life;
+      CommandRetry retry = retries.computeIfAbsent(id, unused -> new CommandRetry(now));
+      if (told.getOrDefault(id, 0L) < block && retry.isDue(now)) {
+        retry.sent();
+        long toldIn = generation;
         GroupCommands.tell(
             calls,
             state.get(),
             group,
             GroupCommands.expireBefore(id, block),
             answer -> {
-              if (life == toldIn && answer.isPresent()) {
-                // Told once only, a group with more sessions than it forgets at once would keep
-                // the others until the next ones are over, and in the end have no room for new.
+              if (generation == toldIn && answer.isPresent()) {
+                // One command expires a bounded number of sessions. Repeat it until the group is
+                // done, or expired sessions pile up and the group refuses new ones.
                 if (!answer.get().getUnfinished()) {
                   told.put(id, block);
                 }
-                telling.heard(loop.nanoTime());
+                retry.heard(loop.nanoTime());
               } else {
-                telling.failed(loop.nanoTime(), BACKOFF);
+                retry.failed(loop.nanoTime(), BACKOFF);
               }
             });
       }
     }
   }
 
-  /** A group that has gone, or lives again, has heard nothing. */
+  /**
+ * Forgets removed groups. A new incarnation has not received the watermark yet.
+ */
   private void forgetOthers() {
     TreeSet<GroupId> present = new TreeSet<>();
     for (GroupMembers group : state.get().map().groups().values()) {
       present.add(new GroupId(group.gid(), group.incarnation()));
     }
     told.keySet().retainAll(present);
-    tellings.keySet().retainAll(present);
+    retries.keySet().retainAll(present);
   }
 }

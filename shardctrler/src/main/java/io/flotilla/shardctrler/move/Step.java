@@ -1,6 +1,8 @@
 package io.flotilla.shardctrler.move;
 
-/** What the controller tells a group in the course of a move. */
+/**
+ * A command that the controller sends to a group during a move.
+ */
 public enum Step {
   BEGIN_IMPORT(true),
   BEGIN_EXPORT(false),

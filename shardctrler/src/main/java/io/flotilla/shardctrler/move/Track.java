@@ -14,18 +14,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What the driver has heard about one move in its present phase. Lost with the leader: the next one
- * hears it again.
+ * The responses that the driver has received for one move in its current phase. Not replicated: the next leader collects them again.
  */
 final class Track {
-  private final EnumMap<Step, Telling> tellings = new EnumMap<>(Step.class);
+  private final EnumMap<Step, CommandRetry> retries = new EnumMap<>(Step.class);
   private Move move;
   private boolean isImporting;
   private boolean isExporting;
   private Optional<MoveTally> ready = Optional.empty();
   private Optional<Ack> targetAck = Optional.empty();
   private Optional<Ack> sourceAck = Optional.empty();
-  private String hopeless = "";
+  private String abortReason = "";
   private MoveTally figures = MoveTally.NONE;
   private MoveTally whole = MoveTally.NONE;
   private long progressNanos;
@@ -43,12 +42,14 @@ final class Track {
     return move;
   }
 
-  /** Takes what the log says; in a new phase nothing has been heard yet. */
+  /**
+ * Updates the move from the log. A new phase discards the responses so far.
+ */
   void follow(Move latest, long nowNanos) {
     boolean isNewPhase = latest.phase() != move.phase();
     move = latest;
     if (isNewPhase) {
-      tellings.clear();
+      retries.clear();
       forget();
       progressNanos = nowNanos;
     }
@@ -58,17 +59,17 @@ final class Track {
     return MoveSteps.due(move, isImporting, isExporting);
   }
 
-  Telling telling(Step step, long nowNanos) {
-    return tellings.computeIfAbsent(step, unused -> new Telling(nowNanos));
+  CommandRetry retry(Step step, long nowNanos) {
+    return retries.computeIfAbsent(step, unused -> new CommandRetry(nowNanos));
   }
 
-  void hear(Reading reading, Step step, ShardStatus status, long nowNanos) {
+  void hear(StepOutcome outcome, Step step, ShardStatus status, long nowNanos) {
     MoveTally tally = Messages.tally(status.getFigures());
     boolean isOfTarget = status.getStamp().getGid() == move.to();
     boolean isMore = isOfTarget && !tally.equals(figures);
     figures = isOfTarget ? tally : figures;
     whole = isOfTarget ? whole : tally;
-    switch (reading) {
+    switch (outcome) {
       case NOTHING -> {}
       case IMPORTING -> {
         isMore |= !isImporting;
@@ -87,8 +88,8 @@ final class Track {
           sourceAck = Optional.of(ack);
         }
       }
-      case HOPELESS ->
-          hopeless =
+      case MUST_ABORT ->
+          abortReason =
               status.getReason().isEmpty()
                   ? String.format(
                       Locale.ROOT,
@@ -97,19 +98,23 @@ final class Track {
                       status.getFence())
                   : status.getReason();
     }
-    if (isMore || reading == Reading.ACKNOWLEDGED || reading == Reading.READY) {
+    if (isMore || outcome == StepOutcome.ACKNOWLEDGED || outcome == StepOutcome.READY) {
       progressNanos = nowNanos;
     }
   }
 
-  /** What the target said when it was ready, unless that is being decided upon already. */
+  /**
+ * The target's figures once it is ready; empty while a proposal is pending.
+ */
   Optional<MoveTally> ready() {
     return isPending ? Optional.empty() : ready;
   }
 
-  /** Why only an abort helps; empty if nothing is known to be wrong. */
-  String hopeless() {
-    return isPending ? "" : hopeless;
+  /**
+ * Why the move must be aborted; empty if no failure is known.
+ */
+  String abortReason() {
+    return isPending ? "" : abortReason;
   }
 
   /** Acknowledgements that are not in the log yet. */
@@ -122,27 +127,30 @@ final class Track {
     return acks;
   }
 
-  /** What was heard is being proposed. */
+  /**
+ * Marks the responses so far as being proposed.
+ */
   void propose() {
     proposedAcks = acks();
     isPending = true;
   }
 
   /**
-   * The proposal is over; if it had no effect, the groups have to say it again. What was heard
-   * meanwhile was no part of it and is still to be decided upon.
-   */
+ * Ends the pending proposal. If it was applied without effect, the groups must respond again. Only the proposed acknowledgements are dropped: losing one that arrived meanwhile would delay the move until the next poll.
+ */
   void proposed(boolean isApplied) {
     isPending = false;
     if (isApplied) {
       ready = Optional.empty();
-      hopeless = "";
+      abortReason = "";
       targetAck = targetAck.filter(ack -> !proposedAcks.contains(ack));
       sourceAck = sourceAck.filter(ack -> !proposedAcks.contains(ack));
     }
   }
 
-  /** How far the copy is, as far as this leader has heard. */
+  /**
+ * The progress of the copy, as last reported to this leader.
+ */
   MoveProgress progress(long nowNanos) {
     return new MoveProgress(figures, whole.bytes(), nowNanos - begunNanos);
   }
@@ -153,7 +161,7 @@ final class Track {
 
   private Awaited awaited(long nowNanos, long stallNanos) {
     for (Step step : due()) {
-      if (telling(step, nowNanos).isUnanswered()) {
+      if (retry(step, nowNanos).isUnanswered()) {
         return step.isToTarget() ? Awaited.TARGET : Awaited.SOURCE;
       }
     }
@@ -164,6 +172,6 @@ final class Track {
     ready = Optional.empty();
     targetAck = Optional.empty();
     sourceAck = Optional.empty();
-    hopeless = "";
+    abortReason = "";
   }
 }

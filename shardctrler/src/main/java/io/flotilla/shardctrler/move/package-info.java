@@ -1,5 +1,4 @@
 /**
- * Drives moves from the controller's leader: what to tell which group is a pure function of the
- * log's state, telling it is idempotent, and what groups answer becomes commands of the log.
+ * Drives moves from the controller's leader. The commands to groups are idempotent and a pure function of the replicated state. The groups' responses become log commands.
  */
 package io.flotilla.shardctrler.move;

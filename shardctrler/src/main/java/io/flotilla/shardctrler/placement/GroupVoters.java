@@ -11,39 +11,44 @@ import io.flotilla.shardctrler.state.Replacement;
 import java.util.List;
 
 /**
- * The voters that a group should have in the course of a replacement, how it is asked for them, and
- * what its answers mean. Pure.
+ * The voters that a group should have during a replacement, with the request for them and the parsing of its response. Pure.
  *
- * @param voters all of them
- * @param unless if this one votes already, there is no way back; 0 for nobody
- * @param decision grows from question to question
+ * @param voters the complete set
+ *
+ * @param unless the request has no effect if this replica already votes; 0 for none
+ *
+ * @param decision increases with each new membership decision
  */
 record GroupVoters(List<Integer> voters, int unless, int decision) {
   static final String METHOD = "flotilla.internal.v1.Group/ChangeMembers";
 
-  /** What the group's leader has said. */
-  sealed interface Word {
-    /** These vote, and nothing is under way. */
-    record Settled(List<Integer> voters) implements Word {}
+  /**
+ * The response of the group's leader.
+ */
+  sealed interface Response {
+    /**
+ * These voters are committed, and no change is in progress.
+ */
+    record Settled(List<Integer> voters) implements Response {}
 
     /**
-     * It takes its time.
-     *
-     * @param isLate whether the newcomer was given up the last time, because it did not catch up
-     */
-    record UnderWay(boolean isLate) implements Word {}
+ * The change is in progress.
+ *
+ * @param isLate whether the last attempt failed because the new replica did not catch up
+ */
+    record UnderWay(boolean isLate) implements Response {}
 
-    /** The newcomer votes already: it stays, given up or not. */
-    record TooLate() implements Word {}
+    /**
+ * The new replica already votes, so the replacement cannot be cancelled.
+ */
+    record TooLate() implements Response {}
   }
 
   /**
-   * The voters that {@code group} should have. The questions about one replacement come after those
-   * about all that came before it, and the way back after the way there: so what the group has once
-   * left behind stays behind, however late a question arrives.
-   *
-   * @param isTooLate whether the newcomer has been heard to vote, so that there is no way back
-   */
+ * The voters that {@code group} should have. Decision numbers order a replacement after all earlier ones, and its rollback after it. So a delayed request cannot restore an old membership.
+ *
+ * @param isTooLate whether the new replica is known to vote, which rules out a rollback
+ */
   static GroupVoters of(GroupMembers group, Replacement replacement, boolean isTooLate) {
     boolean isBack = replacement.isGivenUp() && !isTooLate;
     int gone = isBack ? replacement.coming() : replacement.leaving();
@@ -64,14 +69,14 @@ record GroupVoters(List<Integer> voters, int unless, int decision) {
         .toByteString();
   }
 
-  static GroupCalls.Heard<Word> read(ByteString bytes) throws InvalidProtocolBufferException {
+  static GroupCalls.Heard<Response> read(ByteString bytes) throws InvalidProtocolBufferException {
     GroupMembersResponse response = GroupMembersResponse.parseFrom(bytes);
     return switch (response.getResultCase()) {
       case MEMBERS ->
-          GroupCalls.Heard.answer(new Word.Settled(response.getMembers().getVotersList()));
+          GroupCalls.Heard.answer(new Response.Settled(response.getMembers().getVotersList()));
       case UNDER_WAY ->
-          GroupCalls.Heard.answer(new Word.UnderWay(response.getUnderWay().getLate()));
-      case VOTES -> GroupCalls.Heard.answer(new Word.TooLate());
+          GroupCalls.Heard.answer(new Response.UnderWay(response.getUnderWay().getLate()));
+      case VOTES -> GroupCalls.Heard.answer(new Response.TooLate());
       case ELSEWHERE -> GroupCalls.Heard.notLeader(response.getElsewhere());
       case RESULT_NOT_SET -> throw new InvalidProtocolBufferException("no result");
     };

@@ -3,52 +3,58 @@ package io.flotilla.shardctrler.placement;
 import io.flotilla.raft.ChangeResult;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftGroup;
-import io.flotilla.shardctrler.placement.GroupVoters.Word;
+import io.flotilla.shardctrler.placement.GroupVoters.Response;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Gives the controller's own group the voters it should have. It is led where this is asked for, so
- * it needs no call; it answers like any other group, at once. Owned by the loop.
+ * Changes the voters of the controller's own group. This node is its leader, so no RPC is needed. It responds immediately, like any other group. Owned by the loop.
  */
 public final class OwnVoters {
   private final Supplier<Membership> members;
   private final BiConsumer<Membership, RaftGroup.ChangeCallback> change;
-  private Word said = new Word.UnderWay(false);
+  private Response latest = new Response.UnderWay(false);
 
-  /** The decision that was given up because a newcomer is late, until somebody has been told. */
+  /**
+ * The decision that failed because the new replica did not catch up; 0 once that is reported.
+ */
   private int late;
 
   /**
-   * @param members of the group now
-   * @param change see {@link RaftGroup#changeMembers}
-   */
+ * @param members supplies the current membership
+ *
+ * @param change see {@link RaftGroup#changeMembers}
+ */
   public OwnVoters(
       Supplier<Membership> members, BiConsumer<Membership, RaftGroup.ChangeCallback> change) {
     this.members = members;
     this.change = change;
   }
 
-  /** What the controller's group says to {@code wanted}. */
-  Word ask(GroupVoters wanted) {
+  /**
+ * Requests {@code wanted} and returns the group's response.
+ */
+  Response ask(GroupVoters wanted) {
     if (members.get().isVoter(wanted.unless())) {
-      return new Word.TooLate();
+      return new Response.TooLate();
     }
     if (late == wanted.decision()) {
       late = 0;
-      return new Word.UnderWay(true);
+      return new Response.UnderWay(true);
     }
-    said = new Word.UnderWay(false);
+    latest = new Response.UnderWay(false);
     change.accept(
         Membership.of(wanted.voters()).decidedBy(wanted.decision()),
         result -> ended(wanted.decision(), result));
-    return said;
+    return latest;
   }
 
-  /** At once, if these vote already. */
+  /**
+ * Called synchronously if the group already has these voters.
+ */
   private void ended(int decision, ChangeResult result) {
     if (result instanceof ChangeResult.Done done) {
-      said = new Word.Settled(done.membership().voters());
+      latest = new Response.Settled(done.membership().voters());
     } else if (result instanceof ChangeResult.NotCaughtUp) {
       late = decision;
     }

@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.move.Decisions;
-import io.flotilla.shardctrler.placement.GroupVoters.Word;
+import io.flotilla.shardctrler.placement.GroupVoters.Response;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Replacement;
@@ -19,18 +19,20 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Brings replacements to their end while this node leads the controller: asks each group for the
- * voters it should have until it has them. It acts on the log's state alone, and everything it asks
- * for may be asked again. Owned by the loop.
+ * Drives replacements to completion while this node leads the controller: it requests each group's new voters until they are committed. It acts only on replicated state, and its requests are idempotent. Owned by the loop.
  */
 public final class ReplacementDriver {
   private static final long POLL_NANOS = 200_000_000L;
   private static final long ASK_NANOS = 500_000_000L;
 
-  /** Each sends a whole group over the network. One that does not come further takes no place. */
+  /**
+ * Concurrent replacements; each copies a whole group. A stalled one yields its slot.
+ */
   private static final int AT_ONCE_MAX = 4;
 
-  /** Those that come further first, then whoever was not asked for longest. */
+  /**
+ * Replacements that make progress come first, then the least recently polled.
+ */
   private static final Comparator<Track> TURNS =
       Comparator.<Track, Boolean>comparing(track -> !track.isMoving)
           .thenComparingLong(track -> track.turn);
@@ -45,26 +47,36 @@ public final class ReplacementDriver {
   private boolean isRunning;
   private long turns;
 
-  /** What this leader has heard about one replacement. */
+  /**
+ * This leader's view of one replacement.
+ */
   private static final class Track {
     boolean isBusy;
     boolean isTooLate;
 
-    /** Whether its group has begun and has not given it up since. */
+    /**
+ * Whether the group's last response showed progress.
+ */
     boolean isMoving;
 
-    /** When it was asked last, as a number that grows with each question. */
+    /**
+ * The sequence number of its last request.
+ */
     long turn;
 
-    /** How often its group has given the newcomer up, to be asked again. */
+    /**
+ * How often the new replica has failed to catch up.
+ */
     int delays;
   }
 
   /**
-   * @param own the voters of the controller's own group
-   * @param state the state as applied here, whichever object that is at the moment
-   * @param decisions the controller's log
-   */
+ * @param own the voters of the controller's own group
+ *
+ * @param state supplies the current applied state
+ *
+ * @param decisions the controller's log
+ */
   public ReplacementDriver(
       EventLoop loop,
       Rpc rpc,
@@ -84,7 +96,9 @@ public final class ReplacementDriver {
     onApplied();
   }
 
-  /** This node leads no longer. What it has asked for may still happen; that is harmless. */
+  /**
+ * Called when this node loses leadership. Requests in flight may still take effect, which is harmless.
+ */
   public void stop() {
     isRunning = false;
     tracks.clear();
@@ -92,7 +106,9 @@ public final class ReplacementDriver {
     wake = Optional.empty();
   }
 
-  /** The log went on. */
+  /**
+ * Called after entries were applied.
+ */
   public void onApplied() {
     if (isRunning && wake.isEmpty() && !live().isEmpty()) {
       pump();
@@ -121,49 +137,48 @@ public final class ReplacementDriver {
     GroupMembers group = state.get().group(replacement.gid()).orElseThrow();
     GroupVoters wanted = GroupVoters.of(group, replacement, track.isTooLate);
     if (replacement.gid() == Seats.GID) {
-      Word word = own.ask(wanted);
-      loop.execute(() -> answered(replacement, track, Optional.of(word)));
+      Response response = own.ask(wanted);
+      loop.execute(() -> answered(replacement, track, Optional.of(response)));
     } else {
       calls.ask(
           group,
           GroupVoters.METHOD,
           wanted.request(group),
           GroupVoters::read,
-          word -> answered(replacement, track, word));
+          response -> answered(replacement, track, response));
     }
   }
 
-  private void answered(Replacement replacement, Track track, Optional<Word> word) {
+  private void answered(Replacement replacement, Track track, Optional<Response> response) {
     track.isBusy = false;
-    track.isMoving = word.isPresent() && !isLate(word.get());
+    track.isMoving = response.isPresent() && !isLate(response.get());
     if (tracks.get(replacement.id()) == track) {
-      word.ifPresent(said -> heard(replacement, track, said));
+      response.ifPresent(latest -> heard(replacement, track, latest));
     }
   }
 
-  private void heard(Replacement replacement, Track track, Word word) {
-    if (word instanceof Word.Settled settled) {
+  private void heard(Replacement replacement, Track track, Response response) {
+    if (response instanceof Response.Settled settled) {
       propose(track, new CtrlCommand.Settle(replacement.id(), settled.voters()));
-    } else if (word instanceof Word.TooLate) {
+    } else if (response instanceof Response.TooLate) {
       track.isTooLate = true;
-    } else if (isLate(word) && isGivenUp(replacement, track)) {
+    } else if (isLate(response) && isGivenUp(replacement, track)) {
       String why = "node " + replacement.to() + " did not catch up";
       propose(track, new CtrlCommand.GiveUp(replacement.id(), why));
     }
   }
 
   /**
-   * Whether a newcomer that is late shall go again. One that has failed before is given more time
-   * each time: a drained node with nowhere else to go would use up the numbers of its group.
-   */
+ * Whether to abort a replacement whose new replica is late. A node gets one more attempt for each earlier failure. Otherwise a drain with only one possible target would use up the group's replica numbers.
+ */
   private boolean isGivenUp(Replacement replacement, Track track) {
     return !replacement.isGivenUp()
         && !replacement.isOfLostDisk()
         && track.delays++ >= state.get().replacements().failuresOf(replacement.to());
   }
 
-  private static boolean isLate(Word word) {
-    return word instanceof Word.UnderWay underWay && underWay.isLate();
+  private static boolean isLate(Response response) {
+    return response instanceof Response.UnderWay underWay && underWay.isLate();
   }
 
   private void propose(Track track, CtrlCommand command) {

@@ -1,2 +1,4 @@
-/** Brings the replicas of groups to the nodes where the controller's log wants them. */
+/**
+ * Moves the replicas of groups to the nodes that the controller's log assigns.
+ */
 package io.flotilla.shardctrler.placement;

@@ -1,16 +1,21 @@
 package io.flotilla.shardctrler.rebalance;
 
 /**
- * What one shard asks of its group.
+ * The load of one shard.
  *
- * @param operations of clients, in about the last minute
- * @param bytes of its keys and values
+ * @param operations client operations in about the last minute
+ *
+ * @param bytes size of its keys and values
  */
 public record Load(long operations, long bytes) {
-  /** Of a shard nobody has said anything about. */
+  /**
+ * The load of a shard without a report.
+ */
   public static final Load NONE = new Load(0, 0);
 
-  /** Both together. */
+  /**
+ * The sum of both loads.
+ */
   public Load plus(Load more) {
     return new Load(operations + more.operations, bytes + more.bytes);
   }

@@ -9,18 +9,16 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Takes load off busy groups: one of their shards goes to a group that has less to do, and if that
- * has as many shards already, its lightest comes back. So the numbers of shards stay as even as
- * they were, and {@link Rebalancer} leaves alone what was done here. Pure and deterministic.
+ * Moves shards from busy groups to less busy ones. If the receiver already has as many shards, it gives its lightest in exchange. Shard counts therefore stay as even as they were, and {@link Rebalancer} does not undo the result. Pure and deterministic.
  *
- * <p>Each step takes at least an eighth of an even share off the busier of two groups. So groups
- * that differ by less than a quarter are left alone, and loads that go up and down a little move
- * nothing to and fro.
+ * <p>Each step takes at least an eighth of an even share off the busier group. So groups that differ by less than a quarter are left alone, and small load fluctuations cause no moves.
  */
 public final class LoadRebalancer {
   private static final int WORTH_PART = 8;
 
-  /** One a second: less is worth no move. */
+  /**
+ * The smallest gain that justifies a move: one operation per second.
+ */
   private static final long WORTH_MIN = 60;
 
   private final List<Load> loads;
@@ -28,7 +26,9 @@ public final class LoadRebalancer {
   private final TreeMap<Integer, Group> groups = new TreeMap<>();
   private final List<Group> idlestFirst = new ArrayList<>();
 
-  /** Of shards with equal operations those with the fewest bytes. */
+  /**
+ * Orders by operations, then by bytes.
+ */
   private final Comparator<Integer> lightestFirst =
       Comparator.comparingLong((Integer shard) -> operations(shard))
           .thenComparingLong(this::bytes)
@@ -43,14 +43,18 @@ public final class LoadRebalancer {
   }
 
   /**
-   * The group of each shard.
-   *
-   * @param places one for each shard; only those that are at home move
-   * @param loads one for each shard
-   * @param gids the groups that may be given shards
-   * @param resting shards that have moved a short while ago
-   * @param movesMax how many shards get another group at most
-   */
+ * The target group of each shard.
+ *
+ * @param places one for each shard; only those with the hold HOME move
+ *
+ * @param loads one for each shard
+ *
+ * @param gids the groups that may receive shards
+ *
+ * @param resting shards that moved recently
+ *
+ * @param movesMax the most shards to reassign
+ */
   public static List<Integer> targets(
       List<Place> places,
       List<Load> loads,
@@ -74,12 +78,14 @@ public final class LoadRebalancer {
     long all = plan.groups.values().stream().mapToLong(group -> group.operations).sum();
     long worth = Math.max(WORTH_MIN, all / Math.max(1, gids.size()) / WORTH_PART);
     while (plan.movesLeft > 0 && plan.step(worth)) {
-      // Until nothing is worth it.
+      // Repeat until no step gains enough.
     }
     return plan.targets;
   }
 
-  /** Helps the busiest group that can be helped; false if there is none. */
+  /**
+ * Unloads the busiest group that has a worthwhile move; false if there is none.
+ */
   private boolean step(long worth) {
     idlestFirst.sort(
         Comparator.comparingLong((Group group) -> group.operations)
@@ -106,7 +112,9 @@ public final class LoadRebalancer {
     return false;
   }
 
-  /** Gives the shard away that brings the two closest together, if that is worth it. */
+  /**
+ * Moves the shard that best evens out the two groups, if the gain is large enough.
+ */
   private boolean relieve(Group from, Group to, long worth) {
     boolean isExchange = from.shards <= to.shards;
     int moves = isExchange ? 2 : 1;
@@ -127,7 +135,9 @@ public final class LoadRebalancer {
     return true;
   }
 
-  /** What the busier of two groups has less to do if it gives {@code shard} for {@code back}. */
+  /**
+ * How much the higher of two loads falls if {@code shard} is exchanged for the load {@code back}.
+ */
   private long gain(int shard, long gap, long back) {
     long taken = operations(shard) - back;
     return Math.min(taken, gap - taken);
@@ -152,7 +162,9 @@ public final class LoadRebalancer {
   private final class Group {
     private final int gid;
 
-    /** Shards that may go, the lightest first. */
+    /**
+ * The movable shards, lightest first.
+ */
     private final List<Integer> free = new ArrayList<>();
 
     private int shards;
@@ -178,19 +190,18 @@ public final class LoadRebalancer {
     }
 
     /**
-     * Whether any other group could help; if not, trying all of them would take most of the time.
-     *
-     * @param least what the idlest of them would have to do without its lightest shard
-     */
+ * A quick check whether any receiver could help. Trying each would dominate the running time.
+ *
+ * @param least the lowest load of any group without its lightest shard
+ */
     boolean canBeHelped(long worth, long least) {
       int given = firstFrom(worth);
       return given < free.size() && operations - operations(free.get(given)) >= worth + least;
     }
 
     /**
-     * The free shard with the greatest gain, of equals the first; there is one. Up to half of the
-     * gap a heavier shard helps more, above it less: so it is on one side of the middle.
-     */
+ * The movable shard with the greatest gain, or the first of equals; at least one exists. The gain peaks at half the gap, so only the two shards next to that point are candidates.
+ */
     int closestTo(long gap, long back) {
       int above = firstFrom(back + gap / 2 + 1);
       if (above == 0) {
@@ -202,7 +213,9 @@ public final class LoadRebalancer {
       return isAbove ? free.get(above) : below;
     }
 
-    /** Where the free shards begin that have at least so many operations. */
+    /**
+ * The index of the first movable shard with at least {@code least} operations.
+ */
     private int firstFrom(long least) {
       int low = 0;
       int high = free.size();

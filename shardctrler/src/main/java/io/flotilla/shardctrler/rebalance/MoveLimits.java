@@ -3,12 +3,13 @@ package io.flotilla.shardctrler.rebalance;
 import io.flotilla.base.check.Check;
 
 /**
- * How much may move at once. A shard's first ownership moves no rows and counts for nothing here.
+ * Limits on concurrent moves. A shard's first ownership copies no rows and is not counted.
  *
- * @param moves moves under way in the cluster, stalled ones apart
- * @param perGroup of those, moves that leave or enter one group
- * @param stalled moves that wait for a group that does not answer; they hold no other place, so
- *     that a dead group stops nobody else
+ * @param moves active moves in the cluster, excluding stalled ones
+ *
+ * @param perGroup active moves out of or into one group
+ *
+ * @param stalled moves that wait for an unresponsive group; they are counted separately, so that a dead group does not block other moves
  */
 public record MoveLimits(int moves, int perGroup, int stalled) {
   /** One move a group: two at once finish sooner, but about double the clients' p99 latency. */

@@ -10,7 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which shards to begin to move now. Pure and deterministic. */
+/**
+ * Chooses the moves to start now. Pure and deterministic.
+ */
 public final class MovePlanner {
   private MovePlanner() {}
 
@@ -28,11 +30,11 @@ public final class MovePlanner {
       SortedSet<Integer> leaving,
       SortedSet<Integer> resting,
       MoveLimits limits) {
-    Room room = new Room(limits);
+    Capacity capacity = new Capacity(limits);
     TreeSet<Integer> busy = new TreeSet<>(resting);
     for (Route route : live) {
       busy.add(route.shard());
-      room.take(route);
+      capacity.take(route);
     }
     List<Integer> starts = new ArrayList<>();
     for (int shard = 0; shard < map.shardCount(); shard++) {
@@ -43,27 +45,31 @@ public final class MovePlanner {
         continue;
       }
       Route route = new Route(shard, entry.owner(), to, Awaited.NOTHING);
-      if (room.fits(route)) {
-        room.take(route);
+      if (capacity.fits(route)) {
+        capacity.take(route);
         starts.add(shard);
       }
     }
     return starts;
   }
 
-  /** What the limits leave. */
-  private static final class Room {
+  /**
+ * The remaining capacity under the limits.
+ */
+  private static final class Capacity {
     private final MoveLimits limits;
     private final TreeMap<Integer, Integer> perGroup = new TreeMap<>();
     private final TreeSet<Integer> silent = new TreeSet<>();
 
-    /** Moves that do not come further, by source and target. */
+    /**
+ * Stalled moves by source and target. Without a limit per pair, two groups that cannot reach each other would fill the stalled limit and block all other moves.
+ */
     private final TreeMap<Long, Integer> stuck = new TreeMap<>();
 
     private int moves;
     private int stalled;
 
-    Room(MoveLimits limits) {
+    Capacity(MoveLimits limits) {
       this.limits = limits;
     }
 
@@ -71,13 +77,15 @@ public final class MovePlanner {
       return route.from() == 0
           || (moves < limits.moves()
               && stalled < limits.stalled()
-              && hasRoom(route.from())
-              && hasRoom(route.to())
+              && hasCapacity(route.from())
+              && hasCapacity(route.to())
               && stuck.getOrDefault(way(route), 0) < limits.perGroup());
     }
 
-    /** A move begun with a group that does not answer would take the other side's place in vain. */
-    private boolean hasRoom(int gid) {
+    /**
+ * A move with an unresponsive group would waste the other group's slot.
+ */
+    private boolean hasCapacity(int gid) {
       return !silent.contains(gid) && perGroup.getOrDefault(gid, 0) < limits.perGroup();
     }
 

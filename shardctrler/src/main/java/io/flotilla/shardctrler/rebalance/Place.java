@@ -13,9 +13,13 @@ public record Place(int gid, Hold hold) {
     LOOSE,
     /** Its rows are there: one move. */
     HOME,
-    /** Its rows are on their way there: a second move right after the first. */
+    /**
+ * Its rows are moving there: a second move right after the first.
+ */
     MOVING,
-    /** An operator wants it there: not unless the group itself goes. */
+    /**
+ * Pinned by an operator: it moves only if its group leaves.
+ */
     PINNED
   }
 }

@@ -68,7 +68,7 @@ public final class Rebalancer {
         even.add(gid);
       }
     }
-    // What is left over goes where the most shards are already: that is where it saves moves.
+    // The remainder goes to the groups with the most shards, which saves moves.
     even.sort(
         Comparator.comparingInt((Integer gid) -> -held.getOrDefault(gid, List.of()).size())
             .thenComparing(Comparator.naturalOrder()));
@@ -96,27 +96,31 @@ public final class Rebalancer {
     return given;
   }
 
-  /** Deals the free shards out, each to the group that lacks the most. */
+  /**
+ * Assigns each free shard to the group that is furthest below its quota.
+ */
   private static void fill(
       List<Integer> targets,
       SortedMap<Integer, List<Integer>> held,
       SortedMap<Integer, Integer> quotas,
       SortedSet<Integer> free) {
-    PriorityQueue<Lack> lacking = new PriorityQueue<>();
+    PriorityQueue<Deficit> lacking = new PriorityQueue<>();
     held.forEach(
-        (gid, shards) -> lacking.add(new Lack(gid, quotas.getOrDefault(gid, 0) - shards.size())));
+        (gid, shards) -> lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
     for (int shard : free) {
-      Lack most = lacking.remove();
+      Deficit most = lacking.remove();
       Check.that(most.shards() > 0, "no room for shard %d", shard);
       targets.set(shard, most.gid());
-      lacking.add(new Lack(most.gid(), most.shards() - 1));
+      lacking.add(new Deficit(most.gid(), most.shards() - 1));
     }
   }
 
-  /** How many shards a group is short of; the shortest comes first, and of equals the lowest. */
-  private record Lack(int gid, int shards) implements Comparable<Lack> {
+  /**
+ * A group's deficit of shards. The largest sorts first, then the lowest gid.
+ */
+  private record Deficit(int gid, int shards) implements Comparable<Deficit> {
     @Override
-    public int compareTo(Lack other) {
+    public int compareTo(Deficit other) {
       return shards != other.shards
           ? Integer.compare(other.shards, shards)
           : Integer.compare(gid, other.gid);

@@ -6,15 +6,21 @@ package io.flotilla.shardctrler.rebalance;
  * @param from gid, 0 for a first ownership
  */
 public record Route(int shard, int from, int to, Awaited awaited) {
-  /** What a move waits for that does not come. */
+  /**
+ * What a stalled move is waiting for.
+ */
   public enum Awaited {
-    /** It goes on. */
+    /**
+ * The move is not stalled.
+ */
     NOTHING,
     /** The source does not answer. */
     SOURCE,
     /** The target does not answer. */
     TARGET,
-    /** Both may answer, but nothing new was heard for a long time. */
+    /**
+ * Both may respond, but there has been no progress for a long time.
+ */
     PROGRESS
   }
 }

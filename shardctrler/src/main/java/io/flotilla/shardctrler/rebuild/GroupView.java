@@ -108,7 +108,9 @@ final class GroupView {
     return best.orElse(ReplicaReport.getDefaultInstance());
   }
 
-  /** The members in the rebuilt map. A replacement ends where the group stands: with its voters. */
+  /**
+ * The members in the rebuilt map. An unfinished replacement ends with the group's current voters.
+ */
   GroupMembers members(List<NodeAddress> known) {
     if (health != Health.LED) {
       return mapped;

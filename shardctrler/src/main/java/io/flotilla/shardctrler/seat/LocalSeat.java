@@ -25,71 +25,78 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What this node knows of who holds the controller, and the replica it has by that.
+ * This node's record of the controller's members, and its own controller replica, if any.
  *
- * <p>A node that was never told anything has the seat it was born with, or none. What it is told
- * has consequences only once it is on the disk, and a word that is not newer has none. A replica
- * that has lost its seat is deleted; one that comes back later has another number, and begins only
- * when nothing of the old one is left: nobody may vote with what another replica has promised, or
- * without what it has promised itself. Owned by the loop.
+ * <p>Until its first update, a node has the seat from its bootstrap, or none. An update takes effect only when it is durable, and only if its version is newer. A replica that loses its seat is deleted. A later replica on this node has a new number and starts only after the old one is completely gone: a replica must neither inherit another's votes nor forget its own. Owned by the loop.
  */
 public final class LocalSeat {
 
   private static final String FILE = "seats";
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** The replica itself. */
+  /**
+ * The local controller replica.
+ */
   public interface Replica {
     /**
-     * Opens it.
-     *
-     * @param shards how many the cluster has
-     * @param then is called on the loop once it is open
-     */
+ * Opens the replica.
+ *
+ * @param shards the cluster's shard count
+ *
+ * @param then called on the loop once it is open
+ */
     void open(GroupSpec spec, int shards, Runnable then);
 
-    /** Ends all that hangs on it; it is about to be deleted. */
+    /**
+ * Stops everything that uses the replica, before it is deleted.
+ */
     void close();
 
-    /** The disk does not say what was promised here. */
+    /**
+ * The replica's durable state cannot be read.
+ */
     void unreadable(DiskException failure);
   }
 
   private final NodeAccess node;
   private final Replica replica;
-  private final Runnable onNews;
+  private final Runnable onChange;
   private final SealedFile file;
-  private SeatsRequest told = SeatsRequest.getDefaultInstance();
+  private SeatsRequest current = SeatsRequest.getDefaultInstance();
   private Optional<Seats> known = Optional.empty();
 
   /** Number of the replica that is open or being opened; 0 for none. */
   private int held;
 
-  /** Whether the last word has not had all its consequences yet. */
+  /**
+ * Whether the last update is still being carried out.
+ */
   private boolean isBusy = true;
 
   private boolean isStopped;
 
   /**
-   * @param onNews runs on the loop when the seats or the feature level have changed
+   * @param onChange runs on the loop when the seats or the feature level have changed
    */
-  public LocalSeat(NodeAccess node, Replica replica, Runnable onNews) {
-    this.onNews = onNews;
+  public LocalSeat(NodeAccess node, Replica replica, Runnable onChange) {
+    this.onChange = onChange;
     this.node = node;
     this.replica = replica;
     this.file = new SealedFile(node.seams().disk(), "", FILE);
   }
 
-  /** Finds what was known before this start, opens the replica if there is one, and listens. */
+  /**
+ * Loads the stored seats, opens the replica if there is one, and accepts updates.
+ */
   public void start() {
     new LoopServer(node.seams().loop(), node.seams().server())
-        .bind(SeatMessages.METHOD, this::hear);
-    node.seams().fileLoop().execute(this::recall);
+        .bind(SeatMessages.METHOD, this::receive);
+    node.seams().fileLoop().execute(this::load);
   }
 
   /** The newest incarnation of the controller that this node knows. */
   public GroupId group() {
-    return groupOf(told);
+    return groupOf(current);
   }
 
   /** Whether a replica is being opened or deleted. */
@@ -97,15 +104,16 @@ public final class LocalSeat {
     return isBusy;
   }
 
-  /** Nothing begins any more. */
+  /**
+ * Prevents further work from starting.
+ */
   public void stop() {
     isStopped = true;
   }
 
   /**
-   * Client addresses of other nodes that hold the controller or know who does: those it was told of
-   * first, then those in its configuration.
-   */
+ * Client addresses of other nodes that hold the controller or can name it: the known members first, then the configured nodes.
+ */
   public List<String> controllers() {
     LinkedHashSet<String> addresses = new LinkedHashSet<>();
     for (NodeAddress holder :
@@ -117,7 +125,7 @@ public final class LocalSeat {
     return List.copyOf(addresses);
   }
 
-  private void recall() {
+  private void load() {
     try {
       node.seams().disk().dirSync("");
       Optional<byte[]> bytes = file.read();
@@ -125,7 +133,7 @@ public final class LocalSeat {
         throw new DiskException.Broken("the file " + FILE + " is damaged");
       }
       SeatsRecord record = SeatsRecord.parseFrom(bytes.orElse(new byte[0]));
-      node.seams().loop().execute(() -> recalled(record));
+      node.seams().loop().execute(() -> loaded(record));
     } catch (InvalidProtocolBufferException impossible) {
       throw new AssertionError("a sealed file does not parse", impossible);
     } catch (DiskException failure) {
@@ -133,7 +141,7 @@ public final class LocalSeat {
     }
   }
 
-  private void recalled(SeatsRecord record) {
+  private void loaded(SeatsRecord record) {
     int level = record.getSeats().getFeatureLevel();
     if (level > node.config().featureLevel()) {
       node.listener().failed(tooNew(level));
@@ -141,18 +149,18 @@ public final class LocalSeat {
     }
     if (record.hasSeats()) {
       learn(record.getSeats());
-      // SAFETY lost-seats-stay-lost: of a replica whose files are being deleted some may be gone
+      // SAFETY lost-seats-stay-lost: an interrupted deletion may have removed some files
       if (record.getHeld()) {
-        open(specOf(numberIn(known.orElseThrow())), told.getShards());
+        open(specOf(numberIn(known.orElseThrow())), current.getShards());
       } else {
         leave();
       }
     } else if (!node.identity().controllers().isEmpty()) {
-      Identity born = node.identity();
-      // SAFETY seats-count-from-birth: an earlier word would delete a replica that may have voted,
-      // and a later one bring it back under the same number
-      believe(SeatsRequest.newBuilder().setVersion(born.seats()).build());
-      open(specOf(ReplicaNumber.of(born.node(), born.admission())), born.shards());
+      Identity identity = node.identity();
+      // SAFETY seats-count-from-birth: a delayed older update would delete a replica that may have
+      // voted, and the next would recreate it empty under the same number
+      adopt(SeatsRequest.newBuilder().setVersion(identity.seats()).build());
+      open(specOf(ReplicaNumber.of(identity.node(), identity.admission())), identity.shards());
     } else {
       isBusy = false;
     }
@@ -166,49 +174,49 @@ public final class LocalSeat {
         node.config().featureLevel());
   }
 
-  private void hear(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+  private void receive(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     SeatsRequest request = SeatsRequest.parseFrom(call.request());
     Seats seats = SeatMessages.decode(request);
-    // SAFETY old-seats-are-void: heard late, a word would bring a deleted replica back without its
+    // SAFETY old-seats-are-void: a delayed update would recreate a deleted replica without its
     // votes
-    boolean isNews = seats.version() > told.getVersion();
+    boolean isNewer = seats.version() > current.getVersion();
     if (!request.getCluster().equals(node.identity().cluster())) {
       reply.fail(
           new RpcFailure(
               RpcFailure.Code.INVALID_ARGUMENT,
               "this node belongs to cluster " + node.identity().cluster()));
-    } else if (!isNews && request.getRebuild() != 0 && request.getRebuild() != told.getRebuild()) {
+    } else if (!isNewer && request.getRebuild() != 0 && request.getRebuild() != current.getRebuild()) {
       // Two runs with one incarnation would give its replicas different first states.
       reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first"));
-    } else if (!isNews) {
+    } else if (!isNewer) {
       reply.answer(SeatsResponse.getDefaultInstance().toByteString());
     } else if (isBusy || isStopped) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the last change is not over yet"));
+      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the previous seats update is in progress"));
     } else {
       isBusy = true;
-      // SAFETY seats-begin-empty: a replica of another number has promised nothing of what is here
+      // SAFETY seats-begin-empty: a replica with a new number must not inherit the old one's state
       boolean isStaying = held != 0 && held == numberIn(seats) && group().equals(groupOf(request));
-      node.seams().fileLoop().execute(() -> remember(request, isStaying, reply));
+      node.seams().fileLoop().execute(() -> store(request, isStaying, reply));
     }
   }
 
-  private void remember(SeatsRequest request, boolean isStaying, RpcReply reply) {
+  private void store(SeatsRequest request, boolean isStaying, RpcReply reply) {
     try {
       write(request, isStaying);
-      node.seams().loop().execute(() -> remembered(request, isStaying, reply));
+      node.seams().loop().execute(() -> stored(request, isStaying, reply));
     } catch (DiskException failure) {
-      node.seams().loop().execute(() -> forgotten(reply));
+      node.seams().loop().execute(() -> storeFailed(reply));
     }
   }
 
-  private void forgotten(RpcReply reply) {
+  private void storeFailed(RpcReply reply) {
     isBusy = false;
-    reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the disk does not take it"));
+    reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "cannot write the seats file"));
   }
 
-  private void remembered(SeatsRequest request, boolean isStaying, RpcReply reply) {
+  private void stored(SeatsRequest request, boolean isStaying, RpcReply reply) {
     learn(request);
-    onNews.run();
+    onChange.run();
     reply.answer(SeatsResponse.getDefaultInstance().toByteString());
     if (isStaying) {
       isBusy = false;
@@ -219,18 +227,18 @@ public final class LocalSeat {
 
   private void learn(SeatsRequest request) {
     try {
-      believe(request);
+      adopt(request);
       known = Optional.of(SeatMessages.decode(request));
       known.get().members().nodes().forEach(node::learn);
       node.level().learn(request.getFeatureLevel());
       node.learn(node.self());
     } catch (InvalidProtocolBufferException impossible) {
-      throw new AssertionError("it was understood before", impossible);
+      throw new AssertionError("the seats were decoded before", impossible);
     }
   }
 
-  private void believe(SeatsRequest request) {
-    told = request;
+  private void adopt(SeatsRequest request) {
+    current = request;
     node.level().learnRebuilds(group().incarnation() - Seats.INCARNATION);
   }
 
@@ -238,7 +246,9 @@ public final class LocalSeat {
     return new GroupId(Seats.GID, Seats.incarnationOf(seats.getVersion()));
   }
 
-  /** Files go first, the log after them, as with every replica that goes. */
+  /**
+ * Deletes the files first and then the log, as for every removed replica.
+ */
   private void leave() {
     List<GroupId> logs =
         Stream.concat(node.host().groups().stream(), node.host().unopened().stream())
@@ -272,13 +282,15 @@ public final class LocalSeat {
     }
   }
 
-  /** Nothing is left of a replica that was here before. */
+  /**
+ * Called when the previous replica is completely deleted.
+ */
   private void arrive() {
     int number = numberIn(known.orElseThrow());
     if (number == 0) {
       isBusy = false;
     } else {
-      SeatsRequest seats = told;
+      SeatsRequest seats = current;
       node.seams().fileLoop().execute(() -> take(number, seats));
     }
   }
@@ -303,7 +315,9 @@ public final class LocalSeat {
     }
   }
 
-  /** Only first voters know who the members are; whoever comes later hears it from a leader. */
+  /**
+ * Only founders start with a membership. Later replicas learn it from a leader.
+ */
   private GroupSpec specOf(int number) {
     int admission = ReplicaNumber.admission(number);
     List<Integer> first = node.identity().controllers().stream().map(NodeAddress::node).toList();
@@ -324,7 +338,9 @@ public final class LocalSeat {
     file.write(SeatsRecord.newBuilder().setSeats(seats).setHeld(isHeld).build().toByteArray());
   }
 
-  /** A disk may recover, and nothing is lost meanwhile. */
+  /**
+ * Retries, because the disk may recover and waiting loses nothing.
+ */
   private void again(Runnable onFileLoop) {
     node.seams()
         .loop()

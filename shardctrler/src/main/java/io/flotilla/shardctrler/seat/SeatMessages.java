@@ -6,7 +6,9 @@ import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 
-/** Who holds the controller, as it travels and stands in a file. Pure. */
+/**
+ * Encodes the seats for the network and for the seats file. Pure.
+ */
 public final class SeatMessages {
   /** The call that tells a node the seats. */
   public static final String METHOD = "flotilla.internal.v1.Node/Seats";

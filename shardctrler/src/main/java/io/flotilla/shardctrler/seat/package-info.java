@@ -1,5 +1,4 @@
 /**
- * Who holds the controller, as nodes know it: the leader tells everybody, and each node keeps the
- * replica that it has by that and no other.
+ * The nodes' knowledge of the controller's members. The leader sends them to every node, and each node creates or deletes its controller replica to match.
  */
 package io.flotilla.shardctrler.seat;

@@ -10,13 +10,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Gives single shards to groups that can take them. A shard on its way to a dead group could go
- * nowhere else before that group has come back, not even if the move is given up. Owned by the
- * loop.
+ * Assigns single shards, but only to groups with a leader. A shard that is moving to a dead group cannot move elsewhere until that group returns, even if the move is aborted. Owned by the loop.
  */
 final class Assignments {
   /** Longer than a group takes to elect a leader. */
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final long LEADER_WAIT_NANOS = 2_000_000_000L;
 
   private static final long RETRY_NANOS = 200_000_000L;
 
@@ -40,11 +38,11 @@ final class Assignments {
   }
 
   /**
-   * @param remainingNanos until the caller gives up; it hears before that
-   */
+ * @param remainingNanos time until the caller's deadline; the response comes before it
+ */
   void serve(MoveRequest request, long remainingNanos, RpcReply reply) {
     Assign assign = new Assign(request.getShard(), request.getGid());
-    long until = loop.nanoTime() + Math.min(PATIENCE_NANOS, remainingNanos / 2);
+    long until = loop.nanoTime() + Math.min(LEADER_WAIT_NANOS, remainingNanos / 2);
     log.read(reply, () -> assign(assign, until, reply));
   }
 
@@ -52,7 +50,7 @@ final class Assignments {
     Optional<GroupMembers> group =
         Optional.ofNullable(machine.state().map().groups().get(assign.gid()));
     if (group.isEmpty()) {
-      changes.change(assign, reply); // Refused there, like all that makes no sense.
+      changes.change(assign, reply); // The state machine refuses it.
       return;
     }
     survey.ask(

@@ -16,7 +16,9 @@ import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.ReplaceRequest;
 
-/** The calls of administrators that change something. Owned by the loop. */
+/**
+ * Serves the administrative calls that change state. Owned by the loop.
+ */
 final class Changes {
   private final ControllerLog log;
 
@@ -60,7 +62,9 @@ final class Changes {
     return true;
   }
 
-  /** Proposes {@code command}; the answer names the map that it led to. */
+  /**
+ * Proposes {@code command} and responds with the resulting map version.
+ */
   void change(CtrlCommand command, RpcReply reply) {
     log.change(
         command,

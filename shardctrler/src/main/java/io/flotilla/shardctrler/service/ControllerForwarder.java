@@ -15,12 +15,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Passes calls on to the controller's leader: one hop, because what arrives passed on is never
- * passed on again. A controller that says it does not lead has done nothing, so the next one may be
- * asked; one that does not answer at all may have done it. Owned by the loop.
+ * Forwards calls to the controller's leader, at most one hop. A node that responds "not leader" has done nothing, so the next may be tried. A node that does not respond may have executed the call. Owned by the loop.
  */
 final class ControllerForwarder {
-  private static final long QUESTION_NANOS = 1_000_000_000L;
+  private static final long QUERY_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
   private final Rpc rpc;
@@ -38,20 +36,24 @@ final class ControllerForwarder {
   }
 
   /**
-   * Passes {@code call} on.
-   *
-   * @param hint client address of the leader; empty to use the last one known
-   */
+ * Forwards {@code call}.
+ *
+ * @param hint client address of the leader; empty to use the last known one
+ */
   void forward(Call call, String hint, RpcReply reply) {
     new Attempt(call, hint.isEmpty() ? leader : hint, reply).next();
   }
 
-  /** Client address of whoever answered last; empty if nobody is known to lead. */
+  /**
+ * The client address of the last leader that responded; empty if none is known.
+ */
   String leader() {
     return leader;
   }
 
-  /** Whoever did not answer when asked last comes last, or it would eat up every call's time. */
+  /**
+ * Puts unresponsive nodes last, or they would use up the deadline of every call.
+ */
   private List<String> lineUp() {
     List<String> known = controllers.get();
     silent.retainAll(known);
@@ -75,7 +77,7 @@ final class ControllerForwarder {
       this.reply = reply;
       this.deadline = loop.nanoTime() + call.remainingNanos();
       this.untried = lineUp();
-      // Leadership may move while we look for it; past this the caller has to come again.
+      // Leadership may move during the search. After this many tries the caller must retry.
       this.triesLeft = 2 * untried.size() + 2;
       this.wrapped =
           ControllerCall.newBuilder()
@@ -96,7 +98,7 @@ final class ControllerForwarder {
         return;
       }
       asked = untried.remove(0);
-      rpc.ask(asked, Methods.FORWARD, wrapped, patience(remaining), this);
+      rpc.ask(asked, Methods.FORWARD, wrapped, attemptNanos(remaining), this);
     }
 
     @Override
@@ -110,21 +112,20 @@ final class ControllerForwarder {
     }
 
     /**
-     * A change waits as long as its caller: asking anybody else could do it twice. A question
-     * leaves half of its time to the others.
-     */
-    private long patience(long remaining) {
+ * The timeout of one attempt. A change gets the whole deadline, because a retry elsewhere could execute it twice. A query leaves half of its time for other nodes.
+ */
+    private long attemptNanos(long remaining) {
       if (call.method().equals(Methods.WATCH_AFTER)) {
-        return Math.min(remaining, Watchers.HOLD_NANOS_MAX + QUESTION_NANOS);
+        return Math.min(remaining, Watchers.HOLD_NANOS_MAX + QUERY_NANOS);
       }
-      if (!Methods.isQuestion(call.method())) {
+      if (!Methods.isRetryable(call.method())) {
         return remaining;
       }
       // While any node is off, the leader needs the whole time of a survey for these.
       boolean isSurvey =
           call.method().equals(Methods.STATUS) || call.method().equals(Methods.NODES);
       long survey = isSurvey ? Math.min(remaining, Survey.TIMEOUT_NANOS) : 0;
-      return survey + Math.min((remaining - survey + 1) / 2, 2 * QUESTION_NANOS);
+      return survey + Math.min((remaining - survey + 1) / 2, 2 * QUERY_NANOS);
     }
 
     private void answered(ByteString bytes) {
@@ -155,7 +156,7 @@ final class ControllerForwarder {
       if (failure.code() == RpcFailure.Code.NO_ANSWER || failure.code() == RpcFailure.Code.UNSENT) {
         silent.add(asked);
       }
-      if (failure.isDefinite() || Methods.isQuestion(call.method())) {
+      if (failure.isDefinite() || Methods.isRetryable(call.method())) {
         next();
       } else {
         lost(failure.message());
@@ -164,7 +165,7 @@ final class ControllerForwarder {
 
     private void lost(String why) {
       reply.fail(
-          Methods.isQuestion(call.method()) ? Failures.unavailable(why) : Failures.unknown(why));
+          Methods.isRetryable(call.method()) ? Failures.unavailable(why) : Failures.unknown(why));
     }
 
     private void prefer(String address) {

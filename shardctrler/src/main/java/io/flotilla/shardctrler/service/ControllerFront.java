@@ -8,8 +8,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ControllerCall;
 
 /**
- * The controller's calls as every node offers them: served here if this node leads the controller,
- * else passed on. Owned by the loop.
+ * Routes controller calls on every node: served locally on the controller's leader, otherwise forwarded. Owned by the loop.
  */
 final class ControllerFront {
   private final EventLoop loop;
@@ -45,7 +44,9 @@ final class ControllerFront {
     }
   }
 
-  /** Who does not hold the controller any more still knows who answered last. */
+  /**
+ * A node without a controller replica falls back on the forwarder's last leader.
+ */
   private String leaderAddress() {
     String known = backend.leaderAddress();
     return known.isEmpty() ? forwarder.leader() : known;

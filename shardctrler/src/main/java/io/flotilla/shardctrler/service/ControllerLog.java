@@ -31,20 +31,24 @@ final class ControllerLog implements Decisions {
     return group.status().leader();
   }
 
-  /** Whether this replica of the controller votes, for all that this node knows. */
+  /**
+ * Whether this controller replica is a voter in the local membership.
+ */
   boolean hasVoter(int replica) {
     return group.status().membership().isVoter(replica);
   }
 
   @Override
   public void propose(CtrlCommand command, Consumer<Boolean> onOver) {
-    // A refusal comes at once; the proposer must not be called while it proposes.
+    // A refusal is synchronous. Defer the callback, so that the proposer is not re-entered.
     group.propose(
         CommandCodec.encode(command),
         result -> loop.execute(() -> onOver.accept(result instanceof ProposeResult.Applied)));
   }
 
-  /** Proposes what a caller wants; {@code then} turns the result into the answer. */
+  /**
+ * Proposes a caller's command; {@code then} turns the result into the response.
+ */
   void change(CtrlCommand command, RpcReply reply, Consumer<CtrlResult> then) {
     group.propose(
         CommandCodec.encode(command),
@@ -58,14 +62,16 @@ final class ControllerLog implements Decisions {
           } else if (outcome instanceof ProposeResult.NotLeader) {
             reply.fail(Failures.unavailable(NOT_LEADER));
           } else if (outcome instanceof ProposeResult.Busy) {
-            reply.fail(Failures.busy("the controller has too much to do"));
+            reply.fail(Failures.busy("the controller is overloaded"));
           } else {
-            reply.fail(Failures.unknown("the controller lost its leader meanwhile"));
+            reply.fail(Failures.unknown("the controller lost its leader during the call"));
           }
         });
   }
 
-  /** Runs {@code read} in a step in which what it sees is the latest there is. */
+  /**
+ * Runs {@code read} after a read index, so that it is linearizable.
+ */
   void read(RpcReply reply, Runnable read) {
     group.readIndex(
         result -> {

@@ -13,7 +13,7 @@ import io.flotilla.shardctrler.move.MoveDriver;
 import io.flotilla.shardctrler.move.SessionExpiry;
 import io.flotilla.shardctrler.placement.OwnVoters;
 import io.flotilla.shardctrler.placement.ReplacementDriver;
-import io.flotilla.shardctrler.seat.SeatNews;
+import io.flotilla.shardctrler.seat.SeatPublisher;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
@@ -21,7 +21,9 @@ import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An open replica of the controller and what hangs on its leadership. Owned by the loop. */
+/**
+ * An open controller replica and the drivers that run while it leads. Owned by the loop.
+ */
 final class ControllerReplica {
   private static final long RETRY_NANOS = 100_000_000L;
 
@@ -32,7 +34,7 @@ final class ControllerReplica {
   private final ControllerService service;
   private final MoveDriver driver;
   private final ReplacementDriver replacements;
-  private final SeatNews seats;
+  private final SeatPublisher seats;
   private final SessionExpiry expiry;
   private final LevelDriver level;
   private long termLed;
@@ -50,7 +52,7 @@ final class ControllerReplica {
     ControllerLog log = new ControllerLog(loop, group);
     this.driver = new MoveDriver(loop, rpc, machine::state, log, config.limits());
     String cluster = node.identity().cluster();
-    this.seats = new SeatNews(loop, rpc, cluster, machine::state, log, this::founders);
+    this.seats = new SeatPublisher(loop, rpc, cluster, machine::state, log, this::founders);
     OwnVoters own = new OwnVoters(() -> group.status().membership(), group::changeMembers);
     this.replacements = new ReplacementDriver(loop, rpc, own, machine::state, log);
     this.expiry = new SessionExpiry(loop, rpc, machine::state, log, config.blockLifeNanos());
@@ -92,7 +94,9 @@ final class ControllerReplica {
     }
   }
 
-  /** The log went on. */
+  /**
+ * Called after entries were applied.
+ */
   void onApplied() {
     learnNodes();
     service.watchers().onApplied();
@@ -101,7 +105,9 @@ final class ControllerReplica {
     seats.onApplied();
   }
 
-  /** Whatever only a leader does ends. */
+  /**
+ * Stops all work that only a leader does.
+ */
   void stepDown() {
     if (termLed != 0) {
       termLed = 0;
@@ -115,9 +121,8 @@ final class ControllerReplica {
   }
 
   /**
-   * Begins to drive once all that was committed before this term is applied here. Acting on an
-   * older state would do no harm, but it would tell groups what is long over.
-   */
+ * Starts the drivers once all entries of earlier terms are applied. Acting on older state would be safe, but would send obsolete commands to groups.
+ */
   private void takeOver(long term) {
     group.readIndex(
         result -> {
@@ -136,7 +141,9 @@ final class ControllerReplica {
         });
   }
 
-  /** Until the log names them, the voters are those that the cluster was born with. */
+  /**
+ * Until the log records the seats, the voters are those from bootstrap.
+ */
   private CtrlCommand.Found founders() {
     List<Integer> voters = group.status().membership().voters();
     List<NodeAddress> nodes = new ArrayList<>();
@@ -149,7 +156,9 @@ final class ControllerReplica {
     return new CtrlCommand.Found(nodes, voters);
   }
 
-  /** Peers are found under the addresses they registered last; this node knows its own best. */
+  /**
+ * Learns the peers' last registered addresses. This node keeps its own configured ones.
+ */
   private void learnNodes() {
     for (NodeAddress address : machine.state().nodes().values()) {
       if (address.node() != node.identity().node()) {

@@ -41,8 +41,7 @@ import java.util.OptionalInt;
 import java.util.function.IntFunction;
 
 /**
- * Serves the controller's calls where it leads. Reads go through a read index, so no answer is
- * older than the question. Owned by the loop.
+ * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the loop.
  */
 final class ControllerService implements Backend {
   private final String cluster;
@@ -54,7 +53,7 @@ final class ControllerService implements Backend {
   private final SessionExpiry expiry;
   private final Watchers watchers;
   private final Survey survey;
-  private final Namesakes namesakes;
+  private final DuplicateNodeCheck duplicates;
   private final Changes changes;
   private final Assignments assignments;
   private final Rebalancing rebalancing;
@@ -79,7 +78,7 @@ final class ControllerService implements Backend {
     this.driver = driver;
     this.expiry = expiry;
     this.survey = new Survey(loop, rpc);
-    this.namesakes = new Namesakes(survey);
+    this.duplicates = new DuplicateNodeCheck(survey);
     this.changes = new Changes(log);
     this.assignments = new Assignments(loop, log, machine, survey, changes);
     this.rebalancing = new Rebalancing(loop, log, machine, survey);
@@ -89,7 +88,9 @@ final class ControllerService implements Backend {
             loop, () -> state().map().version(), () -> answer(state().map()), () -> cluster);
   }
 
-  /** Whoever waits for a newer map; the role tells it what happens to the log. */
+  /**
+ * The long polls for a newer map. The replica notifies them of applied entries.
+ */
   Watchers watchers() {
     return watchers;
   }
@@ -204,16 +205,18 @@ final class ControllerService implements Backend {
         .toList();
   }
 
-  /** A node without a cluster learns it here; one of another cluster is sent away. */
+  /**
+ * An uninitialized node learns its cluster here. A node of another cluster is refused.
+ */
   private void register(RegisterRequest request, RpcReply reply) {
     NodeAddress node = Messages.node(request.getNode());
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
       reply.fail(Failures.invalid("this is cluster " + cluster));
     } else if (request.getCluster().isEmpty() && isFounder(node)) {
-      reply.fail(Failures.unavailable("node " + node.node() + " is being born by init"));
+      reply.fail(Failures.unavailable("node " + node.node() + " is being initialized by init"));
     } else {
       Optional<NodeAddress> known = Optional.ofNullable(state().nodes().get(node.node()));
-      namesakes.find(
+      duplicates.find(
           known.filter(other -> !other.equals(node)),
           other ->
               register(
@@ -228,10 +231,10 @@ final class ControllerService implements Backend {
   }
 
   private void register(
-      CtrlCommand.Register command, Optional<NodeAddress> namesake, RpcReply reply) {
+      CtrlCommand.Register command, Optional<NodeAddress> duplicate, RpcReply reply) {
     NodeAddress node = command.node();
-    if (namesake.isPresent()) {
-      String where = namesake.get().client();
+    if (duplicate.isPresent()) {
+      String where = duplicate.get().client();
       reply.fail(
           Failures.invalid("there is a node " + node.node() + " at " + where + "; ids are unique"));
     } else {
@@ -240,9 +243,8 @@ final class ControllerService implements Backend {
   }
 
   /**
-   * Whether init has named this disk, as far as anybody can tell. Born by another way, it would
-   * have no replica, and the others count on one.
-   */
+ * Whether init may have named this store as a founder. Initialized by registration instead, it would lack the replica that the other founders count on.
+ */
   private boolean isFounder(NodeAddress node) {
     OptionalInt seat = seatOf(node);
     return state().seats().isEmpty()
@@ -257,7 +259,9 @@ final class ControllerService implements Backend {
         .orElse(OptionalInt.empty());
   }
 
-  /** Who has lost its disk and a seat with it has another by this very word. */
+  /**
+ * A controller node that lost its disk gets its new replica with this response.
+ */
   private RegisterResponse registered(NodeAddress node) {
     RegisterResponse.Builder response = RegisterResponse.newBuilder().setCluster(cluster);
     OptionalInt seat = seatOf(node);

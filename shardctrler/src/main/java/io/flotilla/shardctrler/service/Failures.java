@@ -3,7 +3,9 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 
-/** Why a call to the controller has no answer, in one line each. */
+/**
+ * Creates the failures of controller calls.
+ */
 final class Failures {
   private Failures() {}
 

@@ -18,8 +18,7 @@ import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.Optional;
 
 /**
- * The controller as far as this node holds it: nothing, or an open replica with its service and,
- * while it leads, all that it drives. Owned by the loop.
+ * Opens and closes this node's controller replica, and passes calls to it. Owned by the loop.
  */
 final class HeldController implements LocalSeat.Replica, Backend {
   private final NodeAccess node;
@@ -55,12 +54,14 @@ final class HeldController implements LocalSeat.Replica, Backend {
     replica = Optional.empty();
   }
 
-  /** Without its state this replica can promise nothing, and what is wrong is the disk. */
+  /**
+ * Treated as a disk failure: without its state the replica must not acknowledge anything.
+ */
   @Override
   public void unreadable(DiskException failure) {
     if (!isStopped) {
       node.host().latch(failure);
-      node.listener().latched("what it has of the controller: " + failure.getMessage());
+      node.listener().latched("cannot read the controller's state: " + failure.getMessage());
     }
   }
 

@@ -19,13 +19,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Makes a named node lead a group: the controller's own group from here, any other by asking its
- * leader. Asking twice does no harm. Owned by the loop.
+ * Transfers a group's leadership to a named node: directly for the controller's group, through its leader for any other. Idempotent. Owned by the loop.
  */
 final class LeaderTransfers {
   private static final String METHOD = "flotilla.internal.v1.Group/TransferLeader";
 
-  /** Longer than any election timeout: until then the old leader has given up or is gone. */
+  /**
+ * Longer than any election timeout, so the old leader has given up or is gone by then.
+ */
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
   private final RaftGroup<?> controller;
@@ -57,7 +58,9 @@ final class LeaderTransfers {
     }
   }
 
-  /** The new leader is asked as well: one that knows that it was chosen stays. */
+  /**
+ * Repeats the request at the new leader, so that it knows it was chosen and keeps the leadership.
+ */
   private void confirm(TransferResult first, GroupMembers group, int node, RpcReply reply) {
     if (first instanceof TransferResult.Done done && done.leader() == node) {
       ask(group, node, second -> answer(second, reply), reply);
@@ -112,7 +115,7 @@ final class LeaderTransfers {
     } else if (result instanceof TransferResult.NotLeader) {
       reply.fail(Failures.unavailable("this node does not lead the controller"));
     } else {
-      reply.fail(Failures.unknown("leadership was lost, and who has it is not known yet"));
+      reply.fail(Failures.unknown("leadership was lost, and the new leader is not known yet"));
     }
   }
 }

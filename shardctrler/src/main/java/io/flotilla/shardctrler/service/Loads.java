@@ -17,15 +17,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** What all nodes have said of the load of shards, put together. Immutable. */
+/**
+ * The shard loads that all nodes reported, summed. Immutable.
+ */
 final class Loads {
-  /** A shard is hot from so many times the operations of an average one on. */
+  /**
+ * A shard is hot if it has at least this multiple of the average operations.
+ */
   private static final long HOT_TIMES = 4;
 
-  /** Of hot shards, so many are told. */
+  /**
+ * The most hot shards that are reported.
+ */
   private static final int HOT_MAX = 5;
 
-  /** One a second: below, nothing is hot. */
+  /**
+ * A shard with less than one operation per second is never hot.
+ */
   private static final long HOT_OPERATIONS_MIN = 60;
 
   private final List<Load> byShard;
@@ -60,7 +68,9 @@ final class Loads {
     return new Loads(map, byShard, heard);
   }
 
-  /** What a node has answered; nothing if that makes no sense. */
+  /**
+ * Parses a node's response. A malformed one counts as empty.
+ */
   static ReplicasResponse replicas(ByteString answer) {
     try {
       return ReplicasResponse.parseFrom(answer);
@@ -77,12 +87,16 @@ final class Loads {
     return byGroup.getOrDefault(gid, Load.NONE);
   }
 
-  /** Whether the leader of the group was among those who answered. */
+  /**
+ * Whether the group's leader responded.
+ */
   boolean isKnown(int gid) {
     return heard.contains(gid);
   }
 
-  /** Shards that are asked for much more than others, the hottest first. */
+  /**
+ * The shards with far more operations than average, hottest first.
+ */
   List<Integer> hot() {
     long all = byShard.stream().mapToLong(Load::operations).sum();
     long least = Math.max(HOT_OPERATIONS_MIN, HOT_TIMES * all / byShard.size());

@@ -29,7 +29,9 @@ final class Methods {
   static final String HELLO = "flotilla.internal.v1.Node/Hello";
   static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
 
-  /** Bound on every node; one that does not lead the controller passes them on. */
+  /**
+ * Bound on every node. Nodes other than the controller's leader forward them.
+ */
   static final List<String> SERVED =
       List.of(
           JOIN,
@@ -53,15 +55,15 @@ final class Methods {
           LEASE_BLOCK,
           REPORT);
 
-  private static final List<String> QUESTIONS =
+  private static final List<String> RETRYABLE =
       List.of(QUERY, WATCH_AFTER, MOVES, NODES, STATUS, REPORT);
 
   private Methods() {}
 
   /**
-   * Whether it changes nothing, so that it may be asked again and failing to answer is harmless.
-   */
-  static boolean isQuestion(String method) {
-    return QUESTIONS.contains(method);
+ * Whether the method is safe to retry after an unknown outcome.
+ */
+  static boolean isRetryable(String method) {
+    return RETRYABLE.contains(method);
   }
 }

@@ -17,15 +17,23 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/** Spreads shards over groups when asked to, and says what that will cost. Owned by the loop. */
+/**
+ * Serves rebalance requests and estimates their cost. Owned by the loop.
+ */
 final class Rebalancing {
-  /** What a group sends or takes in on a machine that has other things to do. */
+  /**
+ * The assumed copy rate of a group on a busy machine.
+ */
   private static final long BYTES_PER_SECOND = 20_000_000;
 
-  /** What a move costs a group besides its bytes. */
+  /**
+ * The assumed fixed cost of a move.
+ */
   private static final double MOVE_SECONDS = 0.1;
 
-  /** So many shards move at once for the sake of their load; the next call sees what came of it. */
+  /**
+ * The most shards that one rebalance by load moves. The next call sees the new loads.
+ */
   private static final int LOAD_MOVES_MAX = 16;
 
   /** A shard that was moved for its load stays where it is for ten minutes. */
@@ -36,7 +44,9 @@ final class Rebalancing {
   private final ControllerMachine machine;
   private final Survey survey;
 
-  /** Shards that were moved for their load, and when. The next leader does not know; no harm. */
+  /**
+ * When each shard was last moved by load. Lost with the leadership, which is harmless.
+ */
   private final TreeMap<Integer, Long> movedAt = new TreeMap<>();
 
   Rebalancing(EventLoop loop, ControllerLog log, ControllerMachine machine, Survey survey) {
@@ -69,7 +79,7 @@ final class Rebalancing {
     Optional<Integer> unknown =
         state.map().groups().keySet().stream().filter(gid -> !loads.isKnown(gid)).findFirst();
     if (request.getByLoad() && unknown.isPresent()) {
-      // It would look idle, and be given the load of others.
+      // A group with unknown load would look idle and receive shards.
       reply.fail(Failures.unavailable("the load of group " + unknown.get() + " is not known now"));
       return;
     }
@@ -134,7 +144,7 @@ final class Rebalancing {
                 .setExpectedSeconds(seconds));
       }
     }
-    // Groups work at the same time: it takes as long as the one with the most to do.
+    // Groups copy in parallel, so the busiest one sets the duration.
     return plan.setExpectedSeconds(busy.values().stream().reduce(0.0, Math::max)).build();
   }
 }

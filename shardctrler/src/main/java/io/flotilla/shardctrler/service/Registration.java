@@ -14,11 +14,9 @@ import io.flotilla.shardctrler.state.Messages;
 import java.util.Optional;
 
 /**
- * Makes a node known to its controller under its present addresses, however long that takes.
+ * Registers a node's current addresses and store with the controller, and retries until that succeeds.
  *
- * <p>What an earlier life of the node has said may come later, and name an address it has left or a
- * disk it has lost; nobody would listen to it any more. So it says the same again, ever more
- * rarely.
+ * <p>A delayed registration from before a restart can overwrite them with an old address or a lost disk, and peers would then refuse this node. So it registers again at doubling intervals.
  */
 final class Registration implements RpcReply {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;

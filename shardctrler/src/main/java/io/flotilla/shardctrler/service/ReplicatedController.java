@@ -16,7 +16,9 @@ final class ReplicatedController implements BlobStateMachine.State<CtrlResult> {
     this.machine = machine;
   }
 
-  /** Sets who hears that the state may have changed. */
+  /**
+ * Sets the listener for state changes.
+ */
   void onApplied(Runnable listener) {
     onApplied = listener;
   }

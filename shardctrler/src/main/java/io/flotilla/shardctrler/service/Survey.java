@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Asks all nodes the same thing at once. Owned by the loop. */
+/**
+ * Sends the same request to all nodes in parallel. Owned by the loop.
+ */
 final class Survey {
   /** A node that has not answered by then counts as not reachable. */
   static final long TIMEOUT_NANOS = 1_000_000_000L;
@@ -26,7 +28,9 @@ final class Survey {
     this.rpc = rpc;
   }
 
-  /** {@code then} hears the answers by node id, without those that did not answer. */
+  /**
+ * Calls {@code then} with the responses by node id. Nodes that did not respond are absent.
+ */
   void ask(
       Collection<NodeAddress> nodes, String method, Consumer<SortedMap<Integer, ByteString>> then) {
     List<NodeAddress> asked = List.copyOf(nodes);

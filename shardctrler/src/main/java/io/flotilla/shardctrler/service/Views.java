@@ -30,7 +30,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/** The controller's state as people and tools are shown it. Pure. */
+/**
+ * Builds the responses that show the controller's state. Pure.
+ */
 final class Views {
   private Views() {}
 
@@ -77,7 +79,9 @@ final class Views {
     return response.build();
   }
 
-  /** What each node that answered to {@code Hello} understands. */
+  /**
+ * The feature level of each node that responded to {@code Hello}.
+ */
   static SortedMap<Integer, Integer> featureLevels(SortedMap<Integer, ByteString> hellos) {
     TreeMap<Integer, Integer> levels = new TreeMap<>();
     hellos.forEach(
@@ -159,9 +163,8 @@ final class Views {
   }
 
   /**
-   * Shards that are to move and whose moves have not begun: a group takes part in one at a time.
-   * Whoever has asked for a move and looks for it must not be told that there is none.
-   */
+ * Shards whose moves are queued, because a group takes part in one move at a time. They are listed so that a caller does not mistake a queued move for a finished one.
+ */
   private static List<MoveMessage> waiting(ControllerState state) {
     List<MoveMessage> waiting = new ArrayList<>();
     for (int shard = 0; shard < state.map().shardCount(); shard++) {
@@ -207,7 +210,9 @@ final class Views {
         .build();
   }
 
-  /** A leader of a later term knows more than one of an earlier; any leader more than no leader. */
+  /**
+ * Prefers the later term, and within a term the leader.
+ */
   private static boolean isFurther(ReplicaStatus one, ReplicaStatus other) {
     return one.getLeader() == other.getLeader()
         ? one.getTerm() > other.getTerm()

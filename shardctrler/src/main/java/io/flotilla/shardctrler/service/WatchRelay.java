@@ -10,12 +10,9 @@ import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 
 /**
- * The long polls of a node that does not lead the controller: they wait here for the answer of a
- * single one that this node holds at the leader. Passed on each by itself, those of a thousand
- * clients would fill the one connection there is, and leases and registrations wait behind them.
+ * Serves the long polls on a node that does not lead the controller, from one shared poll at the leader. Forwarding the polls of a thousand clients would fill the single connection and delay leases and registrations.
  *
- * <p>It is held whether anybody waits or not: so this node has a map to give to those who come when
- * nobody leads the controller. Owned by the loop.
+ * <p>The shared poll runs even without waiting clients, so that this node can give new clients a map while the controller has no leader. Owned by the loop.
  */
 final class WatchRelay {
   private static final String CALLER = "watch relay";
@@ -47,7 +44,7 @@ final class WatchRelay {
    */
   void take(Call call, String hint, RpcReply reply) {
     if (newest.isEmpty()) {
-      // Nobody can be told "nothing new" by a node that knows of no map.
+      // Without a map this node cannot tell that nothing has changed.
       forwarder.forward(call, hint, reply);
     } else {
       try {
@@ -100,7 +97,9 @@ final class WatchRelay {
     }
   }
 
-  /** There is no leader at the moment, or none that answers: askers may find one elsewhere. */
+  /**
+ * No leader responds. Fail the waiting polls, so that their callers can try another node.
+ */
   private void failed() {
     isPolling = false;
     watchers.dismiss();

@@ -11,8 +11,7 @@ import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 
 /**
- * A stream of maps for one client: one long poll after the other, so that it follows the leader.
- * Between maps nothing is sent, and at most one map waits for a client that does not read.
+ * Streams maps to one client through successive long polls, which follow the leader. Nothing is sent between maps, and at most one map is queued for a client that does not read.
  */
 final class WatchStream implements RpcStream.Listener {
   private static final long RETRY_NANOS = 200_000_000L;
@@ -22,7 +21,7 @@ final class WatchStream implements RpcStream.Listener {
   private final RpcStream stream;
   private long after;
   private boolean isAsked;
-  private boolean isWaitingForRoom;
+  private boolean isAwaitingReady;
   private boolean isClosed;
 
   WatchStream(EventLoop loop, ControllerFront front, RpcStream stream) {
@@ -44,8 +43,8 @@ final class WatchStream implements RpcStream.Listener {
   public void onReady() {
     loop.execute(
         () -> {
-          if (isWaitingForRoom) {
-            isWaitingForRoom = false;
+          if (isAwaitingReady) {
+            isAwaitingReady = false;
             poll();
           }
         });
@@ -77,7 +76,7 @@ final class WatchStream implements RpcStream.Listener {
       return;
     }
     if (!stream.isReady()) {
-      isWaitingForRoom = true;
+      isAwaitingReady = true;
       return;
     }
     ByteString request = WatchRequest.newBuilder().setAfterVersion(after).build().toByteString();

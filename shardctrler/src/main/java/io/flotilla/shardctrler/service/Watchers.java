@@ -13,10 +13,14 @@ import java.util.function.Supplier;
 
 /** Long polls that wait for a newer map. Owned by the loop. */
 final class Watchers {
-  /** Nobody waits longer; short enough that a lost leader is noticed soon. */
+  /**
+ * The longest time a poll is held. It is short, so that a lost leader is noticed soon.
+ */
   static final long HOLD_NANOS_MAX = 5_000_000_000L;
 
-  /** Polls waiting at once; beyond, BUSY. */
+  /**
+ * The most waiting polls. Further ones get BUSY.
+ */
   static final int WAITING_MAX = 10_000;
 
   /** Polls answered in one turn of the loop. */
@@ -32,10 +36,12 @@ final class Watchers {
   private long appliedVersion = -1;
 
   /**
-   * @param version of the latest map
-   * @param map the latest map as an answer
-   * @param cluster whose map it is
-   */
+ * @param version supplies the latest map version
+ *
+ * @param map supplies the latest map as a response
+ *
+ * @param cluster supplies the cluster id
+ */
   Watchers(
       EventLoop loop, LongSupplier version, Supplier<ByteString> map, Supplier<String> cluster) {
     this.loop = loop;
@@ -44,7 +50,9 @@ final class Watchers {
     this.cluster = cluster;
   }
 
-  /** Answers as soon as there is a map after {@code after}, or without a map in the end. */
+  /**
+ * Responds when there is a map newer than {@code after}, or without a map on timeout.
+ */
   void await(long after, long remainingNanos, RpcReply reply) {
     if (after < 0) {
       reply.fail(Failures.invalid("after_version must be below 2^63"));
@@ -55,13 +63,15 @@ final class Watchers {
     } else {
       Waiting one = new Waiting(after, reply);
       waiting.add(one);
-      // Leave the answer time to travel.
+      // Leave time for the response to reach the caller.
       long hold = Math.min(HOLD_NANOS_MAX, remainingNanos / 4 * 3);
       one.timeout = Optional.of(loop.schedule(hold, one::giveUp));
     }
   }
 
-  /** The log went on. */
+  /**
+ * Called after entries were applied.
+ */
   void onApplied() {
     if (version.getAsLong() != appliedVersion) {
       appliedVersion = version.getAsLong();
@@ -78,7 +88,9 @@ final class Watchers {
     }
   }
 
-  /** One encoding serves everybody who waits for this version. */
+  /**
+ * Encodes each version once for all waiting polls.
+ */
   private ByteString latest() {
     long now = version.getAsLong();
     if (now != encodedVersion) {
@@ -88,13 +100,15 @@ final class Watchers {
     return encoded;
   }
 
-  /** This node leads no longer, or knows nobody who does. */
+  /**
+ * Fails all polls, because this node lost leadership or knows no leader.
+ */
   void dismiss() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
     for (Waiting one : all) {
       one.timeout.ifPresent(Timeout::cancel);
-      one.reply.fail(Failures.unavailable("nobody is known to lead the controller now"));
+      one.reply.fail(Failures.unavailable("the controller has no known leader"));
     }
   }
 
@@ -115,7 +129,9 @@ final class Watchers {
       }
     }
 
-    /** The map is large, and most polls of most days end here: whoever waits has it already. */
+    /**
+ * Responds without a map. Most polls end here, the map is large, and the caller has it already.
+ */
     void giveUp() {
       if (waiting.remove(this)) {
         reply.answer(QueryResponse.newBuilder().setCluster(cluster.get()).build().toByteString());

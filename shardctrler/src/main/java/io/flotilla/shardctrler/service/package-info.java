@@ -16,7 +16,7 @@
  *       ├ Assignments, Rebalancing           assign single shards; spread all
  *       ├ LeaderTransfers                    makes a named node lead a group
  *       ├ EvacuateCall                       moves shards out of lost groups
- *       ├ Namesakes                          detects two nodes with one id
+ *       ├ DuplicateNodeCheck                 detects two nodes with one id
  *       ├ Watchers                           long polls for a newer map
  *       ├ Survey, Loads, DownLinks           ask all nodes; their loads and dead links
  *       └ Views, Failures                    responses and error messages

@@ -29,7 +29,9 @@ import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
 
-/** Commands as they stand in the log. */
+/**
+ * Encodes commands for the log and decodes them.
+ */
 public final class CommandCodec {
   private CommandCodec() {}
 
@@ -146,7 +148,7 @@ public final class CommandCodec {
 
   private static Found found(ControllerEntry.Found entry) throws InvalidProtocolBufferException {
     if (entry.getNodesCount() == 0 || entry.getNodesCount() != entry.getReplicasCount()) {
-      throw new InvalidProtocolBufferException("nobody holds the controller");
+      throw new InvalidProtocolBufferException("invalid controller members");
     }
     return new Found(
         entry.getNodesList().stream().map(Messages::node).toList(), entry.getReplicasList());

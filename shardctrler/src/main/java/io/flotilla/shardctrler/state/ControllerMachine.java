@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Applies the controller's log: decodes a command, hands it to the rules, answers what came of it.
- * Owned by the loop of the controller's group.
+ * Applies the controller's log: decodes each command, runs its rule and returns the result. Owned by the loop of the controller's group.
  */
 public final class ControllerMachine {
   private final int shardCount;
@@ -38,9 +37,8 @@ public final class ControllerMachine {
   }
 
   /**
-   * Applies one entry of the log. One that this version does not know stops the replica: a leader
-   * of a newer version proposed it, others apply it, and to pass over it would be to diverge.
-   */
+ * Applies one log entry. An unknown command stops the replica: newer replicas apply it, so skipping it would diverge.
+ */
   public CtrlResult apply(ByteString entry) {
     try {
       CtrlCommand command = CommandCodec.decode(entry);
@@ -124,12 +122,14 @@ public final class ControllerMachine {
   }
 
   /**
-   * Where the shards should go for the sake of their loads; nothing changes.
-   *
-   * @param loads one for each shard
-   * @param resting shards that stay this time
-   * @param movesMax how many shards are to move at most
-   */
+ * Plans a rebalance by load without changing the state.
+ *
+ * @param loads one for each shard
+ *
+ * @param resting shards that must not move
+ *
+ * @param movesMax the most shards to move
+ */
   public List<Integer> plannedTargets(List<Load> loads, SortedSet<Integer> resting, int movesMax) {
     return LoadRebalancer.targets(
         ShardRules.places(state), loads, state.staying(), resting, movesMax);

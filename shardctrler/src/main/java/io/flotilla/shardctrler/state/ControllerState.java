@@ -18,18 +18,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * All that the controller knows. Changed only by the rules of this package, one command at a time;
- * what a command does to the map becomes one new version when {@link #seal} ends it. Owned by the
- * loop of the controller's group.
+ * The controller's replicated state. Only the rules of this package change it, one command at a time. {@link #seal} turns a command's changes to the map into one new version. Owned by the loop of the controller's group.
  */
 public final class ControllerState {
-  /** Finished moves kept for people to look at. */
+  /**
+ * The most finished moves that are kept for display.
+ */
   static final int FINISHED_MAX = 1_000;
 
   final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
   final TreeMap<Integer, String> zones = new TreeMap<>();
 
-  /** Nodes that can hold the controller, and no group of shards. */
+  /**
+ * Controller-only nodes, which cannot hold data groups.
+ */
   final TreeSet<Integer> withoutData = new TreeSet<>();
 
   /** Nodes that have not announced the level of the cluster; they can hold nothing. */
@@ -49,7 +51,9 @@ public final class ControllerState {
   private int featureLevel = FeatureLevel.FIRST;
   private long nextMove = 1;
 
-  /** The state of a newborn cluster. */
+  /**
+ * The state of a new cluster.
+ */
   ControllerState(int shardCount, SessionBlocks blocks) {
     this(new MapHistory(ShardMap.empty(shardCount)), blocks, 1);
   }
@@ -81,12 +85,16 @@ public final class ControllerState {
     return Collections.unmodifiableSortedMap(nodes);
   }
 
-  /** Where a node stands; empty if that does not matter. */
+  /**
+ * The zone of a node; empty if it has none.
+ */
   public String zoneOf(int node) {
     return zones.getOrDefault(node, "");
   }
 
-  /** Who holds the controller; empty until its first leader has said so. */
+  /**
+ * The controller's members; empty until its first leader has recorded them.
+ */
   public Optional<Seats> seats() {
     return seats;
   }
@@ -131,17 +139,23 @@ public final class ControllerState {
     return Collections.unmodifiableCollection(finished);
   }
 
-  /** Replicas that change their places. */
+  /**
+ * The replica replacements.
+ */
   public Replacements replacements() {
     return replacements;
   }
 
-  /** Every session of a lower block is over. */
+  /**
+ * All sessions of lower blocks have expired.
+ */
   public long expireBefore() {
     return blocks.expireBefore();
   }
 
-  /** Whether any issued block is not over yet, so that time matters. */
+  /**
+ * Whether any block has yet to expire, so that the log's time must advance.
+ */
   public boolean hasLiveBlocks() {
     return !blocks.live().isEmpty();
   }
@@ -158,7 +172,9 @@ public final class ControllerState {
     return nextMove;
   }
 
-  /** The controller's own group, if known, and then those of shards by gid. */
+  /**
+ * The controller's own group, if known, then the data groups by gid.
+ */
   List<GroupMembers> groups() {
     List<GroupMembers> groups = new ArrayList<>();
     seats.map(Seats::members).ifPresent(groups::add);
@@ -173,7 +189,9 @@ public final class ControllerState {
         : Optional.ofNullable(draft.groups().get(gid));
   }
 
-  /** Puts a group in the place of what is known of it. */
+  /**
+ * Adds or replaces a group.
+ */
   void put(GroupMembers group) {
     if (group.gid() != Seats.GID) {
       draft.put(group);
@@ -186,7 +204,9 @@ public final class ControllerState {
     seats = Optional.of(known);
   }
 
-  /** Every node is told the level with the seats, so those get a new version. */
+  /**
+ * Nodes learn the level with the seats, so the seats get a new version.
+ */
   void raise(int level, SortedSet<Integer> nodesBehind) {
     restoreLevel(level, nodesBehind);
     seats = seats.map(known -> new Seats(known.version() + 1, known.members()));
@@ -198,7 +218,9 @@ public final class ControllerState {
     outdated.addAll(nodesBehind);
   }
 
-  /** A number for a move or a replacement, never given before. */
+  /**
+ * A new id for a move or a replacement.
+ */
   long takeMoveId() {
     return nextMove++;
   }
@@ -238,14 +260,18 @@ public final class ControllerState {
     return move;
   }
 
-  /** Puts a move in, new or from a checkpoint. */
+  /**
+ * Adds a move, new or from a checkpoint.
+ */
   void restore(Move move) {
     Check.that(!moveOfShard.containsKey(move.shard()), "shard %d is in a move", move.shard());
     moves.put(move.id(), move);
     moveOfShard.put(move.shard(), move.id());
   }
 
-  /** Replaces an unfinished move by its next state; one that both sides acknowledged is over. */
+  /**
+ * Updates an unfinished move, and archives it once both sides have acknowledged.
+ */
   void advance(Move move) {
     Check.that(moves.containsKey(move.id()), "move %d is not live", move.id());
     moves.put(move.id(), move);
@@ -263,7 +289,9 @@ public final class ControllerState {
     }
   }
 
-  /** Ends a command: whatever it did to the map is one new version. */
+  /**
+ * Ends a command. Its changes to the map become one new version.
+ */
   long seal() {
     MapDelta delta = draft.drain(history.latest());
     if (!delta.isEmpty()) {

@@ -4,27 +4,32 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import java.util.List;
 
-/** One command of the controller's log. Whether it makes sense is decided where it is applied. */
+/**
+ * One command of the controller's log. It is validated when it is applied.
+ */
 public sealed interface CtrlCommand {
   /**
-   * Makes a node known, or known under another address or store.
-   *
-   * @param zone where it stands; empty if that does not matter
-   * @param featureLevel the highest that its release understands
-   */
+ * Registers a node, or updates its addresses or store.
+ *
+ * @param zone its failure domain; may be empty
+ *
+ * @param featureLevel the highest that its release supports
+ */
   record Register(NodeAddress node, String zone, boolean holdsData, int featureLevel)
       implements CtrlCommand {
-    /** A node with data and this release, of which it does not matter where it stands. */
+    /**
+ * A data node of this release, without a zone.
+ */
     public Register(NodeAddress node) {
       this(node, "", true, FeatureLevel.LATEST);
     }
   }
 
   /**
-   * Lets the cluster use a higher {@link FeatureLevel}.
-   *
-   * @param nodes that have announced that they understand it
-   */
+ * Raises the cluster's {@link FeatureLevel}.
+ *
+ * @param nodes the nodes that have announced support for it
+ */
   record RaiseLevel(int level, List<Integer> nodes) implements CtrlCommand {
     public RaiseLevel {
       nodes = List.copyOf(nodes);
@@ -32,11 +37,10 @@ public sealed interface CtrlCommand {
   }
 
   /**
-   * Says who has held the controller since its birth, which nobody can know from the log. Only the
-   * first word counts.
-   *
-   * @param replicas their numbers in the controller's group, in the order of {@code nodes}
-   */
+ * Records the controller's members from bootstrap, which the log does not otherwise contain. Only the first such command has an effect.
+ *
+ * @param replicas their numbers in the controller's group, in the order of {@code nodes}
+ */
   record Found(List<NodeAddress> nodes, List<Integer> replicas) implements CtrlCommand {
     public Found {
       nodes = List.copyOf(nodes);
@@ -67,11 +71,12 @@ public sealed interface CtrlCommand {
   }
 
   /**
-   * Lets groups go once their shards have moved away.
-   *
-   * @param hold plan no moves for now; the groups stay until somebody rebalances
-   * @param force even if no group is left: the data of all shards is given up
-   */
+ * Removes groups once their shards have moved away.
+ *
+ * @param hold plan no moves; the groups stay until the next rebalance
+ *
+ * @param force even if no group is left, which discards the data of all shards
+ */
   record Leave(List<Integer> gids, boolean hold, boolean force) implements CtrlCommand {
     public Leave {
       gids = List.copyOf(gids);
@@ -79,17 +84,18 @@ public sealed interface CtrlCommand {
   }
 
   /**
-   * Gives up a group that will never have a majority again, with all it owns: its shards begin anew
-   * elsewhere, and whoever of it comes back is removed.
-   *
-   * @param reason for whoever reads the log
-   */
+ * Removes a group that has permanently lost its majority, and discards its data. Its shards start empty in other groups, and replicas that return are deleted.
+ *
+ * @param reason recorded in the log for operators
+ */
   record Abandon(int gid, String reason) implements CtrlCommand {}
 
   /** Assigns one shard to a group until the next rebalance. */
   record Assign(int shard, int gid) implements CtrlCommand {}
 
-  /** Assigns shards as a leader has planned; one for which that makes no sense is skipped. */
+  /**
+ * Assigns shards by a leader's plan, and skips invalid assignments.
+ */
   record AssignAll(List<Assign> assigns) implements CtrlCommand {
     public AssignAll {
       assigns = List.copyOf(assigns);
@@ -99,26 +105,36 @@ public sealed interface CtrlCommand {
   /** Spreads the shards evenly. */
   record Rebalance() implements CtrlCommand {}
 
-  /** Keeps a shard where it is, or no longer. */
+  /**
+ * Pins or unpins a shard.
+ */
   record Pin(int shard, boolean pinned) implements CtrlCommand {}
 
   /** An operator stops a move that has not committed. */
   record Cancel(long move) implements CtrlCommand {}
 
-  /** Lets the replica that a group has on one node give way to a new one on another. */
+  /**
+ * Replaces a group's replica on one node with a new replica on another.
+ */
   record Replace(int gid, int from, int to) implements CtrlCommand {}
 
-  /** Moves all replicas away from a node and keeps new ones off it, or no longer. */
+  /**
+ * Moves all replicas off a node and keeps new ones off it, or ends the drain.
+ */
   record Drain(int node, boolean drained) implements CtrlCommand {}
 
-  /** A group has said which replicas vote in it, with no change of them under way. */
+  /**
+ * Records a group's committed voters, with no membership change in progress.
+ */
   record Settle(long replacement, List<Integer> voters) implements CtrlCommand {
     public Settle {
       voters = List.copyOf(voters);
     }
   }
 
-  /** A newcomer is to leave again before it votes. */
+  /**
+ * Aborts a replacement unless its new replica already votes.
+ */
   record GiveUp(long replacement, String reason) implements CtrlCommand {}
 
   /**
@@ -129,21 +145,26 @@ public sealed interface CtrlCommand {
   record LeaseBlock(int node, long store, long elapsedNanos) implements CtrlCommand {}
 
   /**
-   * Lets the log's own time go on.
-   *
-   * @param elapsedNanos of the leader's clock since its last stamp
-   * @param spanNanos age at which the sessions of a block are over
-   */
+ * Advances the log's time.
+ *
+ * @param elapsedNanos on the leader's clock since its last stamp
+ *
+ * @param spanNanos the age at which the sessions of a block expire
+ */
   record AdvanceTime(long elapsedNanos, long spanNanos) implements CtrlCommand {}
 
-  /** Begins to move shards to their targets; a shard for which that makes no sense is skipped. */
+  /**
+ * Starts moving shards to their targets, and skips shards that cannot move.
+ */
   record StartMoves(List<Integer> shards) implements CtrlCommand {
     public StartMoves {
       shards = List.copyOf(shards);
     }
   }
 
-  /** The targets hold everything: ownership changes here and nowhere else. */
+  /**
+ * Commits moves whose targets hold all rows. Only this command gives a shard a new owner.
+ */
   record CommitMoves(List<Ready> ready) implements CtrlCommand {
     public CommitMoves {
       ready = List.copyOf(ready);
@@ -151,16 +172,20 @@ public sealed interface CtrlCommand {
   }
 
   /**
-   * The target of a move has said that it is ready.
-   *
-   * @param incarnation the life of the target group that said so
-   */
+ * The target of a move has reported READY.
+ *
+ * @param incarnation the reporting group's incarnation
+ */
   record Ready(long move, long incarnation, MoveTally tally) {}
 
-  /** Only an abort helps; the new epoch is used up. */
+  /**
+ * Aborts a move, which uses up its new epoch.
+ */
   record AbortMove(long move, String reason) implements CtrlCommand {}
 
-  /** Groups have let go of, or taken up, what the outcome of moves gave them. */
+  /**
+ * Records that groups have applied the outcome of moves.
+ */
   record Acknowledge(List<Ack> acks) implements CtrlCommand {
     public Acknowledge {
       acks = List.copyOf(acks);
@@ -168,10 +193,11 @@ public sealed interface CtrlCommand {
   }
 
   /**
-   * One side of a move is done with it.
-   *
-   * @param isTarget which side
-   * @param incarnation the life of that side's group
-   */
+ * One side has finished its part of a move.
+ *
+ * @param isTarget which side
+ *
+ * @param incarnation the incarnation of that side's group
+ */
   record Ack(long move, boolean isTarget, long incarnation, MoveTally tally) {}
 }

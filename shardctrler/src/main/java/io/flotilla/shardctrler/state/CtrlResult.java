@@ -2,14 +2,17 @@ package io.flotilla.shardctrler.state;
 
 import java.util.List;
 
-/** What applying a {@link CtrlCommand} answers. */
+/**
+ * The result of applying a {@link CtrlCommand}.
+ */
 public sealed interface CtrlResult {
   /**
-   * It holds.
-   *
-   * @param version of the map that holds the change
-   * @param warnings one line each, for people
-   */
+ * The command succeeded.
+ *
+ * @param version the map version that contains the change
+ *
+ * @param warnings human-readable lines
+ */
   record Changed(long version, List<String> warnings) implements CtrlResult {
     public Changed {
       warnings = List.copyOf(warnings);
@@ -17,10 +20,10 @@ public sealed interface CtrlResult {
   }
 
   /**
-   * It makes no sense now, and nothing has changed.
-   *
-   * @param reason one line for people
-   */
+ * The command is invalid in the current state and changed nothing.
+ *
+ * @param reason one human-readable line
+ */
   record Refused(String reason) implements CtrlResult {}
 
   /** A block of session ids is reserved. */

@@ -65,7 +65,9 @@ final class GroupRules {
     return shards.changed();
   }
 
-  /** Who is named has been there since birth, by now perhaps elsewhere or with another disk. */
+  /**
+ * A founder may have registered a new address or disk since bootstrap.
+ */
   CtrlResult found(Found found) {
     if (state.seats().isEmpty()) {
       List<NodeAddress> members =
@@ -146,9 +148,8 @@ final class GroupRules {
   }
 
   /**
-   * A group that is gone counts as having acknowledged everything. What it owned has no owner: the
-   * next one begins with an empty shard, under an epoch above all that the lost group has seen.
-   */
+ * The lost group counts as having acknowledged all its moves, which may free a leaving group that waited only for it. Its shards lose their owner. The next owner starts empty, at an epoch above any that the lost group has seen.
+ */
   CtrlResult abandon(Abandon abandon) {
     int gid = abandon.gid();
     if (!state.incarnations.containsKey(gid)) {
@@ -185,7 +186,9 @@ final class GroupRules {
     return shards.changed();
   }
 
-  /** Removes groups that leave and have nothing left; called after whatever may have done it. */
+  /**
+ * Removes leaving groups without shards or moves. Every rule that can empty a group calls it.
+ */
   void removeEmptied() {
     for (int gid : List.copyOf(state.leaving)) {
       boolean isNeeded =
@@ -198,7 +201,9 @@ final class GroupRules {
     }
   }
 
-  /** The last groups go by force: nobody is left to move anything to, or to acknowledge. */
+  /**
+ * The last groups leave by force, so none remains to receive shards or acknowledge moves.
+ */
   private void abandonAll() {
     for (Move move : List.copyOf(state.moves())) {
       Move over = move.phase() == Move.Phase.COPY ? shards.abort(move, "all groups leave") : move;
@@ -231,13 +236,13 @@ final class GroupRules {
     if (node.node() > ReplicaNumber.NODE_MAX) {
       return fault("node %d: ids end at %d", node.node(), ReplicaNumber.NODE_MAX);
     }
-    // On the first level replicas of release 0.1.0 apply this too, and know of no levels.
+    // At the first level, replicas of release 0.1.0 apply this too, without this check.
     if (state.featureLevel() > FeatureLevel.FIRST
         && register.featureLevel() < state.featureLevel()) {
       return Optional.of(LevelRules.outdated(node.node()));
     }
     if (register.zone().length() > ZONE_CHARS_MAX) {
-      return fault("the zone of node %d has more than %d letters", node.node(), ZONE_CHARS_MAX);
+      return fault("the zone of node %d has more than %d characters", node.node(), ZONE_CHARS_MAX);
     }
     if (isBadAddress(node.client()) || isBadAddress(node.peer())) {
       return fault("node %d needs a client and a peer address", node.node());
@@ -279,7 +284,7 @@ final class GroupRules {
       return fault("group %d: group ids start at 1", gid);
     }
     if (group.nodes().isEmpty() || group.nodes().size() > VOTERS_MAX) {
-      return fault("group %d has %d nodes; 1 to %d can be", gid, group.nodes().size(), VOTERS_MAX);
+      return fault("group %d has %d nodes; 1 to %d are allowed", gid, group.nodes().size(), VOTERS_MAX);
     }
     if (new TreeSet<>(group.nodes()).size() < group.nodes().size()) {
       return fault("group %d names a node twice", gid);
@@ -322,16 +327,20 @@ final class GroupRules {
     }
     left.removeAll(leave.gids());
     return left.isEmpty() && !leave.force() && !isGone(leave)
-        ? fault("no group would be left to take the shards; force gives up their data")
+        ? fault("no group would be left to take the shards; force discards their data")
         : Optional.empty();
   }
 
-  /** Whether all that should leave has left already, so that asking for it again means nothing. */
+  /**
+ * Whether all named groups have already left, which makes the command a no-op.
+ */
   private boolean isGone(Leave leave) {
     return leave.gids().stream().noneMatch(state.draft().groups()::containsKey);
   }
 
-  /** Whether the group exists with these nodes, so that joining it again means nothing. */
+  /**
+ * Whether the group already exists on these nodes, which makes its join a no-op.
+ */
   private boolean isMember(NewGroup group) {
     GroupMembers known = state.draft().groups().get(group.gid());
     return known != null
@@ -346,9 +355,8 @@ final class GroupRules {
   }
 
   /**
-   * A member of the node that has registered from somewhere. Another store under the same id is
-   * another replica, and the old one can be reached nowhere: only the same store moves house.
-   */
+ * A member's address after its node has registered. Only the same store takes the new address. A different store is a different replica, so the old one becomes unreachable.
+ */
   private static NodeAddress now(NodeAddress member, NodeAddress registered) {
     return member.store() == registered.store()
         ? registered

@@ -21,11 +21,10 @@ public final class LevelRules {
   }
 
   /**
-   * The step that can be taken now, if there is one: to the highest level that all nodes with a
-   * replica understand.
-   *
-   * @param announced what each node that could be asked understands
-   */
+ * The command that raises the level to the highest that all nodes with a replica support, if that is higher.
+ *
+ * @param announced the level of each node that responded
+ */
   public static Optional<RaiseLevel> next(ControllerState state, Map<Integer, Integer> announced) {
     int level =
         holders(state).stream()
@@ -43,7 +42,9 @@ public final class LevelRules {
     return Optional.of(new RaiseLevel(level, nodes));
   }
 
-  /** A replica may have come to another node since the nodes were asked. */
+  /**
+ * Checks again, because another node may have received a replica since the survey.
+ */
   CtrlResult raise(RaiseLevel raise) {
     TreeSet<Integer> outdated = new TreeSet<>(state.nodes().keySet());
     outdated.removeAll(raise.nodes());
@@ -58,7 +59,9 @@ public final class LevelRules {
     return shards.changed();
   }
 
-  /** What is wrong with a node that is to hold a replica and has not announced the level. */
+  /**
+ * The refusal for a node that has not announced the cluster's level.
+ */
   static String outdated(int node) {
     return "node " + node + " runs a release that is too old for this cluster";
   }

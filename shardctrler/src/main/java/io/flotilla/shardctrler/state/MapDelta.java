@@ -34,7 +34,9 @@ record MapDelta(
     groups.forEach(group -> members.put(group.gid(), group));
   }
 
-  /** What keeping it costs, in shard entries; a group counts for its members' addresses. */
+  /**
+ * Its storage cost, in shard entries. A group weighs more because of its members' addresses.
+ */
   int weight() {
     return shards.size() + GROUP_WEIGHT * groups.size() + removed.size();
   }

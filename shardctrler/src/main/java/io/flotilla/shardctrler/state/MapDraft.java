@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The map while a command works on it. It remembers what was touched, not what it was before. */
+/**
+ * The mutable map during a command. It tracks which entries were touched, not their old values.
+ */
 final class MapDraft {
   private final ArrayList<ShardEntry> shards;
   private final TreeMap<Integer, GroupMembers> groups;
@@ -55,7 +57,9 @@ final class MapDraft {
     touchedGroups.add(gid);
   }
 
-  /** What differs from {@code before}, and forgets what was touched. */
+  /**
+ * Returns the changes since {@code before} and resets the tracking.
+ */
   MapDelta drain(ShardMap before) {
     TreeMap<Integer, ShardEntry> changedShards = new TreeMap<>();
     for (int shard : touchedShards) {

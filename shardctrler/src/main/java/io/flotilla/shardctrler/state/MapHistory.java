@@ -13,14 +13,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * All versions of the shard map that can still be asked for: the oldest in full, then what each
- * later one changed.
+ * The retained versions of the shard map: the oldest in full, then one delta per version.
  */
 final class MapHistory {
-  /** Versions kept behind the latest; what groups and clients still need is far younger. */
+  /**
+ * The most deltas kept. Groups and clients need only much newer versions.
+ */
   static final int VERSIONS_MAX = 10_000;
 
-  /** What these may weigh together: some 40 MiB of a checkpoint. */
+  /**
+ * The limit on their total weight: about 40 MiB of a checkpoint.
+ */
   static final int WEIGHT_MAX = 2_000_000;
 
   private final ArrayDeque<MapDelta> deltas = new ArrayDeque<>();

@@ -7,11 +7,15 @@ import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.MoveFigures;
 import io.flotilla.internal.v1.Voter;
 
-/** Values that the log, the checkpoint and the calls between nodes write alike. */
+/**
+ * Conversions shared by the log, the checkpoint and the calls between nodes.
+ */
 public final class Messages {
   private Messages() {}
 
-  /** A node as nodes tell each other. */
+  /**
+ * Encodes a node's address.
+ */
   public static Voter voter(NodeAddress node) {
     return Voter.newBuilder()
         .setNode(node.node())
@@ -21,12 +25,16 @@ public final class Messages {
         .build();
   }
 
-  /** The other way round. */
+  /**
+ * Decodes a node's address.
+ */
   public static NodeAddress node(Voter voter) {
     return new NodeAddress(voter.getNode(), voter.getStore(), voter.getClient(), voter.getPeer());
   }
 
-  /** Figures as groups report them. */
+  /**
+ * Encodes a move's figures.
+ */
   public static MoveFigures figures(MoveTally tally) {
     return MoveFigures.newBuilder()
         .setBytes(tally.bytes())
@@ -36,7 +44,9 @@ public final class Messages {
         .build();
   }
 
-  /** The other way round. */
+  /**
+ * Decodes a move's figures.
+ */
   public static MoveTally tally(MoveFigures figures) {
     return new MoveTally(
         figures.getBytes(), figures.getRows(), figures.getRounds(), figures.getPauseNanos());

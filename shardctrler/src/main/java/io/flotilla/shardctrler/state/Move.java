@@ -3,19 +3,30 @@ package io.flotilla.shardctrler.state;
 import io.flotilla.base.check.Check;
 
 /**
- * The handing over of one shard. Immutable.
+ * The move of one shard. Immutable.
  *
- * @param id never used again
- * @param shard what moves
- * @param from gid of the source, 0 if nobody owned the shard
- * @param fromIncarnation life of the source
+ * @param id never reused
+ *
+ * @param shard the shard that moves
+ *
+ * @param from gid of the source, 0 if the shard had no owner
+ *
+ * @param fromIncarnation incarnation of the source
+ *
  * @param to gid of the target
- * @param toIncarnation life of the target
- * @param newEpoch epoch the target will own the shard under
- * @param phase how far it is
- * @param sourceAcked whether the source has let go, or serves again
- * @param targetAcked whether the target serves, or has dropped what it held
+ *
+ * @param toIncarnation incarnation of the target
+ *
+ * @param newEpoch the epoch of the target's ownership
+ *
+ * @param phase the current phase
+ *
+ * @param sourceAcked whether the source has released the shard, or serves it again
+ *
+ * @param targetAcked whether the target serves the shard, or has dropped its copy
+ *
  * @param reason why it was aborted; empty otherwise
+ *
  * @param tally what it cost
  */
 public record Move(
@@ -31,15 +42,25 @@ public record Move(
     boolean targetAcked,
     String reason,
     MoveTally tally) {
-  /** How far a move is. */
+  /**
+ * The phases of a move.
+ */
   public enum Phase {
-    /** The source owns the shard; rows travel. */
+    /**
+ * The source owns the shard, and rows are being copied.
+ */
     COPY,
-    /** The target owns the shard; both sides are being told. */
+    /**
+ * The target owns the shard. Acknowledgements are pending.
+ */
     COMMITTED,
-    /** The source goes on owning the shard; both sides are being told. */
+    /**
+ * The source keeps the shard. Acknowledgements are pending.
+ */
     ABORTED,
-    /** Committed, and both sides know. */
+    /**
+ * Committed, and acknowledged by both sides.
+ */
     DONE
   }
 
@@ -53,7 +74,9 @@ public record Move(
     return from == 0;
   }
 
-  /** The epoch its present commands carry: an aborted move speaks above the epoch it burnt. */
+  /**
+ * The epoch of its current commands. After an abort it is one above the move's own.
+ */
   public long commandEpoch() {
     return phase == Phase.ABORTED ? newEpoch + 1 : newEpoch;
   }

@@ -10,8 +10,7 @@ import io.flotilla.shardctrler.state.CtrlResult.Refused;
 import java.util.Optional;
 
 /**
- * Rules about moves under way. What the driver sends may be late or doubled, so an item that does
- * not fit is skipped; only a person's command is refused.
+ * Rules about moves in progress. The driver's commands may be late or duplicated, so invalid items are skipped. Only an operator's command is refused.
  */
 final class MoveRules {
   private final ControllerState state;
@@ -40,8 +39,8 @@ final class MoveRules {
   CtrlResult commit(CommitMoves commit) {
     for (Ready ready : commit.ready()) {
       Optional<Move> found = state.move(ready.move());
-      // Only the target's present life holds the rows: an earlier one may have said so and gone.
-      // SAFETY commit-only-a-copy-that-is-ready: by the life that holds the rows
+      // A READY from an earlier incarnation of the target does not count: its rows are gone.
+      // SAFETY commit-only-a-copy-that-is-ready: in the incarnation that holds the rows
       if (found.isPresent()
           && found.get().phase() == Move.Phase.COPY
           && ready.incarnation() == found.get().toIncarnation()) {
@@ -55,7 +54,7 @@ final class MoveRules {
 
   CtrlResult abort(CtrlCommand.AbortMove abort) {
     Optional<Move> found = state.move(abort.move());
-    // SAFETY abort-only-before-commit: a move has one end
+    // SAFETY abort-only-before-commit: a move has exactly one outcome
     if (found.isPresent() && found.get().phase() == Move.Phase.COPY) {
       shards.abort(found.get(), abort.reason());
     }
@@ -67,19 +66,19 @@ final class MoveRules {
     if (found.isEmpty()) {
       boolean isOver = state.finished().stream().anyMatch(move -> move.id() == id);
       return new Refused(
-          "move " + Long.toUnsignedString(id) + (isOver ? " is over" : " is unknown"));
+          "move " + Long.toUnsignedString(id) + (isOver ? " has finished" : " is unknown"));
     }
     Move move = found.get();
-    // SAFETY committed-is-final: nobody takes a commit back
+    // SAFETY committed-is-final: a commit cannot be undone
     if (move.phase() == Move.Phase.COMMITTED) {
-      return new Refused("move " + id + " has committed; nothing can be taken back");
+      return new Refused("move " + id + " has committed and cannot be cancelled");
     }
     if (move.isFirstOwnership()) {
       return new Refused("move " + id + " gives shard " + move.shard() + " its first owner");
     }
     if (move.phase() == Move.Phase.COPY) {
       shards.abort(move, "cancelled");
-      // Else the planner would begin it again at once.
+      // Otherwise the planner would restart the move immediately.
       state.draft().setTarget(move.shard(), move.from());
     }
     return shards.changed();

@@ -1,18 +1,23 @@
 package io.flotilla.shardctrler.state;
 
 /**
- * What a move cost, as far as its groups have said.
+ * The cost of a move, as reported by its groups.
  *
- * @param bytes of rows carried over
- * @param rows carried over
- * @param rounds of catching up
- * @param pauseNanos between freeze and activation
+ * @param bytes bytes copied
+ *
+ * @param rows rows copied
+ *
+ * @param rounds catch-up rounds
+ *
+ * @param pauseNanos time from freeze to activation
  */
 public record MoveTally(long bytes, long rows, int rounds, long pauseNanos) {
   /** Nothing known. */
   public static final MoveTally NONE = new MoveTally(0, 0, 0, 0);
 
-  /** Both sides count the same things, each as far as it can see them: the larger number holds. */
+  /**
+ * Both sides report partial counts of the same things, so the larger value wins.
+ */
   MoveTally merge(MoveTally other) {
     return new MoveTally(
         Math.max(bytes, other.bytes),

@@ -3,29 +3,39 @@ package io.flotilla.shardctrler.state;
 import io.flotilla.raft.ReplicaNumber;
 
 /**
- * One replica of a group gives way to another, on another node or on an empty disk of the same.
- * Immutable.
+ * The replacement of one replica by a new one, on another node or on a new disk of the same node. Immutable.
  *
- * @param id never used again, neither here nor for a move
- * @param gid which group
- * @param leaving number of the replica that goes; 0 if the group grows
- * @param coming number of the replica that takes its place
- * @param isGivenUp whether the newcomer is to go again; over, whether it has
- * @param reason why it was given up; empty otherwise
+ * @param id unique among replacements and moves
+ *
+ * @param gid the group
+ *
+ * @param leaving number of the old replica; 0 if the group grows
+ *
+ * @param coming number of the new replica
+ *
+ * @param isGivenUp whether it is being rolled back or, once ended, was rolled back
+ *
+ * @param reason why it was aborted; empty otherwise
  */
 public record Replacement(
     long id, int gid, int leaving, int coming, boolean isGivenUp, String reason) {
-  /** The node whose replica goes. */
+  /**
+ * The node of the old replica.
+ */
   public int from() {
     return ReplicaNumber.node(leaving);
   }
 
-  /** The node whose replica comes. */
+  /**
+ * The node of the new replica.
+ */
   public int to() {
     return ReplicaNumber.node(coming);
   }
 
-  /** Whether a node gets back what was on a disk that it has lost: then nothing can be undone. */
+  /**
+ * Whether it restores a replica from a lost disk. Such a replacement cannot be cancelled.
+ */
   public boolean isOfLostDisk() {
     return from() == to();
   }
@@ -34,7 +44,9 @@ public record Replacement(
     return new Replacement(id, gid, leaving, coming, true, why);
   }
 
-  /** The group may have taken the newcomer in before it heard that it was given up. */
+  /**
+ * Clears the abort: the group may have promoted the new replica before the abort arrived.
+ */
   Replacement done() {
     return new Replacement(id, gid, leaving, coming, false, "");
   }

@@ -9,25 +9,35 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the controller remembers of replicas that change their places; at most one a group. */
+/**
+ * The controller's replica replacements. Each group has at most one in progress.
+ */
 public final class Replacements {
-  /** Those that are over are kept for people, and to go elsewhere the next time. */
+  /**
+ * Ended replacements are kept for display, and to avoid nodes that failed.
+ */
   static final int ENDED_MAX = 100;
 
   final TreeMap<Integer, Replacement> live = new TreeMap<>();
 
-  /** How many replicas have come to each group since its birth: a number is used once. */
+  /**
+ * How many replicas were added to each group, so that no replica number is reused.
+ */
   final TreeMap<Integer, Integer> admissions = new TreeMap<>();
 
   final TreeSet<Integer> drained = new TreeSet<>();
   private final ArrayDeque<Replacement> ended = new ArrayDeque<>();
 
-  /** Those under way, by gid. */
+  /**
+ * The replacements in progress, by gid.
+ */
   public SortedMap<Integer, Replacement> live() {
     return Collections.unmodifiableSortedMap(live);
   }
 
-  /** The newest that are over, oldest first. */
+  /**
+ * The most recently ended replacements, oldest first.
+ */
   public Collection<Replacement> ended() {
     return Collections.unmodifiableCollection(ended);
   }
@@ -37,7 +47,9 @@ public final class Replacements {
     return Collections.unmodifiableSortedSet(drained);
   }
 
-  /** The one under way with {@code id}. */
+  /**
+ * The replacement in progress with {@code id}.
+ */
   public Optional<Replacement> find(long id) {
     return live.values().stream().filter(each -> each.id() == id).findFirst();
   }
@@ -50,13 +62,17 @@ public final class Replacements {
     }
   }
 
-  /** The group is gone, and what it was about to do with it. */
+  /**
+ * Drops the replacement and the admission count of a removed group.
+ */
   void forget(int gid) {
     live.remove(gid);
     admissions.remove(gid);
   }
 
-  /** How often {@code node} has not taken a replica lately. */
+  /**
+ * How many recent replacements to {@code node} were aborted.
+ */
   public long failuresOf(int node) {
     return ended.stream().filter(each -> each.isGivenUp() && each.to() == node).count();
   }

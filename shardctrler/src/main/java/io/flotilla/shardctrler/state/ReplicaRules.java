@@ -19,10 +19,7 @@ import java.util.Optional;
 /**
  * Rules about which nodes hold the replicas of a group.
  *
- * <p>A replacement puts the newcomer into the map, so that its node makes an empty replica; the
- * group itself takes it in and lets the old one go, by joint consensus; and only when the group has
- * said so does the old one leave the map, and its node delete what it has. Until then a crash of
- * anybody leaves a group with all the members it counts on.
+ * <p>A replacement first adds the new replica to the map, and its node creates it empty. The group then swaps the replicas by joint consensus. Only after the group confirms this does the old replica leave the map, and its node deletes it. So after any crash the group still has all members it counts on.
  */
 final class ReplicaRules {
   private final ControllerState state;
@@ -73,14 +70,17 @@ final class ReplicaRules {
     return shards.changed();
   }
 
-  /** The group has said who its voters are, with nothing under way. */
+  /**
+ * Handles a group's report of its committed voters.
+ */
   CtrlResult settle(Settle settle) {
     Optional<Replacement> found = state.replacements.find(settle.replacement());
     if (found.isPresent()) {
       Replacement replacement = found.get();
       boolean hasCome = settle.voters().contains(replacement.coming());
       boolean hasLeft = !settle.voters().contains(replacement.leaving());
-      // Only now: a node deletes what the map does not give it, and who votes must remember.
+      // Not earlier: a node deletes a replica that is not in the map, and a voter must keep its
+      // state.
       if (hasCome && hasLeft) {
         end(replacement.done());
       } else if (replacement.isGivenUp() && !hasCome && !hasLeft) {
@@ -90,14 +90,16 @@ final class ReplicaRules {
     return shards.changed();
   }
 
-  /** The newcomer is to go again; whether it still can, the group decides. */
+  /**
+ * Requests a rollback. The group decides whether that is still possible.
+ */
   CtrlResult giveUp(GiveUp giveUp) {
     Optional<Replacement> found = state.replacements.find(giveUp.replacement());
     if (found.isPresent() && found.get().isOfLostDisk()) {
       return new Refused(
           String.format(
               Locale.ROOT,
-              "node %d has lost what it had of group %d: nothing is left to go back to",
+              "node %d has lost its replica of group %d: the replacement cannot be cancelled",
               found.get().from(),
               found.get().gid()));
     }
@@ -106,9 +108,8 @@ final class ReplicaRules {
   }
 
   /**
-   * A node is there, perhaps with an empty disk. A replica that was on its way to the old one will
-   * never come.
-   */
+ * Handles a registration. If the node has a new disk, aborts the replacements that target its old one.
+ */
   void registered(NodeAddress node) {
     for (Replacement live : List.copyOf(state.replacements.live.values())) {
       GroupMembers group = group(live.gid());
@@ -135,7 +136,9 @@ final class ReplicaRules {
         && hasNumbersLeft(Seats.GID);
   }
 
-  /** Begins what is due: lost disks are filled again, drained nodes emptied. */
+  /**
+ * Starts the replacements for lost disks and drained nodes.
+ */
   void tend() {
     for (GroupMembers group : state.groups()) {
       if (!state.replacements.live.containsKey(group.gid()) && hasNumbersLeft(group.gid())) {
@@ -164,7 +167,9 @@ final class ReplicaRules {
     }
   }
 
-  /** A first holder of the controller may not have registered yet. */
+  /**
+ * A founder of the controller may not have registered yet.
+ */
   private boolean hasLostDisk(NodeAddress member) {
     NodeAddress now = state.nodes.get(member.node());
     return now != null && now.store() != member.store();
@@ -202,9 +207,8 @@ final class ReplicaRules {
   }
 
   /**
-   * The best node for a replica that leaves {@code from}: none that failed lately if there is
-   * another, then one in a zone of its own, then the one with the fewest replicas.
-   */
+ * The best node for a replica that leaves {@code from}: fewest recent failures, then fewest group members in its zone, then fewest replicas.
+ */
   private Optional<Integer> target(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
         .filter(node -> node != from && !isOn(group, node))
@@ -217,12 +221,16 @@ final class ReplicaRules {
                 .thenComparing(node -> node));
   }
 
-  /** Any node can hold the controller. */
+  /**
+ * Any node can hold the controller. A controller-only node never opens a data replica, but would be chosen first because it has the fewest replicas.
+ */
   private boolean canHold(int gid, int node) {
     return gid == Seats.GID || !state.withoutData.contains(node);
   }
 
-  /** How many of those that stay in the group stand in the same zone as {@code node}. */
+  /**
+ * How many remaining members of the group are in the zone of {@code node}.
+ */
   private long neighbours(GroupMembers group, int from, int node) {
     String zone = state.zoneOf(node);
     return group.nodes().stream()
@@ -248,7 +256,8 @@ final class ReplicaRules {
     }
     if (live != null) {
       return fault(
-          "%s gives up its replica on node %d for one on node %d; wait for it or cancel %d",
+          "%s is replacing its replica on node %d with one on node %d; wait for it or"
+ + " cancel %d",
           nameOf(gid), live.from(), live.to(), live.id());
     }
     if (!isOn(group(gid), replace.from())) {

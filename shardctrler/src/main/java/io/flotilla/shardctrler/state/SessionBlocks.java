@@ -6,20 +6,22 @@ import java.util.Collection;
 import java.util.Collections;
 
 /**
- * Blocks of session ids and the log's own time, by which they grow old.
+ * Blocks of session ids, and the log's time by which they expire.
  *
- * <p>Time is the sum of what leaders measured on their monotonic clocks while they led. It stands
- * still between leaders and is capped for each entry, so it never runs ahead of any real clock: a
- * session is never declared over too early.
+ * <p>The log's time is the sum of what leaders measured on their monotonic clocks while they led. It stops between leaders and is capped per entry. So it never runs ahead of real time, and no session expires early.
  */
 final class SessionBlocks {
   /** The most one entry may add. */
   static final long STEP_NANOS_MAX = 600_000_000_000L;
 
-  /** Blocks that are not over yet; beyond, no more are issued. */
+  /**
+ * The most unexpired blocks. At the limit no more are issued.
+ */
   static final int LIVE_MAX = 100_000;
 
-  /** Together with the offset in a block they leave a session's number positive. */
+  /**
+ * With the offset within a block, these bits keep a session id positive.
+ */
   private static final int CLUSTER_BITS = 20;
 
   private static final int COUNT_BITS = 23;
@@ -43,10 +45,8 @@ final class SessionBlocks {
   }
 
   /**
-   * The first block of a cluster: above a hash of its id, so that no session of a cluster that was
-   * at the same addresses before is ever issued again. A client that carried on from there would
-   * share its operation ids with another, and hear the other's recorded answers.
-   */
+ * The first block of a cluster. It starts from a hash of the cluster id, so that sessions of an earlier cluster at the same addresses are not reissued. A client of that cluster would otherwise share operation ids with a new client and get its recorded answers.
+ */
   static long firstOf(String cluster) {
     int scattered = cluster.hashCode() * HASH_FACTOR;
     long hash = Integer.toUnsignedLong(scattered >>> (Integer.SIZE - CLUSTER_BITS));
@@ -61,7 +61,9 @@ final class SessionBlocks {
     return next;
   }
 
-  /** Every session of a lower block is over. */
+  /**
+ * All sessions of lower blocks have expired.
+ */
   long expireBefore() {
     return expireBefore;
   }

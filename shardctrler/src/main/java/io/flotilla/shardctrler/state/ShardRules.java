@@ -30,7 +30,9 @@ final class ShardRules {
     return changed();
   }
 
-  /** The plan is older than the state: what has become impossible since is left out. */
+  /**
+ * The state may have changed since the plan was made, so invalid assignments are skipped.
+ */
   CtrlResult assignAll(AssignAll all) {
     for (Assign assign : all.assigns()) {
       if (faultOf(assign).isEmpty()) {
@@ -116,7 +118,9 @@ final class ShardRules {
                     live.to()));
   }
 
-  /** Stops a move that is still copying: the epoch it would have begun is never used. */
+  /**
+ * Aborts a move that is still copying. Its new epoch is never used.
+ */
   Move abort(Move move, String reason) {
     Move aborted = move.aborted(reason);
     state.advance(aborted);

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * One life of a data group, small enough to be read at once: it follows the rules of moves, and
- * instead of rows it counts the writes it has seen.
+ * A small model of one incarnation of a data group. It follows the rules of moves, and counts writes instead of storing rows.
  */
 public final class GroupModel {
-  /** How it stands to one shard. */
+  /**
+ * The group's state of one shard.
+ */
   public static final class Shard {
     public State state = State.ABSENT;
     public long fence;
@@ -89,7 +90,9 @@ public final class GroupModel {
     return statuses;
   }
 
-  /** What it would report of {@code shard} unasked. */
+  /**
+ * The status that it would report for {@code shard}.
+ */
   public ShardStatus status(int shard) {
     Shard known = shard(shard);
     return ShardStatus.newBuilder()
@@ -106,10 +109,10 @@ public final class GroupModel {
   }
 
   /**
-   * The source freezes and gives everything to the target, if both are in the same move.
-   *
-   * @return whether the target is ready by it
-   */
+ * Freezes the source and copies everything to the target, if both are in the same move.
+ *
+ * @return whether the target became ready
+ */
   public static boolean transfer(GroupModel source, GroupModel target, int shard) {
     Shard from = source.shard(shard);
     Shard to = target.shard(shard);

@@ -34,23 +34,23 @@ final class MoveStepsTest {
   }
 
   @Test
-  void outcomeGoesToWhoeverHasNotAcknowledged() {
+  void outcomeIsSentToEachSideUntilItAcknowledges() {
     assertThat(MoveSteps.due(COMMITTED, true, true)).containsExactly(ACTIVATE, RELEASE);
     assertThat(MoveSteps.due(ABORTED, true, true)).containsExactly(END, DROP);
   }
 
   @Test
-  void readsWhatTheTargetSaysWhileCopying() {
+  void interpretsTargetStatusDuringCopy() {
     assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.STAGING)))
-        .isEqualTo(Reading.IMPORTING);
-    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.READY))).isEqualTo(Reading.READY);
-    assertThat(MoveSteps.readReport(COPY, target(State.READY))).isEqualTo(Reading.READY);
+        .isEqualTo(StepOutcome.IMPORTING);
+    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.READY))).isEqualTo(StepOutcome.READY);
+    assertThat(MoveSteps.readReport(COPY, target(State.READY))).isEqualTo(StepOutcome.READY);
     assertThat(MoveSteps.read(COPY, BEGIN_EXPORT, source(State.FROZEN)))
-        .isEqualTo(Reading.EXPORTING);
+        .isEqualTo(StepOutcome.EXPORTING);
   }
 
   @Test
-  void readyOfAnotherLifeMoveOrEpochMeansNothing() {
+  void readyOfAnotherIncarnationMoveOrEpochIsIgnored() {
     ShardStatus ready = target(State.READY);
     MoveStamp stamp = ready.getStamp();
     for (MoveStamp other :
@@ -63,59 +63,59 @@ final class MoveStepsTest {
           stamp.toBuilder().setShard(5).build()
         }) {
       ShardStatus status = ready.toBuilder().setStamp(other).build();
-      assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, status)).isEqualTo(Reading.NOTHING);
-      assertThat(MoveSteps.readReport(COPY, status)).isEqualTo(Reading.NOTHING);
+      assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, status)).isEqualTo(StepOutcome.NOTHING);
+      assertThat(MoveSteps.readReport(COPY, status)).isEqualTo(StepOutcome.NOTHING);
     }
   }
 
   @Test
-  void readyOfTheSourceMeansNothing() {
-    assertThat(MoveSteps.readReport(COPY, source(State.READY))).isEqualTo(Reading.NOTHING);
+  void readyFromTheSourceIsIgnored() {
+    assertThat(MoveSteps.readReport(COPY, source(State.READY))).isEqualTo(StepOutcome.NOTHING);
   }
 
   @Test
-  void reasonFromEitherSideIsHopeless() {
+  void failureReasonFromEitherSideRequiresAbort() {
     assertThat(
             MoveSteps.readReport(
                 COPY, source(State.EXPORTING).toBuilder().setReason("overflow").build()))
-        .isEqualTo(Reading.HOPELESS);
+        .isEqualTo(StepOutcome.MUST_ABORT);
     assertThat(
             MoveSteps.readReport(
                 COPY, target(State.STAGING).toBuilder().setReason("counts").build()))
-        .isEqualTo(Reading.HOPELESS);
+        .isEqualTo(StepOutcome.MUST_ABORT);
   }
 
   @Test
-  void groupThatIsShutOutByItsFenceIsHopeless() {
+  void fencedGroupRequiresAbort() {
     ShardStatus elsewhere =
         target(State.ABSENT).toBuilder()
             .setStamp(target(State.ABSENT).getStamp().toBuilder().setMove(3))
             .setRefused(true)
             .setFence(9)
             .build();
-    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, elsewhere)).isEqualTo(Reading.HOPELESS);
+    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, elsewhere)).isEqualTo(StepOutcome.MUST_ABORT);
     assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, elsewhere.toBuilder().setFence(8).build()))
-        .isEqualTo(Reading.NOTHING);
+        .isEqualTo(StepOutcome.NOTHING);
   }
 
   @Test
   void outcomeIsAcknowledgedUnlessRefused() {
     ShardStatus serving = target(State.SERVING);
-    assertThat(MoveSteps.read(COMMITTED, ACTIVATE, serving)).isEqualTo(Reading.ACKNOWLEDGED);
+    assertThat(MoveSteps.read(COMMITTED, ACTIVATE, serving)).isEqualTo(StepOutcome.ACKNOWLEDGED);
     assertThat(MoveSteps.read(COMMITTED, ACTIVATE, serving.toBuilder().setRefused(true).build()))
-        .isEqualTo(Reading.NOTHING);
+        .isEqualTo(StepOutcome.NOTHING);
     assertThat(
             MoveSteps.read(
                 ABORTED, END, source(State.SERVING).toBuilder().setSuperseded(true).build()))
-        .isEqualTo(Reading.ACKNOWLEDGED);
+        .isEqualTo(StepOutcome.ACKNOWLEDGED);
   }
 
   @Test
-  void answerThatComesAfterThePhaseIsOverMeansNothing() {
+  void responseFromAnEarlierPhaseIsIgnored() {
     assertThat(MoveSteps.read(COMMITTED, BEGIN_IMPORT, target(State.READY)))
-        .isEqualTo(Reading.NOTHING);
-    assertThat(MoveSteps.read(ABORTED, ACTIVATE, target(State.SERVING))).isEqualTo(Reading.NOTHING);
-    assertThat(MoveSteps.readReport(ABORTED, target(State.READY))).isEqualTo(Reading.NOTHING);
+        .isEqualTo(StepOutcome.NOTHING);
+    assertThat(MoveSteps.read(ABORTED, ACTIVATE, target(State.SERVING))).isEqualTo(StepOutcome.NOTHING);
+    assertThat(MoveSteps.readReport(ABORTED, target(State.READY))).isEqualTo(StepOutcome.NOTHING);
   }
 
   private static Move move(int from, Phase phase) {

@@ -31,10 +31,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random walks over controller and groups in which every message ever sent may arrive at any time,
- * any number of times, and so may every answer. After each step at most one group serves a shard,
- * under an epoch the controller gave it, with every write that was ever taken. Then messages are
- * delivered as they should, and every move must come to an end.
+ * Random walks over the controller and groups. Any request or response may arrive at any time and any number of times. After each step at most one group serves a shard, at an epoch from the controller and with all accepted writes. Then delivery becomes reliable, and every move must finish.
  */
 final class MoveWalkTest {
   private static final int SHARDS = 2;
@@ -155,7 +152,9 @@ final class MoveWalkTest {
       }
     }
 
-    /** Mostly something new, sometimes something old. */
+    /**
+ * Usually picks a recent item, sometimes an old one.
+ */
     private int recent(int size) {
       int back = random.nextInt(4) == 0 ? random.nextInt(size) : random.nextInt(Math.min(4, size));
       return size - 1 - back;
@@ -198,7 +197,9 @@ final class MoveWalkTest {
       return Optional.of(answer);
     }
 
-    /** What leaders propose is applied in some order and some time later, if at all. */
+    /**
+ * Proposals are applied later, in any order, or never.
+ */
     private void commit(int count) {
       for (int i = 0; i < count; i++) {
         apply(proposed.remove(random.nextInt(proposed.size())));
@@ -227,7 +228,7 @@ final class MoveWalkTest {
                     List.of(
                         new Ack(
                             move.id(), answer.step().isToTarget(), incarnation, MoveTally.NONE))));
-        case HOPELESS -> proposed.add(new CtrlCommand.AbortMove(move.id(), "hopeless"));
+        case MUST_ABORT -> proposed.add(new CtrlCommand.AbortMove(move.id(), "hopeless"));
       }
     }
 

@@ -26,7 +26,7 @@ final class SessionExpiryTest {
   }
 
   @Test
-  void onlyTimeThatWasLedAndNotStampedYetIsStamped() {
+  void stampCoversOnlyUnstampedTimeAsLeader() {
     simulation.runFor(1_000 * SECOND);
     assertThat(expiry.stamp()).isZero();
     expiry.start();

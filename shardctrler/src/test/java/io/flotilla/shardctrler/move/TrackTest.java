@@ -9,7 +9,9 @@ import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
 import org.junit.jupiter.api.Test;
 
-/** What a driver remembers of a move between hearing something and seeing it in the log. */
+/**
+ * The driver's state of a move between a response and its log entry.
+ */
 final class TrackTest {
   private static final Move COMMITTED =
       new Move(1, 0, 1, 1, 2, 1, 5, Move.Phase.COMMITTED, false, false, "", MoveTally.NONE);
@@ -17,7 +19,7 @@ final class TrackTest {
   private final Track track = new Track(COMMITTED, 0);
 
   @Test
-  void anAckHeardWhileAnotherIsProposedIsProposedNext() {
+  void ackReceivedDuringAProposalIsProposedNext() {
     acknowledge(Step.ACTIVATE);
     track.propose();
     acknowledge(Step.RELEASE);
@@ -28,7 +30,7 @@ final class TrackTest {
   }
 
   @Test
-  void anAckThatHadNoEffectIsNotProposedAgainUnheard() {
+  void ackWithoutEffectIsNotProposedAgainUntilResent() {
     acknowledge(Step.ACTIVATE);
     track.propose();
 
@@ -38,12 +40,12 @@ final class TrackTest {
   }
 
   @Test
-  void aCopyIsAsFarAsItsTargetSaysAndAsLongAsItsSourceSaid() {
+  void progressComesFromTheTargetAndTotalFromTheSource() {
     Move move = new Move(1, 0, 1, 1, 2, 1, 5, Move.Phase.COPY, false, false, "", MoveTally.NONE);
     Track copy = new Track(move, 0);
-    copy.hear(Reading.IMPORTING, Step.BEGIN_IMPORT, status(2, 0), 0);
-    copy.hear(Reading.EXPORTING, Step.BEGIN_EXPORT, status(1, 4_000), 0);
-    copy.hear(Reading.IMPORTING, Step.BEGIN_IMPORT, status(2, 1_000), 500_000_000);
+    copy.hear(StepOutcome.IMPORTING, Step.BEGIN_IMPORT, status(2, 0), 0);
+    copy.hear(StepOutcome.EXPORTING, Step.BEGIN_EXPORT, status(1, 4_000), 0);
+    copy.hear(StepOutcome.IMPORTING, Step.BEGIN_IMPORT, status(2, 1_000), 500_000_000);
     MoveProgress progress = copy.progress(500_000_000);
     assertThat(progress.come().bytes()).isEqualTo(1_000);
     assertThat(progress.totalBytes()).isEqualTo(4_000);
@@ -59,6 +61,6 @@ final class TrackTest {
   }
 
   private void acknowledge(Step step) {
-    track.hear(Reading.ACKNOWLEDGED, step, ShardStatus.getDefaultInstance(), 0);
+    track.hear(StepOutcome.ACKNOWLEDGED, step, ShardStatus.getDefaultInstance(), 0);
   }
 }

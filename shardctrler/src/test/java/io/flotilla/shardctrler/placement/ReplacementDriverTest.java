@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Groups of one replica each, most of which say nothing. */
+/**
+ * Groups of one replica each, most of which do not respond.
+ */
 final class ReplacementDriverTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int GROUPS = 8;
@@ -42,7 +44,7 @@ final class ReplacementDriverTest {
   }
 
   @Test
-  void groupsThatCannotBeginHoldNobodyUp() {
+  void stalledReplacementsDoNotBlockOthers() {
     int newcomer = ReplicaNumber.of(SPARE, 1);
     says(
         GROUPS,
@@ -56,7 +58,7 @@ final class ReplacementDriverTest {
   }
 
   @Test
-  void aNewcomerThatDoesNotCatchUpIsGivenUp() {
+  void replacementIsAbortedIfTheNewReplicaDoesNotCatchUp() {
     says(
         1,
         GroupMembersResponse.newBuilder().setUnderWay(UnderWay.newBuilder().setLate(true)).build());
@@ -69,7 +71,7 @@ final class ReplacementDriverTest {
   }
 
   @Test
-  void aDrainWithNowhereToGoTriesMoreAndMoreSeldom() {
+  void drainWithoutAWorkingTargetBacksOff() {
     bind(
         1,
         request -> {
@@ -100,7 +102,9 @@ final class ReplacementDriverTest {
         });
   }
 
-  /** What the leader of {@code gid} answers, however often it is asked. */
+  /**
+ * Sets the fixed response of the leader of {@code gid}.
+ */
   private void says(int gid, GroupMembersResponse answer) {
     bind(gid, request -> answer);
   }

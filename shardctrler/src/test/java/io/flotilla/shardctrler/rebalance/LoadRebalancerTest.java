@@ -38,7 +38,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
-  void leavesNothingThatTryingEveryStepWouldFind() {
+  void exhaustiveSearchFindsNoFurtherStep() {
     Random random = new Random(5);
     int helped = 0;
     for (int round = 0; round < 3_000; round++) {
@@ -72,7 +72,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
-  void loadsThatGoUpAndDownMoveNothingToAndFro() {
+  void fluctuatingLoadsDoNotCauseOscillation() {
     Random random = new Random(11);
     int moves = 0;
     for (int round = 0; round < 100; round++) {
@@ -94,7 +94,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
-  void spreadingByNumberLeavesAloneWhatWasSpreadByLoad() {
+  void rebalanceByCountPreservesRebalanceByLoad() {
     Random random = new Random(13);
     for (int round = 0; round < 1_000; round++) {
       int groups = 1 + random.nextInt(6);
@@ -106,7 +106,7 @@ final class LoadRebalancerTest {
   }
 
   @Test
-  void aHotShardGetsItsGroupRidOfOthersAndShardsThatRestStay() {
+  void groupOfAHotShardShedsOthersExceptRecentlyMovedOnes() {
     List<Place> places = new ArrayList<>(Collections.nCopies(3, new Place(1, Hold.HOME)));
     places.addAll(Collections.nCopies(3, new Place(2, Hold.HOME)));
     List<Load> loads =
@@ -119,7 +119,9 @@ final class LoadRebalancerTest {
     assertThat(LoadRebalancer.targets(places, loads, groups, NONE, 1)).isEqualTo(gids(places));
   }
 
-  /** What the best of all steps takes off the busier group; each sum is made anew. */
+  /**
+ * The gain of the best possible step, by brute force.
+ */
   private static long bestStep(
       List<Integer> targets, List<Integer> free, List<Load> loads, SortedSet<Integer> groups) {
     long best = 0;
@@ -213,7 +215,9 @@ final class LoadRebalancerTest {
         .toList();
   }
 
-  /** Some in groups that are gone, some that may not move. */
+  /**
+ * Includes shards of removed groups and shards that may not move.
+ */
   private static List<Place> places(int count, Random random) {
     return IntStream.range(0, count)
         .mapToObj(
@@ -221,7 +225,9 @@ final class LoadRebalancerTest {
         .toList();
   }
 
-  /** Many with little, few with much. */
+  /**
+ * A skewed distribution: many light shards and few heavy ones.
+ */
   private static List<Load> loads(int count, Random random) {
     return IntStream.range(0, count)
         .mapToObj(

@@ -23,19 +23,19 @@ final class MovePlannerTest {
   }
 
   @Test
-  void aGroupSendsAndReceivesOnlySoManyAtOnce() {
+  void concurrentMovesPerGroupAreLimited() {
     ShardMap map = map(16, shard -> new ShardEntry(2, 1, 1));
     assertThat(MovePlanner.plan(map, List.of(), NOBODY, NOBODY, LIMITS)).containsExactly(0, 1);
   }
 
   @Test
-  void theClusterMovesOnlySoManyAtOnce() {
+  void concurrentMovesPerClusterAreLimited() {
     ShardMap map = map(16, shard -> new ShardEntry(1 + (shard + 1) % 4, 1 + shard % 4, 1));
     assertThat(MovePlanner.plan(map, List.of(), NOBODY, NOBODY, LIMITS)).hasSize(3);
   }
 
   @Test
-  void shardsInAMoveOrAtRestWait() {
+  void shardsInAMoveOrInBackoffAreSkipped() {
     ShardMap map = map(4, shard -> new ShardEntry(2, 1, 1));
     assertThat(
             MovePlanner.plan(
@@ -48,7 +48,7 @@ final class MovePlannerTest {
   }
 
   @Test
-  void movesThatWaitKeepNobodyElseWaiting() {
+  void stalledMovesDoNotBlockOthers() {
     ShardMap map = map(4, shard -> new ShardEntry(3, shard < 2 ? 1 : 2, 1));
     for (Awaited awaited : List.of(Awaited.SOURCE, Awaited.PROGRESS)) {
       List<Route> waiting = List.of(new Route(0, 1, 3, awaited), new Route(1, 1, 3, awaited));
@@ -57,7 +57,7 @@ final class MovePlannerTest {
   }
 
   @Test
-  void nothingBeginsWithAGroupThatDoesNotAnswer() {
+  void noMoveStartsWithAnUnresponsiveGroup() {
     ShardMap map = map(4, shard -> new ShardEntry(3, shard < 3 ? 1 : 2, 1));
     List<Route> deadSource = List.of(new Route(0, 1, 3, Awaited.SOURCE));
     assertThat(MovePlanner.plan(map, deadSource, NOBODY, NOBODY, LIMITS)).containsExactly(3);
@@ -65,8 +65,8 @@ final class MovePlannerTest {
     assertThat(MovePlanner.plan(map, deadTarget, NOBODY, NOBODY, LIMITS)).isEmpty();
   }
 
-  @Test // else two groups that cannot reach each other would fill the bound, and nobody could move
-  void noMoreBeginBetweenTwoGroupsWhoseMovesDoNotComeFurther() {
+  @Test // otherwise two groups that cannot reach each other would block all moves
+  void stalledMovesBetweenTwoGroupsAreLimited() {
     ShardMap map = map(8, shard -> new ShardEntry(shard < 6 ? 3 : 4, 1, 1));
     List<Route> stalled =
         List.of(new Route(0, 1, 3, Awaited.PROGRESS), new Route(1, 1, 3, Awaited.PROGRESS));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class RebalancerTest {
   @Test
-  void agreesWithTryingEveryAssignment() {
+  void matchesExhaustiveSearch() {
     Random random = new Random(7);
     for (int round = 0; round < 2_000; round++) {
       SortedSet<Integer> groups = groups(1 + random.nextInt(3), random);
@@ -44,7 +44,7 @@ final class RebalancerTest {
   }
 
   @Test
-  void spreadsTheMostShardsOverTheMostGroupsInNoTime() {
+  void largestClusterIsPlannedQuickly() {
     TreeSet<Integer> groups = new TreeSet<>();
     for (int gid = 1; gid <= 8_192; gid++) {
       groups.add(gid);
@@ -72,7 +72,7 @@ final class RebalancerTest {
   }
 
   @Test
-  void takesAwayWhatCostsLeast() {
+  void cheapestShardsMoveFirst() {
     List<Place> places =
         List.of(
             new Place(1, Hold.PINNED),

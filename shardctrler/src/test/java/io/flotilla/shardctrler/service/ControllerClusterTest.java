@@ -79,7 +79,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void movesRunToTheirEndAndLeaveTheirFigures() throws InvalidProtocolBufferException {
+  void movesFinishAndRecordTheirFigures() throws InvalidProtocolBufferException {
     SimControllers cluster = new SimControllers(3);
     cluster.join(1);
     cluster.await(cluster::isSettled, 5 * SECOND);
@@ -92,9 +92,11 @@ final class ControllerClusterTest {
     assertThat(moves.getMovesList()).hasSize(24).allMatch(move -> move.getPhase().equals("DONE"));
   }
 
-  /** Whoever asks for moves and then looks whether they are over must not be told so too early. */
+  /**
+ * A caller that waits for its moves must not see an empty list too early.
+ */
   @Test
-  void aMoveThatHasNotBegunIsListedToo() throws InvalidProtocolBufferException {
+  void queuedMoveIsListed() throws InvalidProtocolBufferException {
     SimControllers cluster = new SimControllers(21);
     cluster.join(1);
     cluster.await(cluster::isSettled, 5 * SECOND);
@@ -109,7 +111,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void movesEndWithoutAnyReportToo() {
+  void movesFinishWithoutReports() {
     SimControllers cluster = new SimControllers(4);
     cluster.groups.isReporting = false;
     cluster.join(1);
@@ -132,7 +134,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void deadGroupHoldsUpNobodyElse() {
+  void deadGroupDoesNotBlockOtherMoves() {
     SimControllers cluster = new SimControllers(6);
     cluster.join(1, 2);
     cluster.await(cluster::isSettled, 5 * SECOND);
@@ -146,7 +148,9 @@ final class ControllerClusterTest {
     assertThat(cluster.groups.serving(new GroupId(3, 1), SHARDS)).isEqualTo(SHARDS);
   }
 
-  /** It could go nowhere else before that group is back, not even if the move were given up. */
+  /**
+ * The shard could not move elsewhere until that group returned, even after an abort.
+ */
   @Test
   void noShardIsSentToADeadGroup() {
     SimControllers cluster = new SimControllers(20);
@@ -165,13 +169,13 @@ final class ControllerClusterTest {
     }
     assertThat(cluster.map(-1)).isEqualTo(before);
 
-    // A group that is between two leaders is not dead.
+    // A group in an election is not dead.
     cluster.simulation.at(SECOND, "elected", () -> cluster.groups.leaders.put(2, 4));
     assertThat(cluster.ask(1, Methods.MOVE, move, 10 * SECOND).failure()).isEmpty();
   }
 
   @Test
-  void leadersMayDieAtAnyMomentAndTheNextOneGoesOn() {
+  void movesSurviveLeaderCrashesAtAnyMoment() {
     for (int seed = 1; seed <= 8; seed++) {
       SimControllers cluster = new SimControllers(100 + seed);
       cluster.join(1);
@@ -269,8 +273,8 @@ final class ControllerClusterTest {
     assertThat(versions).isSorted().doesNotHaveDuplicates();
   }
 
-  @Test // it was said by the process that had the old one, and held up on its way
-  void aNodeWithANewDiskIsHeardAgainAfterALateWordAboutTheOldOne() {
+  @Test // the registration of the process with the old disk was delayed
+  void newDiskIsRegisteredAgainAfterADelayedOldRegistration() {
     SimControllers cluster = new SimControllers(20);
     cluster.await(() -> cluster.leader().isPresent(), 10 * SECOND);
     int id = cluster.leader().orElseThrow() == cluster.servers.get(2) ? 2 : 3;
@@ -285,7 +289,7 @@ final class ControllerClusterTest {
     NodeAddress present = registered(cluster, id).orElseThrow();
     cluster.simulation.runFor(5 * SECOND);
 
-    // It cannot say that it is there, so the old word is believed.
+    // The node is unreachable, so the old registration is accepted.
     cluster.simulation.network().partition(others(cluster, node), List.of(node.process()));
     cluster.insist(Methods.REGISTER, register(old));
     cluster.simulation.network().heal();
@@ -299,8 +303,8 @@ final class ControllerClusterTest {
         10 * SECOND);
   }
 
-  @Test // they would take each other's replicas away for ever
-  void anIdIsNotGivenToAnotherMachineWhileItsNodeIsThere() {
+  @Test // two such machines would keep replacing each other's replicas
+  void idOfALiveNodeIsRefusedToAnotherMachine() {
     SimControllers cluster = new SimControllers(22);
     cluster.await(() -> registered(cluster, 4).isPresent(), 20 * SECOND);
     NodeAddress first = registered(cluster, 4).orElseThrow();
@@ -332,7 +336,9 @@ final class ControllerClusterTest {
     return cluster.servers.stream().filter(each -> each != node).map(SimServer::process).toList();
   }
 
-  /** Where the controller's leader has {@code node}. */
+  /**
+ * The address of {@code node} in the state of the controller's leader.
+ */
   private static Optional<NodeAddress> registered(SimControllers cluster, int node) {
     return cluster
         .leader()
@@ -370,7 +376,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void watcherHearsOfAChangeAtOnceOrOfNothingInTheEnd() throws Exception {
+  void longPollReturnsOnChangeOrEmptyOnTimeout() throws Exception {
     SimControllers cluster = new SimControllers(9);
     ShardMap map = cluster.map(-1);
     WatchRequest watch = WatchRequest.newBuilder().setAfterVersion(map.version()).build();
@@ -386,7 +392,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void whatMakesNoSenseIsInvalidFromEveryNode() {
+  void invalidRequestIsRefusedThroughEveryNode() {
     SimControllers cluster = new SimControllers(10);
     cluster.join(1);
     for (int node = 1; node <= 4; node++) {
@@ -401,7 +407,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void withoutAQuorumNothingIsPromised() {
+  void nothingIsAcknowledgedWithoutAQuorum() {
     SimControllers cluster = new SimControllers(11);
     cluster.servers.get(0).process().crash(false);
     cluster.servers.get(1).process().crash(false);
@@ -413,7 +419,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void statusNodesAndDryRunTellWhatIs() throws InvalidProtocolBufferException {
+  void statusNodesAndDryRunReportTheCurrentState() throws InvalidProtocolBufferException {
     SimControllers cluster = new SimControllers(12);
     cluster.join(1, 2);
     cluster.await(cluster::isSettled, 5 * SECOND);
@@ -437,7 +443,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void aDryRunSaysWhatMovesCostAndAStatusWhichShardsAreHot() throws InvalidProtocolBufferException {
+  void dryRunReportsMoveCostsAndStatusReportsHotShards() throws InvalidProtocolBufferException {
     SimControllers cluster = new SimControllers(19);
     cluster.join(1);
     cluster.await(cluster::isSettled, 5 * SECOND);
@@ -460,7 +466,7 @@ final class ControllerClusterTest {
             cluster.insist(
                 Methods.REBALANCE, RebalanceRequest.newBuilder().setDryRun(true).build()));
 
-    // Each of the four nodes has said the same, and what they say adds up.
+    // All four nodes report the same load, and the reports are summed.
     assertThat(status.getHotShardsList())
         .containsExactly(
             HotShard.newBuilder()
@@ -477,7 +483,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void blocksAreLeasedInOrderAndGroupsHearWhenTheyAreOver() throws InvalidProtocolBufferException {
+  void blocksAreLeasedInOrderAndExpiredInGroups() throws InvalidProtocolBufferException {
     ControllerConfig config = new ControllerConfig(MoveLimits.DEFAULT, 60 * SECOND);
     SimControllers cluster = new SimControllers(13, config, RaftConfig.DEFAULT);
     cluster.join(1);
@@ -501,7 +507,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void aGroupWithManySessionsThatAreOverIsToldUntilItHasForgottenThem()
+  void expiryIsRepeatedUntilTheGroupHasFinished()
       throws InvalidProtocolBufferException {
     ControllerConfig config = new ControllerConfig(MoveLimits.DEFAULT, 60 * SECOND);
     SimControllers cluster = new SimControllers(13, config, RaftConfig.DEFAULT);
@@ -517,7 +523,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void aControllerThatDoesNotAnswerCostsOneCallHalfItsTimeAndTheNextNothing() {
+  void unresponsiveControllerCostsOnlyTheFirstCallHalfItsDeadline() {
     SimControllers cluster = new SimControllers(17);
     cluster.join(1);
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).build();
@@ -531,7 +537,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void aChangeThatWasNotAnsweredIsNotFollowedByAnotherToTheSameController() {
+  void nextChangeAvoidsAnUnresponsiveController() {
     SimControllers cluster = new SimControllers(18);
     cluster.join(1);
     QueryRequest query = QueryRequest.newBuilder().setVersion(-1).build();
@@ -539,7 +545,7 @@ final class ControllerClusterTest {
     cluster.leader().orElseThrow().process().pause(3_600 * SECOND);
     Outcome lost = cluster.ask(4, Methods.JOIN, cluster.joinRequest(2), 2 * SECOND);
     assertThat(lost.failure().map(RpcFailure::isDefinite)).contains(false);
-    // The caller's time is up a moment before the node that passed the call on gives up itself.
+    // The caller's deadline passes just before that of the forwarding node.
     cluster.simulation.runFor(SECOND / 10);
     assertThat(cluster.ask(4, Methods.JOIN, cluster.joinRequest(3), SECOND).answer()).isPresent();
   }

@@ -25,21 +25,26 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Data groups without data: each is one model that never fails, spoken to through whichever node is
- * said to lead it.
+ * Fake data groups. Each is one model that never fails, served by the node that the test names as its leader.
  */
 final class FakeGroups {
   private static final long COPY_NANOS = 20_000_000L;
 
   final TreeMap<GroupId, GroupModel> models = new TreeMap<>();
 
-  /** Node that leads each gid; 0 for nobody. */
+  /**
+ * The leader of each gid; 0 for none.
+ */
   final TreeMap<Integer, Integer> leaders = new TreeMap<>();
 
-  /** What every node says of the load of shards. */
+  /**
+ * The shard loads that every node reports.
+ */
   final List<ShardLoad> loads = new ArrayList<>();
 
-  /** How often a group has to be told that sessions are over until it has forgotten them. */
+  /**
+ * How many expiry commands a group needs to finish.
+ */
   int sweeps = 1;
 
   boolean isReporting = true;
@@ -146,7 +151,9 @@ final class FakeGroups {
     }
   }
 
-  /** Shards that {@code gid}'s present life serves. */
+  /**
+ * The number of shards that this incarnation of the group serves.
+ */
   long serving(GroupId id, int shards) {
     long count = 0;
     for (int shard = 0; shard < shards; shard++) {

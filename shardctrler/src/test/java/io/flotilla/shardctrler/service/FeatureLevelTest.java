@@ -12,7 +12,9 @@ import io.flotilla.v1.JoinRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A cluster uses what all its replicas understand: nodes are upgraded one after the other. */
+/**
+ * During a rolling upgrade, the cluster uses the level that all its replicas support.
+ */
 final class FeatureLevelTest {
   private final SimControllers cluster =
       new SimControllers(33, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, FeatureLevel.FIRST);
@@ -32,7 +34,7 @@ final class FeatureLevelTest {
   }
 
   @Test
-  void nodeThatIsAwayKeepsTheLevelIfItHasAReplica() {
+  void offlineNodeWithAReplicaHoldsTheLevelBack() {
     cluster.join(1);
     cluster.servers.get(3).process().crash(false);
     upgrade(cluster.servers.subList(0, 3));
@@ -79,7 +81,7 @@ final class FeatureLevelTest {
     assertThat(cluster.ask(1, Methods.JOIN, join, SECOND).failure()).isEmpty();
   }
 
-  @Test // it could not apply what is in the logs by now
+  @Test // it could not apply the newer log entries
   void nodeIsNotStartedWithAReleaseThatIsTooOld() {
     upgrade(cluster.servers);
 

@@ -13,7 +13,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node makes itself known, however long that takes. */
+/**
+ * A node retries and repeats its registration.
+ */
 final class RegistrationTest {
   private final SimControllers cluster = new SimControllers(41);
   private final SimServer server = cluster.servers.get(3);
@@ -30,7 +32,7 @@ final class RegistrationTest {
   }
 
   @Test
-  void refusedNodeSaysWhyAndGoesOnAsking() {
+  void refusedNodeReportsTheReasonAndRetries() {
     refuse(RpcFailure.Code.INVALID_ARGUMENT, "this is cluster other");
     cluster.simulation.runFor(10 * SECOND);
     assertThat(server.refusals()).containsOnly("this is cluster other");
@@ -44,8 +46,8 @@ final class RegistrationTest {
     assertThat(server.refusals()).endsWith("there are 1024 nodes already");
   }
 
-  @Test // what an earlier life of the node has said may be applied after it
-  void registeredNodeRepeatsItselfEverMoreRarely() {
+  @Test // a delayed registration from before a restart may be applied later
+  void registrationIsRepeatedAtGrowingIntervals() {
     cluster.simulation.runFor(10 * SECOND);
     int soon = asked;
     assertThat(soon).isGreaterThanOrEqualTo(3);

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Nodes take the controller over from each other, and only who has a seat holds a replica. */
+/**
+ * Controller seats move between nodes, and only a node with a seat holds a replica.
+ */
 final class SeatsTest {
   private static final String SEATS = "flotilla.internal.v1.Node/Seats";
 
@@ -38,7 +40,7 @@ final class SeatsTest {
   }
 
   @Test
-  void whatWasSaidOfSeatsBeforeTheyChangedIsVoid() {
+  void staleSeatsUpdateIsIgnored() {
     SimServer old = cluster.servers.get(2);
     Seats first = state().seats().orElseThrow();
     replace(3, 4);
@@ -51,8 +53,8 @@ final class SeatsTest {
     assertThat(isEmpty(old)).isTrue();
   }
 
-  @Test // it would be deleted, and come back under the same number without what it has promised
-  void aReplicaOnANewDiskOutlivesWhatWasSaidBeforeItCame() {
+  @Test // otherwise it would be deleted and recreated under the same number, without its votes
+  void replicaOnANewDiskSurvivesAnOlderSeatsUpdate() {
     SimServer node = cluster.servers.get(2);
     cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
     Seats before = state().seats().orElseThrow();
@@ -70,7 +72,7 @@ final class SeatsTest {
   }
 
   @Test
-  void whoeverTakesASeatAgainBeginsAnew() {
+  void nodeThatRegainsASeatStartsEmpty() {
     SimServer returning = cluster.servers.get(2);
     replace(3, 4);
     replace(1, 3);
@@ -83,7 +85,7 @@ final class SeatsTest {
   }
 
   @Test
-  void whoeverHasNoSeatHasNoneAfterARestart() {
+  void nodeWithoutASeatHasNoneAfterRestart() {
     SimServer other = cluster.servers.get(3);
     cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
     cluster.simulation.runFor(5 * SECOND);

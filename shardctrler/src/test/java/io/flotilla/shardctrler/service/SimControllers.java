@@ -32,7 +32,9 @@ final class SimControllers {
   static final long SECOND = 1_000_000_000L;
   static final int SHARDS = 16;
 
-  /** What a call came to: one of the two. */
+  /**
+ * The outcome of a call: a response or a failure.
+ */
   record Outcome(Optional<ByteString> answer, Optional<RpcFailure> failure) {}
 
   final Simulation simulation;
@@ -58,7 +60,9 @@ final class SimControllers {
     this(seed, ControllerConfig.DEFAULT, RaftConfig.DEFAULT);
   }
 
-  /** Asks one node and waits for what comes of it. */
+  /**
+ * Calls one node and waits for the outcome.
+ */
   Outcome ask(int node, String method, MessageLite request, long timeoutNanos) {
     List<Outcome> outcomes = new ArrayList<>();
     rpc.ask(

@@ -68,7 +68,9 @@ final class SimServer {
     return process.isAlive() ? controller : Optional.empty();
   }
 
-  /** Why the cluster did not take it, each time it asked. */
+  /**
+ * The reason for each refused registration.
+ */
   List<String> refusals() {
     return refusals;
   }

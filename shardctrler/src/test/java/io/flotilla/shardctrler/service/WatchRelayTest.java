@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Many long polls at a node that does not lead are one at the leader. */
+/**
+ * Long polls on a non-leader share one poll at the leader.
+ */
 final class WatchRelayTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -32,7 +34,9 @@ final class WatchRelayTest {
   private final List<ByteString> answers = new ArrayList<>();
   private final List<Code> failures = new ArrayList<>();
 
-  /** Keeps what it is asked. */
+  /**
+ * Records its requests.
+ */
   private static final class Leader implements Rpc {
     final List<RpcReply> asked = new ArrayList<>();
 
@@ -98,7 +102,7 @@ final class WatchRelayTest {
   }
 
   @Test
-  void manyPollsAreOneAtTheLeader() {
+  void manyPollsShareOneAtTheLeader() {
     known(1);
     poll(1, 100);
     assertThat(leader.asked).hasSize(1);
@@ -112,7 +116,7 @@ final class WatchRelayTest {
   }
 
   @Test
-  void whoWaitsInVainIsNotSentTheMapItHas() {
+  void timedOutPollGetsNoMap() {
     known(1);
     poll(1, 3);
     simulation.runFor(6 * SECOND);
@@ -121,7 +125,7 @@ final class WatchRelayTest {
   }
 
   @Test
-  void whoWaitsForALeaderThatIsGoneIsTold() {
+  void pollsFailWhenTheLeaderIsGone() {
     known(1);
     poll(1, 3);
     leader.asked.get(0).fail(new RpcFailure(Code.NO_ANSWER, "gone"));

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a new map costs when many wait for it. */
+/**
+ * The cost of a new map with many waiting polls.
+ */
 final class WatchersTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -65,7 +67,7 @@ final class WatchersTest {
   }
 
   @Test
-  void whoAsksForTheFutureWaitsThroughMapsThatAreNoNews() {
+  void pollForAFutureVersionIgnoresEarlierMaps() {
     loop.execute(() -> await(2, 1));
     simulation.runFor(SECOND);
     version = 2;

@@ -10,12 +10,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A group that is lost for good holds up nobody, and nothing it ever said counts again. */
+/**
+ * An abandoned group blocks nothing, and its old messages have no effect.
+ */
 final class AbandonTest {
   private final Controller controller = new Controller();
 
   @Test
-  void itsShardsBeginAnewElsewhereUnderHigherEpochs() {
+  void shardsRestartInOtherGroupsAtHigherEpochs() {
     controller.join(1, 2, 3);
     controller.settle();
     TreeMap<Integer, Long> epochs = new TreeMap<>();
@@ -38,7 +40,7 @@ final class AbandonTest {
   }
 
   @Test
-  void everyMoveItWasInEndsWithoutIt() {
+  void movesOfTheAbandonedGroupFinish() {
     for (boolean isSource : new boolean[] {true, false}) {
       for (boolean isCommitted : new boolean[] {true, false}) {
         Controller one = new Controller();
@@ -73,8 +75,8 @@ final class AbandonTest {
     assertThat(controller.state().map().groups().get(1).incarnation()).isEqualTo(2);
   }
 
-  @Test // the last thing group 1 waited for was a word of group 2
-  void aGroupThatLeavesDoesNotWaitForIt() {
+  @Test // group 1 waits only for acknowledgements of group 2
+  void leavingGroupDoesNotWaitForAnAbandonedOne() {
     controller.join(1, 2);
     controller.settle();
     controller.leave(1);
@@ -95,7 +97,7 @@ final class AbandonTest {
   }
 
   @Test
-  void askingTwiceIsHarmlessAndAnUnknownGroupIsRefused() {
+  void abandonIsIdempotentAndRefusesUnknownGroups() {
     controller.join(1, 2);
     controller.settle();
     abandon(2);

@@ -65,7 +65,7 @@ final class CodecTest {
           new GiveUp(4, "why"));
 
   @Test
-  void everyCommandComesBackAsItWas() throws InvalidProtocolBufferException {
+  void everyCommandRoundTrips() throws InvalidProtocolBufferException {
     for (CtrlCommand command : ALL) {
       assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(command);
     }
@@ -94,7 +94,7 @@ final class CodecTest {
   }
 
   @Test
-  void stateComesBackAsItWasAndGoesOnTheSameWay() {
+  void decodedStateIsEqualAndBehavesTheSame() {
     Random random = new Random(5);
     Controller controller = new Controller();
     ControllerMachine twin = new ControllerMachine("", Controller.SHARDS);

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A controller without its log, and the commands tests give it; every command goes as bytes. */
+/**
+ * A controller without a log, with helpers for tests. Every command is encoded and decoded.
+ */
 final class Controller {
   static final int SHARDS = 16;
   static final int NODES = 9;
@@ -67,7 +69,9 @@ final class Controller {
     return changed(new CtrlCommand.Leave(List.of(gids), false, false));
   }
 
-  /** Begins what is due and brings every live move to its end. */
+  /**
+ * Starts all due moves and completes every live move.
+ */
   void settle() {
     for (int round = 0; round < 3; round++) {
       List<Integer> all = new ArrayList<>();

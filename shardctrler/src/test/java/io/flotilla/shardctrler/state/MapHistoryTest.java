@@ -47,7 +47,7 @@ final class MapHistoryTest {
   }
 
   @Test
-  void everyKeptVersionIsTheOneThatWas() {
+  void everyRetainedVersionIsReconstructedExactly() {
     Random random = new Random(17);
     MapHistory history = new MapHistory(ShardMap.empty(8));
     List<ShardMap> maps = new ArrayList<>(List.of(history.latest()));

@@ -20,7 +20,7 @@ final class MoveRulesTest {
   private final Controller controller = new Controller();
 
   @Test
-  void firstOwnershipNeedsOnlyTheTargetsWord() {
+  void firstOwnershipNeedsOnlyTheTargetsAck() {
     controller.join(1);
     Move move = controller.start(0);
     assertThat(move.isFirstOwnership()).isTrue();
@@ -72,7 +72,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void abortBurnsTheEpoch() {
+  void abortUsesUpTheEpoch() {
     Move move = moving();
     controller.changed(new AbortMove(move.id(), "over the bound"));
     assertThat(controller.entry(0))
@@ -108,7 +108,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void readyOfAnEarlierLifeIsNotBelieved() {
+  void readyOfAnEarlierIncarnationIsIgnored() {
     Move move = moving();
     controller.changed(
         new CommitMoves(List.of(new Ready(move.id(), move.toIncarnation() - 1, MoveTally.NONE))));
@@ -118,7 +118,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void acknowledgementBeforeTheOutcomeIsNotBelieved() {
+  void acknowledgementBeforeTheOutcomeIsIgnored() {
     Move move = moving();
     acknowledge(move, true);
     acknowledge(move, false);
@@ -152,7 +152,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void groupThatJoinsAgainIsAnotherLife() {
+  void rejoinedGroupHasANewIncarnation() {
     controller.join(1, 2);
     controller.settle();
     assertThat(controller.state().map().groups().get(1).incarnation()).isEqualTo(1);
@@ -182,7 +182,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void aPlanThatIsOlderThanTheStateDoesWhatIsStillPossible() {
+  void stalePlanAppliesOnlyItsValidAssignments() {
     controller.join(1, 2);
     controller.settle();
     List<Integer> before = controller.targets();
@@ -224,7 +224,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void nodeThatMovesHouseIsFoundInItsGroups() {
+  void newNodeAddressReachesItsGroups() {
     long version = controller.join(1);
     int member = Controller.group(1).nodes().get(0);
     NodeAddress moved = new NodeAddress(member, 100 + member, "new:1", "new:2");
@@ -233,7 +233,7 @@ final class MoveRulesTest {
   }
 
   @Test
-  void sessionsEndByTheLogsOwnTime() {
+  void sessionsExpireByLogTime() {
     assertThat(controller.apply(new CtrlCommand.LeaseBlock(1, 101, 0)))
         .isEqualTo(new CtrlResult.Leased(1));
     assertThat(controller.apply(new CtrlCommand.LeaseBlock(2, 102, 50)))
@@ -263,14 +263,16 @@ final class MoveRulesTest {
   }
 
   @Test
-  void oneEntryCannotLetMuchTimePass() {
+  void timeAdvancePerEntryIsCapped() {
     controller.apply(new CtrlCommand.LeaseBlock(1, 101, 0));
     controller.changed(
         new CtrlCommand.AdvanceTime(Long.MAX_VALUE, SessionBlocks.STEP_NANOS_MAX + 1));
     assertThat(controller.state().expireBefore()).isZero();
   }
 
-  /** Shard 0 on its way from one of two groups to the other. */
+  /**
+ * Starts a move of shard 0 between two groups.
+ */
   private Move moving() {
     controller.join(1, 2);
     controller.settle();

@@ -13,12 +13,14 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What makes no sense is answered in one line and changes nothing. */
+/**
+ * An invalid command is refused in one line and changes nothing.
+ */
 final class RefusalTest {
   private final Controller controller = new Controller();
 
   @Test
-  void joinThatMakesNoSense() {
+  void invalidJoinIsRefused() {
     controller.join(1);
     assertThat(join()).contains("names no group");
     assertThat(join(new NewGroup(0, List.of(1)))).contains("start at 1");
@@ -32,13 +34,13 @@ final class RefusalTest {
   }
 
   @Test
-  void joiningTheSameGroupAgainIsFineAndMeansNothing() {
+  void repeatedJoinIsANoOp() {
     long version = controller.join(1);
     assertThat(controller.join(1)).isEqualTo(version);
   }
 
   @Test
-  void leaveThatMakesNoSense() {
+  void invalidLeaveIsRefused() {
     controller.join(1, 2);
     assertThat(leave()).contains("names no group");
     assertThat(leave(9)).contains("no group 9");
@@ -50,7 +52,7 @@ final class RefusalTest {
   }
 
   @Test
-  void leavingAgainIsFineAndMeansNothing() {
+  void repeatedLeaveIsANoOp() {
     controller.join(1, 2);
     controller.settle();
     long version = controller.leave(1);
@@ -71,7 +73,7 @@ final class RefusalTest {
   }
 
   @Test
-  void moveThatMakesNoSense() {
+  void invalidMoveIsRefused() {
     controller.join(1, 2);
     controller.settle();
     assertThat(controller.refused(new Assign(0, 3))).contains("no group 3");
@@ -89,7 +91,7 @@ final class RefusalTest {
   }
 
   @Test
-  void cancelThatMakesNoSense() {
+  void invalidCancelIsRefused() {
     controller.join(1);
     Move first = controller.start(0);
     assertThat(controller.refused(new Cancel(first.id()))).contains("first owner");
@@ -97,11 +99,11 @@ final class RefusalTest {
     controller.commitAll();
     assertThat(controller.refused(new Cancel(first.id()))).contains("committed");
     controller.acknowledgeAll();
-    assertThat(controller.refused(new Cancel(first.id()))).contains("over");
+    assertThat(controller.refused(new Cancel(first.id()))).contains("has finished");
   }
 
   @Test
-  void nodeThatMakesNoSense() {
+  void invalidNodeIsRefused() {
     assertThat(controller.refused(new Register(new NodeAddress(0, 1, "a:1", "a:2"))))
         .contains("start at 1");
     assertThat(controller.refused(new Register(new NodeAddress(20, 0, "a:1", "a:2"))))

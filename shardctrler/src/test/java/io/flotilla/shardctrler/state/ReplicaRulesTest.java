@@ -17,7 +17,9 @@ import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Replicas go from node to node one at a time, and a group decides when they have. */
+/**
+ * Replicas are replaced one at a time, and the group decides when a replacement is complete.
+ */
 final class ReplicaRulesTest {
   private final Controller controller = new Controller();
 
@@ -26,7 +28,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void theNewcomerIsInTheMapBeforeTheOldOneLeavesIt() {
+  void newReplicaEntersTheMapBeforeTheOldOneLeaves() {
     controller.changed(new Replace(1, 3, 4));
     assertThat(nodes(1)).containsExactly(1, 2, 3, 4);
     Replacement live = live(1);
@@ -40,7 +42,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void firstVotersAreNamedForEverAndNoNumberIsUsedTwice() {
+  void foundersNeverChangeAndReplicaNumbersAreNotReused() {
     replace(1, 3, 4);
     replace(1, 4, 3);
     replace(1, 3, 4);
@@ -50,7 +52,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void whoIsGivenUpStaysInTheMapUntilTheGroupHasDecided() {
+  void cancelledReplicaStaysInTheMapUntilTheGroupDecides() {
     controller.changed(new Replace(1, 3, 4));
     Replacement live = live(1);
     controller.changed(new Cancel(live.id()));
@@ -69,7 +71,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void whatIsBeingGivenUpIsNotPromisedAgain() {
+  void replacementCannotBeRepeatedDuringItsRollback() {
     controller.changed(new Replace(1, 3, 4));
     Replacement live = live(1);
     controller.changed(new Cancel(live.id()));
@@ -80,7 +82,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void aNodeWithAnEmptyDiskIsFilledAgainInEveryGroup() {
+  void wipedNodeGetsNewReplicasInEveryGroup() {
     join(2, 2, 3, 4);
     NodeAddress wiped = new NodeAddress(3, 777, "n3:1", "n3:2");
     controller.changed(new Register(wiped));
@@ -96,7 +98,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void aDiskThatComesBackIsTheOneThatCounts() {
+  void lastRegisteredDiskWins() {
     controller.changed(new Register(new NodeAddress(3, 777, "n3:1", "n3:2")));
     controller.changed(new Register(Controller.address(3)));
     settle(live(1), 1, 2, 3);
@@ -122,7 +124,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void replicasKeepToDifferentZonesIfTheyCan() {
+  void replicasPreferDifferentZones() {
     List<String> zones =
         List.of("north", "south", "south", "south", "north", "north", "west", "north", "north");
     for (int node = 1; node <= zones.size(); node++) {
@@ -133,7 +135,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void nodesForTheControllerAloneTakeNoGroups() {
+  void controllerOnlyNodesGetNoDataReplicas() {
     for (int node = 4; node <= Controller.NODES; node++) {
       controller.changed(new Register(Controller.address(node), "", false, 1));
     }
@@ -147,7 +149,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void whoDidNotTakeAReplicaIsAskedLastTheNextTime() {
+  void failedTargetIsChosenLastNextTime() {
     controller.changed(new Drain(1, true));
     Replacement first = live(1);
     controller.changed(new GiveUp(first.id(), "silent"));
@@ -156,7 +158,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void whatMakesNoSenseChangesNothing() {
+  void invalidCommandsChangeNothing() {
     assertThat(controller.refused(new Replace(9, 1, 4))).contains("no group 9");
     assertThat(controller.refused(new Replace(1, 4, 5))).contains("node 4 has no replica");
     assertThat(controller.refused(new Replace(1, 1, 2))).contains("node 2 has a replica");
@@ -171,7 +173,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void theControllerItselfChangesItsHoldersLikeAnyGroup() {
+  void controllerReplicasAreReplacedLikeAnyOthers() {
     assertThat(controller.refused(new Replace(0, 1, 4))).contains("no group 0");
     found();
     long map = controller.state().map().version();
@@ -187,7 +189,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void onlyTheFirstWordAboutTheFirstHoldersCounts() {
+  void onlyTheFirstFoundCommandCounts() {
     found();
     controller.changed(new Replace(0, 3, 4));
     settle(live(0), 1, 2, live(0).coming());
@@ -197,7 +199,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void aHolderOfTheControllerThatHasLostItsDiskHasAnotherSeatAtOnce() {
+  void wipedControllerNodeGetsANewSeatImmediately() {
     found();
     Seats before = controller.state().seats().orElseThrow();
     NodeAddress wiped = new NodeAddress(3, 777, "n3:1", "n3:2");
@@ -218,7 +220,7 @@ final class ReplicaRulesTest {
   }
 
   @Test
-  void aGroupThatHasLeftTakesItsReplacementAlong() {
+  void removingAGroupDropsItsReplacement() {
     join(2, 4, 5, 6);
     controller.settle();
     controller.changed(new Replace(1, 1, 4));
@@ -234,7 +236,9 @@ final class ReplicaRulesTest {
     settleAsWanted(gid);
   }
 
-  /** The group does as it is told. */
+  /**
+ * Reports the requested voters as committed.
+ */
   private void settleAsWanted(int gid) {
     Replacement live = live(gid);
     List<Integer> voters =

@@ -4,10 +4,9 @@ import com.google.errorprone.annotations.FormatMethod;
 import java.util.Locale;
 
 /**
- * Always-on assertions for what must be true of our own code.
+ * Always-on assertions.
  *
- * <p>A failed check is a broken invariant, never an error of operation: the node that meets one
- * stops, because going on could turn a wrong state into a promise. Stateless, any thread.
+ * <p>A failed check is a broken invariant, never an operating error. The node stops, because it could otherwise acknowledge a wrong state. Stateless, any thread.
  */
 public final class Check {
   private Check() {}
@@ -19,7 +18,9 @@ public final class Check {
     }
   }
 
-  /** Like {@link #that(boolean, String, Object...)}, without an object a call. */
+  /**
+ * Like {@link #that(boolean, String, Object...)}, without allocation.
+ */
   @FormatMethod
   public static void that(boolean condition, String format, long argument) {
     if (!condition) {
@@ -27,7 +28,9 @@ public final class Check {
     }
   }
 
-  /** Like {@link #that(boolean, String, Object...)}, without three objects a call. */
+  /**
+ * Like {@link #that(boolean, String, Object...)}, without allocation.
+ */
   @FormatMethod
   public static void that(boolean condition, String format, long first, long second) {
     if (!condition) {

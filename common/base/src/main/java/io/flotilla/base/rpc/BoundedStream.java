@@ -6,17 +6,19 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What both sides of a gRPC stream share: one owner may close, the network may end it, and a
- * receiver that stops reading may not make the sender hold more than its bound.
+ * The logic common to both sides of a gRPC stream: closing by the owner or by the network, and a bound on the bytes queued for a receiver that stops reading.
  *
- * <p>gRPC's calls are not thread-safe for senders, so this lock serialises them; listeners are
- * called without it.
+ * <p>gRPC calls are not thread-safe for senders, so this lock serialises them. Listeners are called without it.
  */
 abstract class BoundedStream implements RpcStream {
-  /** Frames the network may bring before the listener has taken the first of them. */
+  /**
+ * Frames that may be delivered before the listener has consumed the first.
+ */
   static final int WINDOW = 4;
 
-  /** Frames taken before more are asked for: each asking is a hop to the network's thread. */
+  /**
+ * Frames consumed before more are requested. Each request is a hop to the network thread.
+ */
   private static final int TAKEN_BATCH = WINDOW / 2;
 
   private final RpcLimits limits;
@@ -33,7 +35,9 @@ abstract class BoundedStream implements RpcStream {
   /** Whether the call would send a frame at once. */
   abstract boolean callIsReady();
 
-  /** Lets the network bring as many frames more. Any thread. */
+  /**
+ * Requests this many more frames from the network. Any thread.
+ */
   abstract void request(int frames);
 
   /** Gives the call a frame. */
@@ -42,7 +46,9 @@ abstract class BoundedStream implements RpcStream {
   /** Ends the call after the frames already given to it. */
   abstract void finish();
 
-  /** Ends the call and forgets what it still holds; the network then reports its end. */
+  /**
+ * Ends the call and drops its queued frames. The network then reports the end.
+ */
   abstract void abort();
 
   @Override
@@ -78,9 +84,8 @@ abstract class BoundedStream implements RpcStream {
   }
 
   /**
-   * Passes a frame on. Also those nobody hears are taken: the end of a call comes only after its
-   * last frame.
-   */
+ * Delivers a frame. Without a listener it is consumed anyway, because a call ends only after its last frame.
+ */
   final void arrived(ByteString frame, Listener listener) {
     if (listening) {
       listener.onFrame(frame, this::taken);
@@ -89,12 +94,16 @@ abstract class BoundedStream implements RpcStream {
     }
   }
 
-  /** Whether the owner still wants to hear of this stream. */
+  /**
+ * Whether the owner still wants callbacks.
+ */
   final boolean isListening() {
     return listening;
   }
 
-  /** The other side ended the stream, or the network did. Returns what to tell, if anything. */
+  /**
+ * The peer or the network ended the stream. Returns the failure to report, if any.
+ */
   final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
     end();
     if (!listening) {

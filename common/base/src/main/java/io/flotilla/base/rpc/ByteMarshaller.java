@@ -16,7 +16,9 @@ import java.nio.ByteBuffer;
 final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
   static final ByteMarshaller INSTANCE = new ByteMarshaller();
 
-  /** Not a message, known by identity: cannot be sent, so that sending it resets the stream. */
+  /**
+ * A sentinel, compared by identity. Serialising it fails, which resets the stream.
+ */
   static final ByteString RESET = ByteString.copyFrom(new byte[1]);
 
   private ByteMarshaller() {}
@@ -47,7 +49,9 @@ final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
     }
   }
 
-  /** A byte string copies itself before it lets a plain stream see its bytes; gRPC only reads. */
+  /**
+ * Avoids the defensive copy that a ByteString makes for an OutputStream. gRPC only reads.
+ */
   private static final class Uncopied extends ByteOutput {
     private final OutputStream target;
 

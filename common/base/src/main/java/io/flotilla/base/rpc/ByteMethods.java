@@ -6,9 +6,13 @@ import io.grpc.MethodDescriptor.MethodType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Method names as gRPC wants them: descriptors whose messages are bytes. Any thread. */
+/**
+ * Caches gRPC method descriptors whose messages are bytes. Any thread.
+ */
 final class ByteMethods {
-  /** Names come from our own code; the bound is for a caller that makes them up. */
+  /**
+ * Our method names are constants; the bound guards against a caller that generates names.
+ */
   private static final int CACHED_MAX = 512;
 
   private final Map<String, MethodDescriptor<ByteString, ByteString>> unary =

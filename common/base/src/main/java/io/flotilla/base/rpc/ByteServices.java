@@ -83,7 +83,9 @@ final class ByteServices {
         .findFirst();
   }
 
-  /** A method as gRPC describes it, and who serves it. */
+  /**
+ * A gRPC method descriptor and its handler.
+ */
   private record BoundMethod(
       MethodDescriptor<ByteString, ByteString> descriptor,
       ServerCallHandler<ByteString, ByteString> handler) {}

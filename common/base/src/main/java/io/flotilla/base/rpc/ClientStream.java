@@ -24,7 +24,7 @@ final class ClientStream extends BoundedStream {
   }
 
   void start() {
-    call.start(new Ear(), new Metadata());
+    call.start(new CallListener(), new Metadata());
     call.request(WINDOW);
   }
 
@@ -54,7 +54,7 @@ final class ClientStream extends BoundedStream {
   }
 
   /** Network thread, one call at a time. */
-  private final class Ear extends ClientCall.Listener<ByteString> {
+  private final class CallListener extends ClientCall.Listener<ByteString> {
     @Override
     public void onMessage(ByteString frame) {
       arrived(frame, listener);

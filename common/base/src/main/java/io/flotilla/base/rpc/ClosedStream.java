@@ -2,7 +2,9 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 
-/** A stream that was over before it began. Any thread. */
+/**
+ * A stream that failed to open. Any thread.
+ */
 final class ClosedStream implements RpcStream {
   static final ClosedStream INSTANCE = new ClosedStream();
 

@@ -12,32 +12,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The channel to one address. Its calls do not wait for it for long, but end unsent, so that their
- * callers may go elsewhere: a frozen process accepts connections and says nothing.
+ * The channel to one address. Calls wait briefly for it to connect and then fail as unsent, so that callers can try another node: a frozen process accepts connections but never responds.
  *
- * <p>The channel itself goes on connecting. Begun anew each time, a connection that takes longer
- * would never be made: on a starved processor one needs many seconds, with the loading of classes.
- * Only one for which calls have waited in vain again and again is to be replaced, for its other end
- * may be gone without a word.
+ * <p>The channel keeps connecting meanwhile. On a starved processor, connecting and class loading take many seconds, so a restart after each wait would never succeed. The channel is replaced only after several waits have timed out, because the peer may have vanished.
  *
- * <p>Any thread; no lock is held while the channel works.
+ * <p>Any thread; no lock is held during channel operations.
  */
 final class Connection extends Channel {
   private final ManagedChannel channel;
-  private final Patience patience;
+  private final ConnectTimeouts timeouts;
   private volatile int waits;
 
-  /** The calls that wait together, from the start of the first. */
+  /**
+ * The shared context of the waiting calls. Its timer starts with the first.
+ */
   private Optional<Context.CancellableContext> waiting = Optional.empty();
 
-  Connection(ManagedChannel channel, Patience patience) {
+  Connection(ManagedChannel channel, ConnectTimeouts timeouts) {
     this.channel = channel;
-    this.patience = patience;
+    this.timeouts = timeouts;
   }
 
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-    // A call ends with the context it is made in, so it must not be that of another call.
+    // A call is cancelled with its context, so it must not inherit that of another call.
     Context context = isReady() ? Context.ROOT : waiting();
     Context before = context.attach();
     try {
@@ -52,9 +50,11 @@ final class Connection extends Channel {
     return channel.authority();
   }
 
-  /** Whether calls have waited so often in vain that another channel should be tried. */
-  boolean isHopeless() {
-    return waits >= patience.waits();
+  /**
+ * Whether so many waits have timed out that the channel should be replaced.
+ */
+  boolean isStalled() {
+    return waits >= timeouts.waits();
   }
 
   /** Calls under way finish; no others begin. */
@@ -62,7 +62,9 @@ final class Connection extends Channel {
     channel.shutdown();
   }
 
-  /** Breaks every call under way. */
+  /**
+ * Cancels all calls in flight.
+ */
   void shutdownNow() {
     channel.shutdownNow();
   }
@@ -76,7 +78,7 @@ final class Connection extends Channel {
     if (waiting.isEmpty()) {
       Context.CancellableContext opened = Context.ROOT.withCancellation();
       waiting = Optional.of(opened);
-      CompletableFuture.delayedExecutor(patience.waitNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+      CompletableFuture.delayedExecutor(timeouts.waitNanos(), TimeUnit.NANOSECONDS, Runnable::run)
           .execute(() -> waited(opened));
     }
     return waiting.get();

@@ -10,22 +10,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The client's connections: one an address, opened when first needed.
+ * The client's connections: one per address, opened on first use.
  *
- * <p>One that failed is thrown away rather than left to gRPC's own backoff, which grows to two
- * minutes: a server that comes back is found by the first question after {@link #PAUSE_NANOS}. One
- * that only takes long is kept ({@link Connection}). Any thread; no lock is held while a channel
- * works.
+ * <p>A failed connection is discarded, because gRPC's own backoff grows to two minutes. The first request after {@link #PAUSE_NANOS} then finds a restarted server. A connection that is only slow is kept ({@link Connection}). Any thread; no lock is held during channel operations.
  */
 final class Connections {
-  /** How long an address that refused is not tried again; questions meanwhile fail at once. */
+  /**
+ * The backoff after a refused connection. Requests fail immediately during it.
+ */
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
-   * How long the other machine's kernel may take to accept. It does so without the server process,
-   * and Netty looks at what has arrived before it looks at its clock: no lack of processor time on
-   * either side makes this too short.
-   */
+ * The TCP connect timeout. The peer's kernel accepts without the server process, and Netty handles I/O before timers, so processor starvation on either side cannot trigger it.
+ */
   private static final int ACCEPT_MILLIS_MAX = 2_000;
 
   private static final String CLOSED = "the connection was closed";
@@ -33,18 +30,18 @@ final class Connections {
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final RpcLimits limits;
   private final Optional<NetworkLoop> loop;
-  private final Patience patience;
+  private final ConnectTimeouts timeouts;
   private volatile boolean closed;
 
-  Connections(RpcLimits limits, Optional<NetworkLoop> loop, Patience patience) {
+  Connections(RpcLimits limits, Optional<NetworkLoop> loop, ConnectTimeouts timeouts) {
     this.limits = limits;
     this.loop = loop;
-    this.patience = patience;
+    this.timeouts = timeouts;
   }
 
   /**
-   * The connection to {@code address}; empty if that is no address, refused just now, or closed.
-   */
+ * The connection to {@code address}; empty if the address is invalid or in backoff, or after close.
+ */
   Optional<Connection> to(String address) {
     Slot slot = slots.get(address);
     if (slot == null) {
@@ -54,7 +51,9 @@ final class Connections {
     return slot.connection(address);
   }
 
-  /** The connection could not be made; gRPC said {@code status}. */
+  /**
+ * Records that connecting failed with {@code status}.
+ */
   void failed(String address, Connection connection, Status status) {
     Slot slot = slots.get(address);
     if (slot != null) {
@@ -119,7 +118,7 @@ final class Connections {
   /** What is known about one address. */
   private final class Slot {
     private Optional<Long> failedNanos = Optional.empty();
-    private Patience given = patience;
+    private ConnectTimeouts given = timeouts;
     private Optional<NameLookup> lookup = Optional.empty();
     private volatile String failure = CLOSED;
     private volatile Optional<Connection> connection = Optional.empty();
@@ -128,7 +127,7 @@ final class Connections {
     Optional<Connection> connection(String address) {
       usedNanos = System.nanoTime();
       Optional<Connection> current = connection;
-      if (current.isPresent() && current.get().isHopeless()) {
+      if (current.isPresent() && current.get().isStalled()) {
         replace(current.get());
         current = connection;
       }
@@ -150,16 +149,16 @@ final class Connections {
       return connection;
     }
 
-    private void replace(Connection hopeless) {
+    private void replace(Connection stalled) {
       synchronized (this) {
-        if (connection.isEmpty() || connection.get() != hopeless) {
+        if (connection.isEmpty() || connection.get() != stalled) {
           return;
         }
         given = given.longer();
         failure = FailureStatus.STILL_CONNECTING;
         connection = Optional.empty();
       }
-      hopeless.shutdownNow();
+      stalled.shutdownNow();
     }
 
     void drop(Connection failed, Status status) {
@@ -167,7 +166,7 @@ final class Connections {
         if (connection.isEmpty() || connection.get() != failed) {
           return;
         }
-        given = patience;
+        given = timeouts;
         failedNanos = Optional.of(System.nanoTime());
         failure =
             lookup.orElseThrow().isUnresolved()
@@ -178,7 +177,9 @@ final class Connections {
       failed.shutdown();
     }
 
-    /** Takes the connection out; whoever shuts it down does so without this lock. */
+    /**
+ * Removes the connection. The caller shuts it down outside this lock.
+ */
     synchronized Optional<Connection> take() {
       Optional<Connection> taken = connection;
       connection = Optional.empty();

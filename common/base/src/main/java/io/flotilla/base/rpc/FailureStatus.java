@@ -8,12 +8,9 @@ import java.net.SocketException;
 import java.util.Locale;
 
 /**
- * Failures as gRPC statuses, and back.
+ * Converts failures to gRPC statuses and back.
  *
- * <p>The same status code may be the receiver's word or a guess of the library on either side
- * ({@code UNAVAILABLE} is both "I did nothing" and "the connection broke"), and they prove opposite
- * things. So a receiver signs its word with the trailer {@code flotilla-code}; an unsigned failure
- * proves nothing, unless the question never reached a connection. Stateless, any thread.
+ * <p>A status code may come from the server or from the library on either side, with opposite meanings: {@code UNAVAILABLE} is both "nothing was done" and "the connection broke". So the server marks its own failures with the trailer {@code flotilla-code}. An unmarked failure proves nothing, unless the request never reached a connection. Stateless, any thread.
  */
 final class FailureStatus {
   static final String STILL_CONNECTING = "still connecting";
@@ -21,7 +18,9 @@ final class FailureStatus {
   private static final Metadata.Key<String> CODE =
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Longest explanation sent, so that it never breaks the receiver's bound on headers. */
+  /**
+ * Messages are truncated so that they fit the receiver's header limit.
+ */
   private static final int MESSAGE_CHARS_MAX = 512;
 
   private FailureStatus() {}
@@ -53,7 +52,9 @@ final class FailureStatus {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** What the failure of a call proves that was given to a connection. */
+  /**
+ * Classifies the failure of a call that reached a connection.
+ */
   static RpcFailure failure(Status status, Metadata trailers) {
     String signed = trailers.get(CODE);
     if (signed != null) {
@@ -66,10 +67,12 @@ final class FailureStatus {
     return unsigned(status.getCode());
   }
 
-  /** Users read this: how the library itself puts it is for those who know its inside. */
+  /**
+ * Users read these messages, so they replace gRPC's internal descriptions.
+ */
   private static RpcFailure unsigned(Status.Code code) {
     return switch (code) {
-      // Unsigned, this one is only ever said by a gRPC server that did not find the method.
+      // Without the trailer, this comes only from a gRPC server that lacks the method.
       case UNIMPLEMENTED ->
           new RpcFailure(Code.UNIMPLEMENTED, "the node does not know this kind of call");
       case DEADLINE_EXCEEDED ->
@@ -78,7 +81,9 @@ final class FailureStatus {
     };
   }
 
-  /** For the asker, a question the receiver could not pass on is one the receiver did not serve. */
+  /**
+ * A request that the server could not forward is UNAVAILABLE to its caller.
+ */
   private static Code sendable(Code code) {
     return code == Code.UNSENT ? Code.UNAVAILABLE : code;
   }

@@ -13,9 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the leader of a group and asks it something: first the member that led when last heard,
- * then whom it names, then the others, each once. Only for what may be heard twice: a member that
- * gave no answer may have acted all the same. Owned by the loop.
+ * Finds the leader of a group and calls it. Tries the last known leader, then the hinted one, then the other members, each once. Only for idempotent requests: a member that did not respond may still have acted. Owned by the loop.
  */
 public final class GroupCalls {
   /** A slow leader gets at most this many timeouts for one answer. */
@@ -38,34 +36,45 @@ public final class GroupCalls {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Reads what a member has answered. */
+  /**
+ * Parses a member's response.
+ */
   public interface Reader<T> {
-    /** What {@code answer} means. */
+    /**
+ * Interprets {@code answer}.
+ */
     Heard<T> read(ByteString answer) throws InvalidProtocolBufferException;
 
-    /** Hears why member {@code node} gave no answer. */
+    /**
+ * Called when the request to member {@code node} fails.
+ */
     default void failed(int node, RpcFailure failure) {}
   }
 
   /**
-   * What a member has said.
-   *
-   * @param answer of the leader; empty if the member does not lead
-   * @param leader then the node that does, as far as the member knows; 0 if it does not
-   */
+ * A member's response.
+ *
+ * @param answer the leader's result; empty if the member is not the leader
+ *
+ * @param leader the member's leader hint; 0 if it has none
+ */
   public record Heard<T>(Optional<T> answer, int leader) {
     /** The leader has answered. */
     public static <T> Heard<T> answer(T answer) {
       return new Heard<>(Optional.of(answer), 0);
     }
 
-    /** {@code leader} is to be asked instead; 0 if nobody is known. */
+    /**
+ * A redirect to {@code leader}; 0 if the leader is unknown.
+ */
     public static <T> Heard<T> notLeader(int leader) {
       return new Heard<>(Optional.empty(), leader);
     }
   }
 
-  /** {@code then} hears on the loop what the leader says; empty if no member answered as such. */
+  /**
+ * Calls {@code then} on the loop with the leader's response; empty if no leader responded.
+ */
   public <T> void ask(
       GroupMembers group,
       String method,
@@ -75,7 +84,9 @@ public final class GroupCalls {
     new Attempt<>(group, method, request, reader, then).next();
   }
 
-  /** One question on its way through the members. */
+  /**
+ * One request, tried on the members in turn.
+ */
   private final class Attempt<T> implements RpcReply {
     private final GroupMembers group;
     private final String method;
@@ -160,7 +171,7 @@ public final class GroupCalls {
         extendIfLate(heard.leader());
         prefer(heard.leader());
       } catch (InvalidProtocolBufferException malformed) {
-        // A member that cannot be understood is like one that does not answer.
+        // A malformed response counts as no response.
       }
       next();
     }

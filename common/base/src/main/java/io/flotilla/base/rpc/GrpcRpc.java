@@ -10,11 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The asking side of {@link Rpc} over gRPC: one connection an address, shared by all its calls.
+ * The calling side of {@link Rpc} over gRPC, with one shared connection per address.
  *
- * <p>Any thread; callbacks run on gRPC's network threads, or on the caller's when a question is
- * refused before it is sent. Nothing is sent twice, here or in the library. Bounds: {@link
- * RpcLimits}.
+ * <p>Any thread. Callbacks run on gRPC's network threads, or on the caller's thread if a request is refused before it is sent. Neither this class nor the library retries. Bounds: {@link RpcLimits}.
  */
 public final class GrpcRpc implements Rpc, AutoCloseable {
   private final RpcLimits limits;
@@ -26,13 +24,15 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     this(limits, Optional.empty());
   }
 
-  /** The same, with its connections on the thread of {@code loop}, which hears the answers. */
+  /**
+ * A client whose connections and callbacks run on the thread of {@code loop}.
+ */
   public GrpcRpc(RpcLimits limits, NetworkLoop loop) {
     this(limits, Optional.of(loop));
   }
 
   private GrpcRpc(RpcLimits limits, Optional<NetworkLoop> loop) {
-    this(limits, new Connections(limits, loop, Patience.DEFAULT));
+    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT));
   }
 
   GrpcRpc(RpcLimits limits, Connections connections) {
@@ -65,7 +65,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     ClientCall<ByteString, ByteString> call =
         connection.get().newCall(methods.unary(method), options);
     call.start(new Answer(address, connection.get(), mark, reply), new Metadata());
-    // Two, because a second message is the only way to notice a server that breaks the rules.
+    // Request two messages, to detect a server that sends more than one.
     call.request(2);
     call.sendMessage(request);
     call.halfClose();
@@ -117,7 +117,9 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     return stream;
   }
 
-  /** Breaks every call under way and closes the connections. */
+  /**
+ * Cancels all calls in flight and closes the connections.
+ */
   @Override
   public void close() {
     connections.close();
@@ -153,7 +155,9 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     return new RpcFailure(Code.UNSENT, "no connection to " + address + " (" + reason + ")");
   }
 
-  /** Waits for what a question brings. Network thread, one call at a time. */
+  /**
+ * Collects the response to one request. Network thread, one call at a time.
+ */
   private final class Answer extends ClientCall.Listener<ByteString> {
     private final String address;
     private final Connection connection;

@@ -25,10 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * One listening port: the methods bound to it, and gRPC's standard health service.
+ * One listening port with its bound methods and gRPC's standard health service.
  *
- * <p>Bind, {@link #open}, and {@link #close} from one thread. Handlers run on the network threads.
- * Bounds: {@link RpcLimits}; whoever breaks them is answered or cut off, and nobody else notices.
+ * <p>Bind, {@link #open} and {@link #close} from one thread. Handlers run on the network threads. A client that exceeds the {@link RpcLimits} gets an error or is disconnected; other clients are unaffected.
  */
 public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private static final long RESET_WINDOW_SECONDS = 30;
@@ -78,9 +77,8 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   }
 
   /**
-   * Says how the services of {@code file} are declared. A streaming method declared without a
-   * stream of requests then goes on when its caller, having asked, closes its own direction.
-   */
+ * Registers the service declarations in {@code file}. A method declared as server-streaming then stays open when its caller half-closes after the request.
+ */
   public void describe(FileDescriptor file) {
     files.add(file);
   }
@@ -132,7 +130,9 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     services.forEach(service -> report(service, serving && isOffered.test(service)));
   }
 
-  /** Stops accepting, gives calls under way a moment, then breaks them. Never blocks for long. */
+  /**
+ * Stops accepting, waits briefly for calls in flight, then cancels them.
+ */
   @Override
   public void close() {
     server.ifPresent(
@@ -145,7 +145,9 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
         });
   }
 
-  /** Breaks every call and connection at once, as the end of the process would. */
+  /**
+ * Drops all calls and connections immediately, as a process exit would.
+ */
   public void kill() {
     server.ifPresent(
         running -> {
@@ -217,7 +219,9 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     return "cannot listen on " + host + ":" + port + ": " + message;
   }
 
-  /** Writes down once for each connection who is on its other end. */
+  /**
+ * Records the remote address once per connection.
+ */
   private static final class CallerNames extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes attributes) {

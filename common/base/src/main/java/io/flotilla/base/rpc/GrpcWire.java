@@ -10,21 +10,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A {@link Wire} over gRPC: a peer port of its own, and one stream to each peer that is spoken to.
+ * A {@link Wire} over gRPC, with its own peer port and one stream to each peer.
  *
- * <p>Any thread may send; frames keep the order of the sending thread. A send never waits for the
- * network: connections are made by a thread of this class, and what a connection does not take at
- * once is queued up to {@link WireLimits#queueBytesMax}. Frames queued when a connection breaks are
- * lost.
+ * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: a separate thread opens connections, and frames are queued up to {@link WireLimits#queueBytesMax}. Queued frames are lost when a connection breaks.
  */
 public final class GrpcWire implements Wire, AutoCloseable {
-  /** The one method of the peer port: the sender streams frames, the receiver says nothing. */
+  /**
+ * The peer port's only method. The sender streams frames; the receiver sends none.
+ */
   static final String FRAMES = "flotilla.internal.v1.Peer/Frames";
 
   /** How long the peer port waits for a sender's handshake, or its answer to a keepalive. */
   private static final long SENDER_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
-  private static final Listener NOBODY =
+  private static final Listener DISCARD =
       new Listener() {
         @Override
         public void onFrame(ByteString frame, Runnable taken) {
@@ -40,24 +39,26 @@ public final class GrpcWire implements Wire, AutoCloseable {
   private final GrpcServerHost host;
   private final Supplier<GrpcRpc> clients;
   private final ThreadEventLoop connector;
-  private volatile Listener listener = NOBODY;
+  private volatile Listener listener = DISCARD;
 
   private GrpcWire(
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal) {
     RpcLimits rpcLimits = RpcLimits.DEFAULT.withMessageBytesMax(limits.frameBytesMax());
     this.limits = limits;
-    this.host = new GrpcServerHost(host, port, patient(rpcLimits), loop);
+    this.host = new GrpcServerHost(host, port, withSenderTimeouts(rpcLimits), loop);
     this.clients = () -> new GrpcRpc(rpcLimits, loop);
     this.connector = new ThreadEventLoop("flotilla-wire-" + port, onFatal);
   }
 
   /**
-   * Opens the peer port {@code host:port}; port 0 takes any free one.
-   *
-   * @param loop on whose thread frames are sent and received
-   * @param onFatal hears of defects of this class, after which it connects no more
-   * @throws IOException with one line for the operator if the port cannot be opened
-   */
+ * Opens the peer port {@code host:port}; port 0 takes any free one.
+ *
+ * @param loop the thread that sends and receives frames
+ *
+ * @param onFatal receives internal errors, after which no more connections are opened
+ *
+ * @throws IOException with one line for the operator if the port cannot be opened
+ */
   public static GrpcWire open(
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal)
       throws IOException {
@@ -88,7 +89,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
     WireLink link = links.get(address);
     if (link == null) {
       if (links.size() >= limits.peersMax()) {
-        // Peers come back at other addresses; those that are gone must not keep out the living.
+        // Peers change addresses. Dead links must not use up the limit.
         links.values().removeIf(WireLink::retire);
       }
       if (links.size() >= limits.peersMax()) {
@@ -110,7 +111,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
   /** Closes the port and every connection; frames still queued are lost. */
   @Override
   public void close() {
-    listener = NOBODY;
+    listener = DISCARD;
     connector.close();
     links.values().forEach(WireLink::close);
     host.kill();
@@ -120,7 +121,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
    * A starved sender can need many seconds between its connect and its first byte. The port gains
    * nothing by closing that connection early: replacing a dead one is the sender's job.
    */
-  private static RpcLimits patient(RpcLimits usual) {
+  private static RpcLimits withSenderTimeouts(RpcLimits usual) {
     return new RpcLimits(
         usual.messageBytesMax(),
         usual.metadataBytesMax(),
@@ -149,7 +150,9 @@ public final class GrpcWire implements Wire, AutoCloseable {
     @Override
     public void onReady() {}
 
-    /** The sender connects anew when it has something to say; nothing of ours depends on it. */
+    /**
+ * Nothing to do: the sender reconnects for its next frame.
+ */
     @Override
     public void onClosed(RpcFailure reason) {}
   }

@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a server listens or is found. Every address that somebody writes is read here.
+ * A server address. All user-supplied addresses are parsed here.
  *
  * @param host a name, an IPv4 address, or an IPv6 address in brackets
+ *
  * @param port from 1 to 65535
  */
 public record HostPort(String host, int port) {
@@ -17,7 +18,9 @@ public record HostPort(String host, int port) {
   private static final Pattern FORM =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\p{L}\\p{N}_.-]+):([0-9]{1,5})");
 
-  /** What is no name: one to four numbers of a byte each, as the system reads them. */
+  /**
+ * A numeric host is not a name. The system accepts one to four numbers of one byte each.
+ */
   private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
 
   private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
@@ -46,13 +49,17 @@ public record HostPort(String host, int port) {
     return read;
   }
 
-  /** Whether nobody outside this machine can reach it. */
+  /**
+ * Whether the address is reachable only from this machine.
+ */
   public boolean isLoopback() {
     return host.equalsIgnoreCase("localhost")
         || literal().map(InetAddress::isLoopbackAddress).orElse(false);
   }
 
-  /** Whether it stands for every address of the machine, so that nobody can call it by that. */
+  /**
+ * Whether this is the wildcard address, which cannot be advertised.
+ */
   public boolean isEveryAddress() {
     return literal().map(InetAddress::isAnyLocalAddress).orElse(false);
   }
@@ -77,7 +84,9 @@ public record HostPort(String host, int port) {
     return host.startsWith("[") || NUMBERS.matcher(host).matches();
   }
 
-  /** The address that the host spells out; a name has none. */
+  /**
+ * The host as an IP literal; empty for a name.
+ */
   private Optional<InetAddress> literal() {
     boolean isIpv6 = host.startsWith("[");
     if (!isIpv6 && !IPV4.matcher(host).matches()) {

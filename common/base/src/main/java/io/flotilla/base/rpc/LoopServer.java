@@ -4,8 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.EventLoop;
 
 /**
- * Serves calls on a loop. A request that cannot be read is refused here, so that no service has to
- * say so for itself.
+ * Serves calls on a loop, and rejects malformed requests on behalf of all services.
  */
 public final class LoopServer {
   private final EventLoop loop;
@@ -22,7 +21,9 @@ public final class LoopServer {
     void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException;
   }
 
-  /** Binds a one-answer method. */
+  /**
+ * Binds a unary method.
+ */
   public void bind(String name, Method method) {
     server.bind(name, (call, reply) -> loop.execute(() -> serve(method, call, reply)));
   }

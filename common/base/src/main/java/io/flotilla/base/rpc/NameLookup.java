@@ -49,7 +49,7 @@ final class NameLookup extends NameResolver.Factory {
   private List<EquivalentAddressGroup> lookUp() {
     try {
       SocketAddress relayed =
-          Detour.CONFIGURED.proxyFor(
+          RelayProxy.CONFIGURED.proxyFor(
               InetSocketAddress.createUnresolved(address.host(), address.port()));
       if (relayed != null) {
         return List.of(new EquivalentAddressGroup(relayed));
@@ -68,7 +68,9 @@ final class NameLookup extends NameResolver.Factory {
     }
   }
 
-  /** Of one channel, and owned by that channel's synchronization context. */
+  /**
+ * The resolver of one channel. Owned by that channel's synchronization context.
+ */
   private final class Resolver extends NameResolver {
     private final Args args;
     private Optional<Listener2> listener = Optional.empty();

@@ -21,23 +21,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * An {@link EventLoop} on the thread that also reads and writes the connections given to it: what
- * comes in is acted upon, and what is said leaves, without another thread being woken. Waking one
- * costs more than reading a message.
+ * An {@link EventLoop} whose thread also does socket I/O. Messages are received, handled and sent without waking another thread, which would cost more than reading a message.
  *
- * <p>The first task that throws is reported to the fatal handler, on this thread, and no task runs
- * here afterwards; connections stay, so that whoever asks is told that the node does not serve. Any
- * thread may call any method. The thread starts with the first task or connection.
+ * <p>The first task that throws is reported to the fatal handler on this thread, and no task runs afterwards. Connections stay open, so that callers learn that the node is not serving. Any thread may call any method. The thread starts with the first task or connection.
  */
 public final class NetworkLoop implements EventLoop, AutoCloseable {
   /** How long tasks may keep the network waiting. */
   private static final long TASKS_MILLIS_MAX = 2;
 
   /**
-   * How long the thread outlives its last task if nobody waits for its end: a connection that was
-   * being made when it was closed is still taken and dropped here; refused, it would be logged with
-   * a stack trace.
-   */
+ * How long the thread outlives its last task when it closes itself. A connection that was opening at that time is then dropped quietly; a rejected one would log a stack trace.
+ */
   private static final long QUIET_MILLIS = 1_000;
 
   private static final long CLOSE_MILLIS_MAX = 10_000;
@@ -48,9 +42,8 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
   private volatile boolean isOver;
 
   /**
-   * A loop whose thread is called {@code name}; {@code onFatal} hears of the first task that
-   * throws.
-   */
+ * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
+ */
   public NetworkLoop(String name, Consumer<Throwable> onFatal) {
     this.onFatal = onFatal;
     this.loop =
@@ -74,7 +67,7 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
       try {
         loop.execute(() -> run(task));
       } catch (RejectedExecutionException closed) {
-        // Closed since the question: like every task that waits then, this one never runs.
+        // Closed since the check above. The task is dropped like all queued tasks.
       }
     }
   }
@@ -112,7 +105,9 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     }
   }
 
-  /** Lets connections that are accepted be served on this thread. */
+  /**
+ * Serves the builder's accepted connections on this thread.
+ */
   void carry(NettyServerBuilder builder) {
     builder
         .channelType(
@@ -121,7 +116,9 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
         .workerEventLoopGroup(loop);
   }
 
-  /** Lets a connection that is made be served on this thread. */
+  /**
+ * Serves the builder's outgoing connection on this thread.
+ */
   void carry(NettyChannelBuilder builder) {
     builder
         .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)

@@ -3,12 +3,9 @@ package io.flotilla.base.rpc;
 import com.google.protobuf.ByteString;
 
 /**
- * Asking other processes: one question and one answer, or a stream of frames in both directions.
+ * Calls to other processes: unary, or a bidirectional stream of frames.
  *
- * <p>Addresses are {@code host:port}. Methods are full gRPC names such as {@code
- * flotilla.v1.Kv/Get}. Only bytes cross this seam, so codecs are simulated with everything else.
- * Callbacks run on a thread of the transport; receivers hop to their loop at once. A question is
- * sent at most once: this layer never retries, because only the caller knows what is harmless.
+ * <p>Addresses are {@code host:port}. Methods are full gRPC names such as {@code flotilla.v1.Kv/Get}. Only bytes cross this seam, so the simulator covers the codecs too. Callbacks run on a transport thread and should hop to their loop at once. A request is sent at most once, because only the caller knows whether a retry is safe.
  */
 public interface Rpc {
   /** Sends {@code request}; {@code reply} is called exactly once. Any thread. */

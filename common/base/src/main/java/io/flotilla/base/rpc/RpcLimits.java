@@ -4,22 +4,29 @@ import io.flotilla.base.check.Check;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bounds of questions and streams over gRPC, for both sides.
+ * The limits of gRPC calls and streams, for both sides.
  *
- * @param messageBytesMax largest message taken or sent
- * @param metadataBytesMax largest set of headers taken
- * @param callsPerConnectionMax calls and streams open at once on one connection
- * @param resetsMax streams a peer may reset within 30 s before its connection is closed. Every
- *     cancelled or timed-out call is a reset, so the default allows all calls of a connection to
- *     time out 30 times a second
- * @param handshakeNanos how long a new connection may take to speak HTTP/2
- * @param keepAliveNanos silence after which the other side is asked for a sign of life; the library
- *     never asks more often than every 10 s
- * @param keepAliveTimeoutNanos how long it may take to give one
+ * @param messageBytesMax largest message received or sent
+ *
+ * @param metadataBytesMax largest set of headers accepted
+ *
+ * @param callsPerConnectionMax concurrent calls and streams on one connection
+ *
+ * @param resetsMax streams a peer may reset within 30 s before its connection is closed. Every cancelled or timed-out call is a reset, so the default allows all calls of a connection to time out 30 times a second
+ *
+ * @param handshakeNanos timeout of the HTTP/2 handshake
+ *
+ * @param keepAliveNanos idle time before a keepalive ping; gRPC's minimum is 10 s
+ *
+ * @param keepAliveTimeoutNanos timeout of that ping
+ *
  * @param idleNanos how long a connection without calls is kept
- * @param streamQueueBytesMax bytes a stream may hold for a receiver that does not take them
- * @param deadlineNanosMax longest time a question may take; longer wishes are cut to it
- * @param addressesMax connections a client keeps; beyond, the one longest unused is closed
+ *
+ * @param streamQueueBytesMax bytes a stream may queue for a receiver that does not read
+ *
+ * @param deadlineNanosMax cap on the deadline of a call
+ *
+ * @param addressesMax connections a client keeps; above it the least recently used is closed
  */
 public record RpcLimits(
     int messageBytesMax,
@@ -33,7 +40,9 @@ public record RpcLimits(
     int streamQueueBytesMax,
     long deadlineNanosMax,
     int addressesMax) {
-  /** A frame of 4 MiB and some room for what wraps it. */
+  /**
+ * Allows a frame of 4 MiB plus its envelope.
+ */
   public static final RpcLimits DEFAULT =
       new RpcLimits(
           (4 << 20) + (64 << 10),

@@ -2,7 +2,9 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 
-/** Where the answer to one {@link Call} goes: it is answered or failed, exactly once. */
+/**
+ * Receives the response or the failure of one {@link Call}, exactly once.
+ */
 public interface RpcReply {
   /** The answer. */
   void answer(ByteString response);
@@ -11,9 +13,7 @@ public interface RpcReply {
   void fail(RpcFailure failure);
 
   /**
-   * Has {@code action} run, on a transport thread, if the asker stops waiting: it is gone, has
-   * cancelled, or its time is over. What it asked for may be given up then, but not left without an
-   * answer. Called once at most.
-   */
+ * Runs {@code action} on a transport thread if the caller disconnects, cancels or exceeds its deadline. The work may then be abandoned, but this reply must still be completed. Called at most once.
+ */
   default void onCancelled(Runnable action) {}
 }

@@ -5,10 +5,9 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
 /**
- * Remembers whether one call was ever given to a live connection.
+ * Records whether a call ever reached a live connection.
  *
- * <p>gRPC creates the stream only on a transport that is ready; a call that failed before has not
- * left the process. What was given to a connection may have been received, whatever came after.
+ * <p>gRPC creates the stream only on a ready transport, so a call that failed earlier never left the process. Any other call may have been received, however it failed.
  */
 final class SentMark extends ClientStreamTracer.Factory {
   private volatile boolean sent;

@@ -19,11 +19,10 @@ final class ServerStream extends BoundedStream {
   }
 
   /**
-   * Serves one streaming method.
-   *
-   * @param asksOnce whether callers send one frame and close their direction while they go on
-   *     listening, as foreign clients of a server-streaming method do
-   */
+ * Serves one streaming method.
+ *
+ * @param asksOnce whether callers send one frame, half-close and keep listening, as generated clients of a server-streaming method do
+ */
   static ServerCallHandler<ByteString, ByteString> method(
       StreamHandler handler, RpcLimits limits, boolean asksOnce) {
     return (call, headers) -> {
@@ -31,7 +30,7 @@ final class ServerStream extends BoundedStream {
       call.sendHeaders(new Metadata());
       RpcStream.Listener listener = handler.accept(stream);
       call.request(WINDOW);
-      return stream.new Ear(listener, asksOnce);
+      return stream.new CallListener(listener, asksOnce);
     };
   }
 
@@ -56,7 +55,9 @@ final class ServerStream extends BoundedStream {
     call.sendMessage(frame);
   }
 
-  /** A call the library has given up, over a frame too large for example, must not end well. */
+  /**
+ * A call that gRPC has cancelled, for example for an oversized frame, must not end with OK.
+ */
   @Override
   void finish() {
     if (!isCancelled) {
@@ -67,21 +68,20 @@ final class ServerStream extends BoundedStream {
   }
 
   /**
-   * Closing would wait behind the very bytes that nobody reads. The only way in which a server call
-   * can be reset is that a message cannot be written.
-   */
+ * A normal close would queue behind the unread bytes. The only way to reset a server call is to send a message that cannot be serialised.
+ */
   @Override
   void abort() {
     call.sendMessage(ByteMarshaller.RESET);
   }
 
   /** Network thread, one call at a time. */
-  private final class Ear extends ServerCall.Listener<ByteString> {
+  private final class CallListener extends ServerCall.Listener<ByteString> {
     private final RpcStream.Listener listener;
     private final boolean asksOnce;
     private boolean hasAsked;
 
-    Ear(RpcStream.Listener listener, boolean asksOnce) {
+    CallListener(RpcStream.Listener listener, boolean asksOnce) {
       this.listener = listener;
       this.asksOnce = asksOnce;
     }

@@ -2,6 +2,8 @@ package io.flotilla.base.rpc;
 
 /** Serves streaming methods. Called on a transport thread, once for each stream opened. */
 public interface StreamHandler {
-  /** Accepts {@code stream} and returns who listens to the frames it brings. */
+  /**
+ * Accepts {@code stream} and returns the listener for its frames.
+ */
   RpcStream.Listener accept(RpcStream stream);
 }

@@ -16,9 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves one one-answer method on the network thread; the answer may come from any thread. */
+/**
+ * Serves one unary method on the network thread. The response may come from any thread.
+ */
 final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
-  /** Who is on the other end of a connection; written once for each connection. */
+  /**
+ * The remote address, set once per connection.
+ */
   static final Attributes.Key<String> CALLER = Attributes.Key.create("flotilla-caller");
 
   private static final Logger log = LoggerFactory.getLogger(UnaryMethod.class);
@@ -37,7 +41,7 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
   public ServerCall.Listener<ByteString> startCall(
       ServerCall<ByteString, ByteString> call, Metadata headers) {
     call.request(2);
-    return new Question(call);
+    return new RequestListener(call);
   }
 
   private long remainingNanos() {
@@ -50,10 +54,10 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
 
   private void handle(ServerCall<ByteString, ByteString> call, ByteString request, Reply reply) {
     String caller = call.getAttributes().get(CALLER);
-    Call question =
+    Call received =
         new Call(method, request, remainingNanos(), caller == null ? "unknown" : caller);
     try {
-      handler.handle(question, reply);
+      handler.handle(received, reply);
     } catch (RuntimeException | Error e) {
       // The handler only hops to a loop, so this is a defect; the connection must outlive it.
       log.error("handler of {} failed", method, e);
@@ -62,13 +66,13 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
   }
 
   /** Collects the one request. Network thread, one call at a time. */
-  private final class Question extends ServerCall.Listener<ByteString> {
+  private final class RequestListener extends ServerCall.Listener<ByteString> {
     private final ServerCall<ByteString, ByteString> call;
     private final Reply reply;
     private ByteString request = ByteString.EMPTY;
     private int requests;
 
-    Question(ServerCall<ByteString, ByteString> call) {
+    RequestListener(ServerCall<ByteString, ByteString> call) {
       this.call = call;
       this.reply = new Reply(call);
     }
@@ -94,7 +98,9 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
     }
   }
 
-  /** Sends the one answer; late ones of calls that are over go nowhere. */
+  /**
+ * Sends the response. It is dropped if the call has already ended.
+ */
   private static final class Reply implements RpcReply {
     private final ServerCall<ByteString, ByteString> call;
     private final AtomicBoolean done = new AtomicBoolean();

@@ -3,10 +3,9 @@ package io.flotilla.base.rpc;
 import com.google.protobuf.ByteString;
 
 /**
- * One-way frames between nodes: in order for each pair, each at most once, any may be lost.
+ * One-way frames between nodes: ordered per pair, delivered at most once, possibly lost.
  *
- * <p>Who may speak is decided above, from the header inside each frame; this seam knows addresses
- * only. Bounded: a peer that does not drain its queue loses frames, it never blocks the sender.
+ * <p>This seam knows only addresses; the layer above checks the sender in each frame's header. Queues are bounded: a slow peer loses frames and never blocks the sender.
  */
 public interface Wire {
   /** Sets the one receiver of frames; before that frames are dropped. */
@@ -26,7 +25,9 @@ public interface Wire {
    */
   default void reconnect(String address) {}
 
-  /** What arrives. Called on a transport thread: hop to the owning loop at once. */
+  /**
+ * Receives frames. Called on a transport thread: hop to the owning loop at once.
+ */
   interface Listener {
     /**
      * A frame from some peer. Until {@code taken} is run, once and on any thread, it fills that

@@ -4,13 +4,17 @@ import io.flotilla.base.check.Check;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bounds of the frames between nodes.
+ * The limits of the frames between nodes.
  *
- * @param frameBytesMax largest frame taken or sent
- * @param queueBytesMax bytes waiting for one peer; beyond, frames are refused
- * @param peersMax addresses spoken to at one time; beyond, those that are down make room
- * @param backoffNanosMin how long a peer that is down is left alone at first
- * @param backoffNanosMax the same after many attempts; it doubles with each
+ * @param frameBytesMax largest frame received or sent
+ *
+ * @param queueBytesMax bytes queued for one peer; further frames are refused
+ *
+ * @param peersMax open links; at the limit, links that are down are evicted
+ *
+ * @param backoffNanosMin first backoff after a failed connection
+ *
+ * @param backoffNanosMax largest backoff; it doubles with each failure
  */
 public record WireLimits(
     int frameBytesMax,
@@ -18,7 +22,9 @@ public record WireLimits(
     int peersMax,
     long backoffNanosMin,
     long backoffNanosMax) {
-  /** Room for a frame of 4 MiB with its headers, and for a second of traffic in the queue. */
+  /**
+ * Allows a frame of 4 MiB with its headers, and a second of traffic in the queue.
+ */
   public static final WireLimits DEFAULT =
       new WireLimits(
           (4 << 20) + (256 << 10),

@@ -9,9 +9,7 @@ import java.util.function.Supplier;
 /**
  * The frames for one peer: a bounded queue in front of one stream.
  *
- * <p>There is no timer: whoever sends after the pause starts the next attempt to connect, and while
- * nobody has anything to say, nothing is tried. Senders and network threads meet under this lock,
- * held for one frame at a time; listeners are called without it.
+ * <p>There is no timer. The first send after the backoff reconnects, so an idle link does nothing. Senders and network threads share this lock and hold it for one frame at a time. Listeners are called without it.
  */
 final class WireLink {
   private final String address;
@@ -29,7 +27,9 @@ final class WireLink {
   /** Holds the connection of this link only. It outlives the attempts that wait for it. */
   private volatile GrpcRpc rpc;
 
-  /** The attempt in force; an attempt that is over is known by not being this one. */
+  /**
+ * The current attempt. Any other attempt has ended.
+ */
   private Attempt current;
 
   WireLink(
@@ -66,7 +66,9 @@ final class WireLink {
     return true;
   }
 
-  /** Ends a link that is down, for good. Returns whether it was; one that is up stays. */
+  /**
+ * Closes the link permanently if it is down. Returns whether it is closed.
+ */
   synchronized boolean retire() {
     if (current.over && !retired) {
       retired = true;
@@ -100,7 +102,9 @@ final class WireLink {
     return true;
   }
 
-  /** Sends what waits, a frame at a time, for as long as the stream takes it. */
+  /**
+ * Sends queued frames one at a time while the stream is ready.
+ */
   private void drain(Attempt attempt) {
     while (sendFirst(attempt)) {
       // The lock is free between two frames: a sender never waits for a whole queue.
@@ -149,13 +153,15 @@ final class WireLink {
     private boolean connected;
     private boolean over;
 
-    /** On the connector's thread: making a connection costs more than a sender may pay. */
+    /**
+ * Runs on the connector's thread, because connecting is too slow for a sender's.
+ */
     void connect() {
       RpcStream opened = rpc.open(address, GrpcWire.FRAMES, this);
       synchronized (WireLink.this) {
         stream = opened;
       }
-      // Readiness may have been told before there was a stream to send on.
+      // onReady may have fired before the stream was stored.
       drain(this);
     }
 

@@ -1,5 +1,5 @@
 /**
- * Questions, streams and frames between processes; the only hand-written home of gRPC.
+ * Calls, streams and frames between processes; the only hand-written home of gRPC.
  *
  * <pre>
  * (seams, also used in the simulator)
@@ -13,9 +13,9 @@
  * HostPort                               parses addresses
  * (gRPC)
  * ├ GrpcRpc                              the calling side
- * │ ├ Connections, Connection, Patience  one channel an address; its timeouts
+ * │ ├ Connections, Connection, ConnectTimeouts  one channel per address
  * │ ├ NameLookup, NameCache              resolve host names
- * │ ├ Detour                             connects directly, or through a drill's relay
+ * │ ├ RelayProxy                         connects directly, or through a drill's relay
  * │ ├ SentMark                           whether a call may have left the process
  * │ └ ClientStream, ClosedStream         an opened stream; one that failed to open
  * ├ GrpcServerHost, ByteServices         a listening port and its services

@@ -49,10 +49,8 @@ final class ChannelFile implements DiskFile {
   }
 
   /**
-   * The system says only in words, and in its own language, that there is no room or that a quota
-   * is spent. But a disk that takes the claim back and syncs is not broken: it has no space to
-   * give.
-   */
+ * The system reports a full disk or quota only as localised text. But a disk that can still truncate and sync is not broken, so it must be full.
+ */
   private DiskException.Full refused(long size, long length, IOException cause)
       throws DiskException {
     truncate(size);
@@ -124,7 +122,7 @@ final class ChannelFile implements DiskFile {
     try {
       channel.close();
     } catch (IOException e) {
-      // Nothing was promised by closing: what matters was synced before, or is lost anyway.
+      // Closing guarantees nothing: all data that matters was synced before.
       return;
     }
   }

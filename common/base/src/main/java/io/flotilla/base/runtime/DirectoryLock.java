@@ -14,9 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The lock of a directory: a locked file that names the process which holds it. Any thread. */
 final class DirectoryLock implements Disk.Lock {
   /**
-   * What this process holds. Static because the system's locks are per process: closing any second
-   * channel on a locked file would silently release the lock, so it must not even be opened.
-   */
+ * The locks of this process. File locks are per process: closing a second channel on a locked file silently releases the lock, so none may be opened.
+ */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path path;

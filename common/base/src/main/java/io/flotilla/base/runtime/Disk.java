@@ -41,7 +41,9 @@ public interface Disk {
   /** Makes the names in a directory durable. */
   void dirSync(String directory) throws DiskException;
 
-  /** Bytes that can still be claimed. */
+  /**
+ * Bytes that can still be allocated.
+ */
   long freeSpace() throws DiskException;
 
   /**

@@ -2,7 +2,9 @@ package io.flotilla.base.runtime;
 
 import java.io.IOException;
 
-/** Why a disk call failed; the two kinds lead to different answers, so they are types. */
+/**
+ * Why a disk call failed. The two kinds are handled differently, so each has a type.
+ */
 public abstract sealed class DiskException extends IOException {
   private static final long serialVersionUID = 1;
 

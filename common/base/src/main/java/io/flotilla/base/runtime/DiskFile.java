@@ -10,13 +10,14 @@ public interface DiskFile extends AutoCloseable {
   /** Current length, preallocated bytes included. */
   long size() throws DiskException;
 
-  /** Claims space up to {@code length} (zero-filled). */
+  /**
+ * Allocates zero-filled space up to {@code length}.
+ */
   void preallocate(long length) throws DiskException;
 
   /**
-   * Writes all remaining bytes of {@code source} at {@code position}. May answer Full also within
-   * claimed space: a copy-on-write file system needs new blocks for every write.
-   */
+ * Writes all remaining bytes of {@code source} at {@code position}. May throw Full even within preallocated space: a copy-on-write file system needs new blocks for every write.
+ */
   void write(long position, ByteBuffer source) throws DiskException;
 
   /** Fills {@code target} from {@code position}; returns the bytes read, less only at the end. */

@@ -89,7 +89,7 @@ public final class FileDisk implements Disk {
   public boolean exists(String path) throws DiskException {
     Path name = resolve(path);
     try {
-      // Not Files.exists, which says no also when it could not find out.
+      // Files.exists also returns false on an I/O error.
       Files.readAttributes(name, BasicFileAttributes.class);
       return true;
     } catch (NoSuchFileException e) {
@@ -169,10 +169,8 @@ public final class FileDisk implements Disk {
   }
 
   /**
-   * Java reports no error number, only the system's words in the system's language. So a failure
-   * also counts as Full if the volume lacks room for the {@code bytes} of the call. A wrong Full is
-   * safe: the call is repeated, and only a sync promises anything.
-   */
+ * Java reports no errno, only a localised message. So a failure also counts as Full if the volume lacks free space for the {@code bytes} of the call. A false Full is safe: the call is retried, and only a sync guarantees anything.
+ */
   DiskException fullOrBroken(String what, String path, long bytes, Exception cause) {
     // Subclasses name other causes: a missing file, a closed channel, denied access.
     boolean isUnnamed =
@@ -195,7 +193,9 @@ public final class FileDisk implements Disk {
     return usable == 0 && root.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : usable;
   }
 
-  /** What the system said; its exceptions about a file often carry nothing but the name. */
+  /**
+ * Includes the exception type, because the message is often only the file name.
+ */
   private static String reason(Exception e) {
     return e.getClass().getSimpleName() + " " + e.getMessage();
   }
@@ -213,7 +213,9 @@ public final class FileDisk implements Disk {
     }
   }
 
-  /** The place of a relative path; names come from disks and configurations, so none may escape. */
+  /**
+ * Resolves a relative path. Names come from files and configuration and must not escape the root.
+ */
   private Path resolve(String path) throws DiskException {
     if (path.isEmpty()) {
       return root;

@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that is replaced as a whole, and believed only as it was written: the CRC32C of the
- * rest (4 bytes), then the rest. On a file loop.
+ * A small, checksummed file that is replaced atomically. It holds a CRC32C (4 bytes), then the payload. Used on a file loop.
  */
 public final class SealedFile {
   private static final String NEXT = ".next";
@@ -24,7 +23,9 @@ public final class SealedFile {
     this.path = directory.isEmpty() ? name : directory + "/" + name;
   }
 
-  /** Makes {@code message} what is found at the next start. */
+  /**
+ * Durably replaces the content with {@code message}.
+ */
   public void write(byte[] message) throws DiskException {
     ByteBuffer bytes = ByteBuffer.allocate(CRC_BYTES + message.length);
     bytes.putInt(crc32c(message)).put(message).flip();
@@ -37,12 +38,16 @@ public final class SealedFile {
     disk.dirSync(directory);
   }
 
-  /** Whether there is one, to be trusted or not. */
+  /**
+ * Whether the file exists, even if it is corrupt.
+ */
   public boolean exists() throws DiskException {
     return disk.exists(path);
   }
 
-  /** What was written last; empty if there is none, or none that can be trusted. */
+  /**
+ * The content; empty if the file is missing or corrupt.
+ */
   public Optional<byte[]> read() throws DiskException {
     if (!exists()) {
       return Optional.empty();

@@ -11,16 +11,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * An {@link EventLoop} on a daemon thread of its own.
+ * An {@link EventLoop} on its own daemon thread.
  *
- * <p>The first task that throws is reported to the fatal handler, on this thread, and nothing runs
- * here afterwards: a state that broke an invariant must not go on making promises. The thread is
- * never interrupted, because an interrupt would close the files it is working on. Submitting costs
- * one queue node, and a wake-up only if the thread is parked. The queue has no bound of its own:
- * those who submit for the outside world have theirs. Any thread may call any method.
+ * <p>The first task that throws is reported to the fatal handler on this thread, and nothing runs afterwards: a node with a broken invariant must not acknowledge anything. The thread is never interrupted, because that would close its file channels. Submitting costs one queue node, and a wake-up only if the thread is parked. The queue is unbounded; code that submits external requests bounds them itself. Any thread may call any method.
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
-  /** Tasks run between two looks at the clock, so that a flood cannot starve the timers. */
+  /**
+ * Tasks run between two timer checks, so that a flood of tasks cannot starve the timers.
+ */
   private static final int TASKS_PER_ROUND = 256;
 
   /** Cancelled timers are swept once they are this many and more than half of the heap. */
@@ -38,7 +36,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private long timersScheduled;
   private volatile boolean closed;
 
-  /** Starts the thread {@code name}; {@code onFatal} hears of the first task that throws. */
+  /**
+ * Starts the thread {@code name}. {@code onFatal} receives the first exception of a task.
+ */
   public ThreadEventLoop(String name, Consumer<Throwable> onFatal) {
     this.onFatal = onFatal;
     this.thread = new Thread(this::run, name);
@@ -57,7 +57,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       return;
     }
     tasks.add(task);
-    // The loop raises the flag before its last look at the queue, so one of the two sees the other.
+    // The loop sets the flag before it last checks the queue, so no wake-up is lost.
     if (parked.get() && parked.compareAndSet(true, false)) {
       LockSupport.unpark(thread);
     }
@@ -132,7 +132,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     if (timers.isEmpty()) {
       return 0;
     }
-    // One look at the clock a round: timers that come due meanwhile wait for the next round.
+    // Read the clock once per round. Timers that become due meanwhile wait for the next.
     long now = nanoTime();
     int ran = 0;
     while (!closed) {
@@ -190,7 +190,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       this.task = task;
     }
 
-    /** Whether it is this call that decides: a timer either starts or is cancelled, once. */
+    /**
+ * Returns false if the timer was cancelled first.
+ */
     boolean start() {
       return compareAndSet(false, true);
     }

@@ -66,7 +66,9 @@ public final class WatchedLoop implements EventLoop, AutoCloseable {
     return future;
   }
 
-  /** Ends the watchdog; the loop stays its owner's. */
+  /**
+ * Stops the watchdog. The underlying loop stays open.
+ */
   @Override
   public void close() {
     isClosed = true;

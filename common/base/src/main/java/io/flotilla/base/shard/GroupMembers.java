@@ -27,7 +27,9 @@ public record GroupMembers(
     founders = List.copyOf(founders);
   }
 
-  /** A group as it is born: all of {@code nodes} are its first voters. */
+  /**
+ * A new group, with all of {@code nodes} as its first voters.
+ */
   public GroupMembers(int gid, long incarnation, List<NodeAddress> nodes) {
     this(gid, incarnation, nodes, idsOf(nodes), idsOf(nodes));
   }
@@ -37,7 +39,9 @@ public record GroupMembers(
     return new GroupMembers(gid, incarnation, newNodes, newReplicas, founders);
   }
 
-  /** Where its replicas are; a node whose lost disk is filled again is one node. */
+  /**
+ * The nodes of its replicas. A node whose disk is being replaced appears once.
+ */
   public List<Integer> nodeIds() {
     return idsOf(nodes).stream().distinct().toList();
   }

@@ -24,7 +24,9 @@ public final class JsonMistake {
           rule("character escape", "an unknown escape; write a backslash as \\\\"),
           rule("nesting depth", "nested too deeply"));
 
-  /** Where Jackson begins to speak of its own settings. */
+  /**
+ * The start of Jackson's advice about its own settings.
+ */
   private static final Pattern INTERNALS = Pattern.compile(": enable `| \\(for |[(,][^(,]*`|\\R");
 
   private JsonMistake() {}

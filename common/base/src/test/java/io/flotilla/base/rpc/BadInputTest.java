@@ -28,7 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What strangers send to the port costs nobody else anything, and does not last. */
+/**
+ * Bad input on the port does not affect other clients and holds no resources for long.
+ */
 final class BadInputTest {
   private static final String ECHO = "flotilla.test.Echo/Ask";
   private static final String TALK = "flotilla.test.Echo/Talk";
@@ -72,7 +74,7 @@ final class BadInputTest {
   }
 
   @Test
-  void aMessageOverTheBoundIsRefusedAndItsConnectionLives() throws Exception {
+  void oversizedMessageIsRefusedAndConnectionSurvives() throws Exception {
     ManagedChannel stranger = stranger();
     assertThat(ask(stranger, new byte[2 << 20], new Metadata()).getCode())
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -89,7 +91,7 @@ final class BadInputTest {
   }
 
   @Test
-  void whatIsNotHttp2IsClosed() throws Exception {
+  void nonHttp2ConnectionIsClosed() throws Exception {
     byte[] random = new byte[4_096];
     new Random(7).nextBytes(random);
     byte[] http1 = "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -103,7 +105,7 @@ final class BadInputTest {
   }
 
   @Test
-  void connectionsThatSayNothingAreClosed() throws Exception {
+  void silentConnectionsAreClosed() throws Exception {
     List<Socket> silent = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       silent.add(connect());
@@ -115,9 +117,11 @@ final class BadInputTest {
     }
   }
 
-  /** gRPC asks for signs of life every 10 s at most, so both kinds share one wait. */
+  /**
+ * gRPC sends keepalives at most every 10 s, so both cases share one wait.
+ */
   @Test
-  void connectionsThatFallSilentOrSendAByteNowAndThenAreClosed() throws Exception {
+  void stalledAndTricklingConnectionsAreClosed() throws Exception {
     ScheduledExecutorService slowly = Executors.newSingleThreadScheduledExecutor();
     try (Socket silent = connect();
         Socket slow = connect()) {
@@ -137,7 +141,7 @@ final class BadInputTest {
   }
 
   @Test
-  void whoOpensAndResetsStreamsIsCutOff() throws Exception {
+  void clientThatResetsTooManyStreamsIsDisconnected() throws Exception {
     ManagedChannel stranger = stranger();
     CompletableFuture<Status> end = new CompletableFuture<>();
     start(stranger, TALK, MethodType.BIDI_STREAMING, end, new Metadata());
@@ -225,7 +229,7 @@ final class BadInputTest {
     byte[] buffer = new byte[1_024];
     try {
       while (input.read(buffer) >= 0) {
-        // What the server says before it closes is its own affair.
+        // Ignore what the server sends before it closes.
       }
     } catch (IOException e) {
       assertThat(e).hasMessageContaining("reset");
@@ -241,7 +245,9 @@ final class BadInputTest {
     }
   }
 
-  /** Takes frames and says nothing. */
+  /**
+ * Consumes frames and sends none.
+ */
   private static final class Silent implements RpcStream.Listener {
     @Override
     public void onFrame(ByteString frame, Runnable taken) {

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections that take longer than anybody waits for them. */
+/**
+ * Connections that take longer to open than calls wait for them.
+ */
 final class ConnectionsTest {
   private static final String METHOD = "flotilla.test.Echo/Ask";
   private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -27,7 +29,9 @@ final class ConnectionsTest {
   private final GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
   private GrpcRpc rpc = rpc(Integer.MAX_VALUE);
 
-  /** Accepts connections as the kernel does, and says nothing until somebody answers for it. */
+  /**
+ * Accepts connections but stays silent until the test relays them to the server.
+ */
   private ServerSocket slow;
 
   @BeforeEach
@@ -46,7 +50,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void oneThatTakesLongIsMadeWhileItsCallersGoElsewhere() throws Exception {
+  void slowConnectionCompletesAfterItsCallsFailAsUnsent() throws Exception {
     for (int waited = 0; waited < 3; waited++) {
       assertThat(ask()).isEqualTo(Code.UNSENT.name());
     }
@@ -63,7 +67,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void oneThatNeverEndsIsBegunAnew() throws Exception {
+  void connectionThatNeverCompletesIsReplaced() throws Exception {
     rpc.close();
     rpc = rpc(2);
     CompletableFuture<Socket> second =
@@ -124,9 +128,9 @@ final class ConnectionsTest {
   }
 
   private static GrpcRpc rpc(int waits) {
-    Patience patience = new Patience(WAIT_NANOS, waits);
+    ConnectTimeouts timeouts = new ConnectTimeouts(WAIT_NANOS, waits);
     return new GrpcRpc(
-        RpcLimits.DEFAULT, new Connections(RpcLimits.DEFAULT, Optional.empty(), patience));
+        RpcLimits.DEFAULT, new Connections(RpcLimits.DEFAULT, Optional.empty(), timeouts));
   }
 
   /** What was answered, or the code of the failure. */

@@ -34,12 +34,12 @@ class HostPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1.example:1", "127.example:1", "10.0.0.1:1", "[fe80::1]:1"})
-  void whatOthersCanReachIsNoLoopback(String text) {
+  void reachableAddressIsNotLoopback(String text) {
     assertThat(HostPort.parse(text).isLoopback()).isFalse();
   }
 
   @Test
-  void everyAddressIsKnownHoweverItIsWritten() {
+  void wildcardAddressIsRecognizedInEveryForm() {
     assertThat(HostPort.parse("0.0.0.0:1").isEveryAddress()).isTrue();
     assertThat(HostPort.parse("[::]:1").isEveryAddress()).isTrue();
     assertThat(HostPort.parse("[0:0::0]:1").isEveryAddress()).isTrue();

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whom to ask next of a group that is led elsewhere. */
+/**
+ * The choice of the next member to call in a remote group.
+ */
 class LeadersTest {
   private static final GroupMembers GROUP =
       new GroupMembers(
@@ -32,14 +34,14 @@ class LeadersTest {
   }
 
   @Test
-  void manyWhoAskedADeadMemberTakeItsTurnAwayOnce() {
+  void repeatedFailuresOfOneMemberAdvanceTheChoiceOnce() {
     leaders.failed(GROUP, 11);
     leaders.failed(GROUP, 11);
     assertThat(asked()).isEqualTo(12);
   }
 
   @Test
-  void whoIsNamedAsLeaderIsAskedAndRemembered() {
+  void hintedLeaderIsCalledAndRemembered() {
     leaders.led(GROUP, 13);
     assertThat(List.of(asked(), asked())).containsExactly(13, 13);
   }

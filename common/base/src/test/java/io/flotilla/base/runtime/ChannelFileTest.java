@@ -11,14 +11,16 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a file tells a full disk from a broken one, whatever language the system speaks. */
+/**
+ * A file distinguishes a full disk from a broken one in every system language.
+ */
 final class ChannelFileTest {
   private static final int ROOM = 300_000;
 
   @TempDir Path directory;
 
   @Test
-  void aClaimThatCannotBeMetIsTakenBackAndTheFileIsAsBefore() throws Exception {
+  void failedPreallocationLeavesTheFileUnchanged() throws Exception {
     for (String words :
         new String[] {"No space left on device", "Kein Platz mehr", "\u7a7a\u9593"}) {
       try (FileChannel channel = open(words);
@@ -35,7 +37,7 @@ final class ChannelFileTest {
   }
 
   @Test
-  void aDiskThatCannotSyncIsBrokenWhateverItWasAskedFor() throws Exception {
+  void failedSyncAlwaysMeansBroken() throws Exception {
     try (NarrowChannel channel = open("No space left on device");
         ChannelFile file = new ChannelFile(FileDisk.open(directory), "file", channel)) {
       channel.isBroken = true;

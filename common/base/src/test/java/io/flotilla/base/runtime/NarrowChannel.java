@@ -8,7 +8,9 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/** A file on a device that has room for 300,000 bytes of it and says so in given words. */
+/**
+ * A file that fails with a given message when it would exceed 300,000 bytes.
+ */
 final class NarrowChannel extends FileChannel {
   private static final int ROOM = 300_000;
 

@@ -8,21 +8,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tells a node that is back, with a new disk or from another address, from another machine that was
- * given the same id: two of them would take each other's replicas away for ever. Owned by the loop.
+ * Detects a second machine with the id of a live node, as opposed to a node that returns with a new disk or address. Two such machines would keep replacing each other's replicas. Owned by the loop.
  */
-final class Namesakes {
+final class DuplicateNodeCheck {
   private final Survey survey;
 
-  Namesakes(Survey survey) {
+  DuplicateNodeCheck(Survey survey) {
     this.survey = survey;
   }
 
   /**
-   * Asks where {@code known} was heard of last. If it is still there, just as it was, whoever uses
-   * its id now is somebody else; if nobody answers, {@code then} hears of no one, a second later at
-   * most.
-   */
+ * Calls the last address of {@code known}. If that node responds unchanged, {@code then} receives it, and the registering node is a duplicate. Otherwise {@code then} receives empty within a second.
+ */
   void find(Optional<NodeAddress> known, Consumer<Optional<NodeAddress>> then) {
     survey.ask(
         known.stream().toList(),

@@ -7,22 +7,23 @@ import io.flotilla.deploy.shell.Shell;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Names what gets no further to the user who waits for it: perhaps a node has to be started. One
- * thread.
+ * Reports stalled moves to a waiting user, who may have to start a node. One thread.
  */
-final class StandstillNews {
+final class StallReporter {
   private static final long TELL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Shell shell;
   private final AdminClient admin;
   private Standstill standstill = new Standstill(System.nanoTime());
 
-  StandstillNews(Shell shell, AdminClient admin) {
+  StallReporter(Shell shell, AdminClient admin) {
     this.shell = shell;
     this.admin = admin;
   }
 
-  /** Asks the controller, and says a line for every minute without any progress. */
+  /**
+ * Polls the controller, and prints a line for every minute without progress.
+ */
   void look() {
     standstill.saw(Await.end(admin.moves(false)), System.nanoTime());
     long now = System.nanoTime();

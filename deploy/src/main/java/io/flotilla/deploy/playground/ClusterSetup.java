@@ -18,25 +18,25 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * From servers that run to a cluster that serves: birth, registration, groups, first ownership.
- * Every step looks first whether it is done already, so a playground carries on where it was cut
- * off. One thread.
+ * Turns running servers into a serving cluster: bootstrap, registration, groups, first ownership. Completed steps are skipped, so an interrupted playground resumes. One thread.
  */
-final class Founding {
-  /** Nobody there is an answer at once; this is for a server that has no time. */
+final class ClusterSetup {
+  /**
+ * The timeout for an overloaded server. A server that is down fails immediately.
+ */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private final Layout layout;
   private final StartWait wait;
 
-  Founding(Layout layout, StartWait wait) {
+  ClusterSetup(Layout layout, StartWait wait) {
     this.layout = layout;
     this.wait = wait;
   }
 
   /** Returns when every shard is served. */
   void run() {
-    wait.until("the controllers are born", this::born);
+    wait.until("the controllers are initialized", this::initialized);
     ClientConfig config = ClientConfig.of(layout.endpoints()).withDeadline(ANSWER_MAX);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
       AdminClient admin = client.admin();
@@ -48,11 +48,11 @@ final class Founding {
     }
   }
 
-  private boolean born() {
+  private boolean initialized() {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
       ClusterBootstrap bootstrap =
           new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
-      return bootstrap.isBorn(layout.controllers())
+      return bootstrap.isInitialized(layout.controllers())
           || !bootstrap
               .carryOut(
                   new ClusterBootstrap.Plan(

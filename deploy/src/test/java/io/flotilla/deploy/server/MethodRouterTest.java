@@ -23,15 +23,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A port whose node serves only some of the declared methods. */
-final class SwitchboardTest {
+final class MethodRouterTest {
   private final GrpcServerHost port = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
   private ManagedChannel channel;
 
   @BeforeEach
   void open() throws IOException {
-    Switchboard switchboard = new Switchboard();
-    switchboard.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
-    switchboard.connect(port);
+    MethodRouter router = new MethodRouter();
+    router.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
+    router.connect(port);
     port.open();
     channel = NettyChannelBuilder.forTarget(port.address()).usePlaintext().build();
   }

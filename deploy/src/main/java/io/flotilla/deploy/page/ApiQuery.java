@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** What a page may ask, and what {@code flotilla ctl} prints for it with {@code -o json}. */
-enum Question {
+/**
+ * The queries of the page. Each returns the same JSON as {@code flotilla ctl} with {@code -o json}.
+ */
+enum ApiQuery {
   STATUS,
   NODES,
   MOVES,
@@ -19,8 +21,10 @@ enum Question {
 
   private static final String PATH = "/api/";
 
-  /** The question that stands at {@code path}, if there is one. */
-  static Optional<Question> at(String path) {
+  /**
+ * The query for {@code path}, if there is one.
+ */
+  static Optional<ApiQuery> at(String path) {
     return Stream.of(values())
         .filter(each -> path.equals(PATH + each.name().toLowerCase(Locale.ROOT)))
         .findFirst();

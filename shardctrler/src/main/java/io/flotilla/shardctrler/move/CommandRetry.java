@@ -1,13 +1,15 @@
 package io.flotilla.shardctrler.move;
 
-/** One thing that a group has to be told: when, and whether it is under way. */
-final class Telling {
+/**
+ * The retry state of one command to a group: when it is due, and whether it is in flight.
+ */
+final class CommandRetry {
   private long dueNanos;
   private int failures;
   private boolean isUnderWay;
   private boolean isUnanswered;
 
-  Telling(long nowNanos) {
+  CommandRetry(long nowNanos) {
     this.dueNanos = nowNanos;
   }
 
@@ -15,12 +17,16 @@ final class Telling {
     return !isUnderWay && nowNanos - dueNanos >= 0;
   }
 
-  /** Time until it is due; as far away as can be while the answer is awaited. */
+  /**
+ * The time until it is due; {@code Long.MAX_VALUE} while it is in flight.
+ */
   long remaining(long nowNanos) {
     return isUnderWay ? Long.MAX_VALUE : Math.max(0, dueNanos - nowNanos);
   }
 
-  /** Whether nobody answered the last time; until somebody does, it is said again and again. */
+  /**
+ * Whether the last attempt got no response.
+ */
   boolean isUnanswered() {
     return isUnanswered;
   }
@@ -29,7 +35,9 @@ final class Telling {
     isUnderWay = true;
   }
 
-  /** It was heard, and means something; it is said again only to learn more. */
+  /**
+ * The command succeeded. It is repeated at {@code nextNanos} only to poll for progress.
+ */
   void heard(long nextNanos) {
     isUnderWay = false;
     isUnanswered = false;
@@ -37,14 +45,18 @@ final class Telling {
     dueNanos = nextNanos;
   }
 
-  /** The answer says nothing new. */
+  /**
+ * The response showed no progress.
+ */
   void failed(long nowNanos, Backoff backoff) {
     isUnderWay = false;
     isUnanswered = false;
     dueNanos = nowNanos + backoff.after(failures++);
   }
 
-  /** Nobody answered. */
+  /**
+ * There was no response.
+ */
   void unanswered(long nowNanos, Backoff backoff) {
     failed(nowNanos, backoff);
     isUnanswered = true;

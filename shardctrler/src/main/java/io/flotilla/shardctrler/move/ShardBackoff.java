@@ -4,8 +4,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Shards whose moves failed: the next try waits, longer each time. */
-final class Resting {
+/**
+ * Exponential backoff for shards whose moves were aborted.
+ */
+final class ShardBackoff {
   private static final Backoff PAUSE = new Backoff(500_000_000L, 30_000_000_000L);
 
   private record Rest(int failures, long untilNanos) {}

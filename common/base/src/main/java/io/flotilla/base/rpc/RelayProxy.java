@@ -5,14 +5,12 @@ import io.grpc.ProxyDetector;
 import java.net.InetSocketAddress;
 
 /**
- * The way of every connection that this process opens: straight, whatever proxies the machine is
- * configured with, unless the system property {@code flotilla.relay} names a relay as {@code
- * host:port}. That is how a drill stands between the servers it has started. Any thread.
+ * Routes outgoing connections. They ignore the machine's proxy settings and are direct, unless the system property {@code flotilla.relay} names a relay as {@code host:port}. Drills use the relay to intercept traffic between their servers. Any thread.
  */
-final class Detour {
+final class RelayProxy {
   static final ProxyDetector CONFIGURED = by(System.getProperty("flotilla.relay", ""));
 
-  private Detour() {}
+  private RelayProxy() {}
 
   private static ProxyDetector by(String relay) {
     int colon = relay.lastIndexOf(':');

@@ -28,15 +28,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What a node's client port answers now. The port knows every declared method from the moment it
- * opens, but who serves a method changes: an unborn node answers little more than {@code Hello}, a
- * born one refuses {@code Init}, and roles come when the log is recovered.
+ * Routes the calls of the client port to their current handlers. The port's methods are fixed when it opens, but the handlers change: an uninitialized node serves little more than {@code Hello}, an initialized one refuses {@code Init}, and roles bind theirs after log recovery.
  *
- * <p>Binding replaces what was bound. A declared method that nobody serves yet is UNAVAILABLE,
- * which proves to the caller that nothing happened. Any thread.
+ * <p>Binding replaces the previous handler. A method without a handler fails with UNAVAILABLE, which proves that nothing happened. Any thread.
  */
-final class Switchboard implements RpcServer {
-  /** Everything that may be asked on a client port. */
+final class MethodRouter implements RpcServer {
+  /**
+ * All services of the client port.
+ */
   static final List<FileDescriptor> FILES =
       List.of(
           KvOuterClass.getDescriptor(),
@@ -48,7 +47,9 @@ final class Switchboard implements RpcServer {
           BackupOuterClass.getDescriptor(),
           RebuildOuterClass.getDescriptor());
 
-  /** Plain calls that one node passes on to another, as the bytes they came in. */
+  /**
+ * Unary calls that one node forwards to another, as raw bytes.
+ */
   private static final String PASSED_ON = "flotilla.internal.v1.Kv/Execute";
 
   /** Reflection lists only the services of this package. */
@@ -95,7 +96,9 @@ final class Switchboard implements RpcServer {
     }
   }
 
-  /** The port learns its methods before it opens: one nobody declared would never be called. */
+  /**
+ * The port's methods are fixed before it opens, so an undeclared one would never be called.
+ */
   private static void requireKnown(String method) {
     Check.that(KNOWN.contains(method), "%s is not declared", method);
   }
@@ -136,13 +139,15 @@ final class Switchboard implements RpcServer {
     StreamHandler handler = streams.get(method);
     if (handler == null) {
       stream.fail(notServed(method));
-      return Deaf.LISTENER;
+      return Discarding.LISTENER;
     }
     return handler.accept(stream);
   }
 
-  /** Hears what comes on a stream that was refused. */
-  private enum Deaf implements RpcStream.Listener {
+  /**
+ * Discards the frames of a refused stream.
+ */
+  private enum Discarding implements RpcStream.Listener {
     LISTENER;
 
     @Override

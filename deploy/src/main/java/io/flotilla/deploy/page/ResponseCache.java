@@ -7,14 +7,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the controller has answered lately: however many look, each question is under way once, and
- * its answer is good for a second. Any thread.
+ * Caches the controller's responses for a second. Each query has at most one call in flight, however many browsers poll. Any thread.
  */
-final class Answers {
-  /** A little less than a page waits between two looks. */
+final class ResponseCache {
+  /**
+ * Slightly less than the page's polling interval.
+ */
   private static final long FRESH_NANOS = 900_000_000L;
 
-  private final Map<Question, Asked> asked = new ConcurrentHashMap<>();
+  private final Map<ApiQuery, Asked> asked = new ConcurrentHashMap<>();
 
   private record Asked(long atNanos, CompletableFuture<byte[]> answer) {
     boolean isGood(long nowNanos) {
@@ -22,14 +23,14 @@ final class Answers {
     }
   }
 
-  CompletionStage<byte[]> to(Question question, AdminClient admin, long nowNanos) {
+  CompletionStage<byte[]> to(ApiQuery query, AdminClient admin, long nowNanos) {
     return asked
         .compute(
-            question,
+            query,
             (any, last) ->
                 last != null && last.isGood(nowNanos)
                     ? last
-                    : new Asked(nowNanos, question.ask(admin)))
+                    : new Asked(nowNanos, query.ask(admin)))
         .answer();
   }
 }

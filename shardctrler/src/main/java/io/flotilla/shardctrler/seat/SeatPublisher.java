@@ -14,11 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Tells every node who holds the controller, until each has written it down: whoever gets a seat
- * makes a replica, whoever has lost one deletes it, and everybody finds the controller afterwards,
- * whatever its configuration says. Works while this node leads the controller. Owned by the loop.
+ * Sends the controller's members to every node until each has stored them. A node that gains a seat creates a replica, and one that loses it deletes its replica. All nodes can then find the controller regardless of their configuration. Runs while this node leads the controller. Owned by the loop.
  */
-public final class SeatNews {
+public final class SeatPublisher {
   private static final long ASK_NANOS = 1_000_000_000L;
   private static final long RETRY_NANOS = 1_000_000_000L;
 
@@ -27,61 +25,71 @@ public final class SeatNews {
   private final String cluster;
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
-  private final Supplier<CtrlCommand.Found> birth;
-  private final TreeMap<Integer, Word> words = new TreeMap<>();
+  private final Supplier<CtrlCommand.Found> founders;
+  private final TreeMap<Integer, Update> updates = new TreeMap<>();
   private boolean isRunning;
   private boolean isFounding;
 
-  /** How often this node has begun to lead: nobody goes on with what an earlier time has begun. */
-  private long reign;
-
-  /** What a node was told last. */
-  private record Word(NodeAddress node, long version, long reign) {}
+  /**
+ * Increases each time this node becomes leader, which stops the retries of earlier leaderships.
+ */
+  private long generation;
 
   /**
-   * @param state the state as applied here, whichever object that is at the moment
-   * @param decisions the controller's log
-   * @param birth who votes in the controller's group as long as its log names nobody
-   */
-  public SeatNews(
+ * The last update sent to a node.
+ */
+  private record Update(NodeAddress node, long version, long generation) {}
+
+  /**
+ * @param state supplies the current applied state
+ *
+ * @param decisions the controller's log
+ *
+ * @param founders the controller's initial voters, proposed if the log has no seats yet
+ */
+  public SeatPublisher(
       EventLoop loop,
       Rpc rpc,
       String cluster,
       Supplier<ControllerState> state,
       Decisions decisions,
-      Supplier<CtrlCommand.Found> birth) {
+      Supplier<CtrlCommand.Found> founders) {
     this.loop = loop;
     this.rpc = rpc;
     this.cluster = cluster;
     this.state = state;
     this.decisions = decisions;
-    this.birth = birth;
+    this.founders = founders;
   }
 
   /** This node leads, and has applied what was committed before. */
   public void start() {
     isRunning = true;
-    reign++;
+    generation++;
     onApplied();
   }
 
-  /** This node leads no longer. What it has said stays true. */
+  /**
+ * Called when this node loses leadership. Updates already sent stay valid.
+ */
   public void stop() {
     isRunning = false;
-    words.clear();
+    updates.clear();
   }
 
-  /** The log went on. */
+  /**
+ * Called after entries were applied.
+ */
   public void onApplied() {
     if (isRunning) {
-      state.get().seats().ifPresentOrElse(this::tellAll, this::found);
+      state.get().seats().ifPresentOrElse(this::sendAll, this::found);
     }
   }
 
   private void found() {
     if (!isFounding) {
       isFounding = true;
-      decisions.propose(birth.get(), isApplied -> loop.schedule(RETRY_NANOS, this::founded));
+      decisions.propose(founders.get(), isApplied -> loop.schedule(RETRY_NANOS, this::founded));
     }
   }
 
@@ -90,22 +98,22 @@ public final class SeatNews {
     onApplied();
   }
 
-  private void tellAll(Seats seats) {
+  private void sendAll(Seats seats) {
     for (NodeAddress node : state.get().nodes().values()) {
-      Word word = new Word(node, seats.version(), reign);
-      if (!word.equals(words.put(node.node(), word))) {
-        tell(word, seats);
+      Update update = new Update(node, seats.version(), generation);
+      if (!update.equals(updates.put(node.node(), update))) {
+        send(update, seats);
       }
     }
   }
 
-  private void tell(Word word, Seats seats) {
+  private void send(Update update, Seats seats) {
     ControllerState now = state.get();
     ByteString message =
         SeatMessages.encode(cluster, now.map().shardCount(), now.featureLevel(), seats)
             .toByteString();
     rpc.ask(
-        word.node().client(),
+        update.node().client(),
         SeatMessages.METHOD,
         message,
         ASK_NANOS,
@@ -115,15 +123,17 @@ public final class SeatNews {
 
           @Override
           public void fail(RpcFailure failure) {
-            loop.schedule(RETRY_NANOS, () -> tellAgain(word, seats));
+            loop.schedule(RETRY_NANOS, () -> resend(update, seats));
           }
         });
   }
 
-  /** Unless there is something newer to say, or somebody else to say it. */
-  private void tellAgain(Word word, Seats seats) {
-    if (word.equals(words.get(word.node().node()))) {
-      tell(word, seats);
+  /**
+ * Retries unless the update is superseded or leadership was lost.
+ */
+  private void resend(Update update, Seats seats) {
+    if (update.equals(updates.get(update.node().node()))) {
+      send(update, seats);
     }
   }
 }

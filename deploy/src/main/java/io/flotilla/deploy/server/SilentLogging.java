@@ -7,12 +7,11 @@ import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
 /**
- * Commands log nothing; a server sends its log to files of its node when it starts.
+ * Turns logging off for commands. A server redirects it to its log files when it starts.
  *
- * <p>Found by the logging library as a service. To read the same from a file of XML takes it 50 ms,
- * a tenth of a short command.
+ * <p>Logback loads this as a service. An XML configuration would cost 50 ms, a tenth of a short command.
  */
-public final class Silence extends ContextAwareBase implements Configurator {
+public final class SilentLogging extends ContextAwareBase implements Configurator {
   @Override
   public ExecutionStatus configure(LoggerContext context) {
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);

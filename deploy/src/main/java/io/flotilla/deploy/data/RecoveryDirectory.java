@@ -26,12 +26,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** The directory of {@code ctl recover --save}. It is also a backup of the saved shards. */
-public final class Salvage implements SaveDirectory {
+public final class RecoveryDirectory implements SaveDirectory {
   private final FlotillaClient client;
   private final Path directory;
   private final Shell shell;
 
-  public Salvage(FlotillaClient client, Path directory, Shell shell) {
+  public RecoveryDirectory(FlotillaClient client, Path directory, Shell shell) {
     this.client = client;
     this.directory = directory;
     this.shell = shell;
@@ -50,7 +50,7 @@ public final class Salvage implements SaveDirectory {
   @Override
   public Disk open() {
     if (exists() && !Files.isDirectory(directory)) {
-      throw CommandFailure.usage("%s: is no directory", directory);
+      throw CommandFailure.usage("%s: is not a directory", directory);
     }
     try {
       return FileDisk.open(directory);
