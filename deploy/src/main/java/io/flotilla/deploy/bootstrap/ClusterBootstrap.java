@@ -1,9 +1,12 @@
 package io.flotilla.deploy.bootstrap;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.common.hash.Hashing;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.deploy.bootstrap.Question.Answer;
+import io.flotilla.base.rpc.Replies.Result;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.internal.v1.HelloRequest;
@@ -37,11 +40,13 @@ public final class ClusterBootstrap {
   /** With its suffix, the longest id that a node takes. */
   private static final int NAME_CHARS_MAX = 112;
 
-  private final Question question;
+  private final Rpc rpc;
+private final long timeoutNanos;
   private final RandomGenerator random;
 
   public ClusterBootstrap(Rpc rpc, RandomGenerator random, long timeoutNanos) {
-    this.question = new Question(rpc, timeoutNanos);
+    this.rpc = rpc;
+this.timeoutNanos = timeoutNanos;
     this.random = random;
   }
 
@@ -88,38 +93,40 @@ public final class ClusterBootstrap {
             .setShards(plan.shards())
             .setReplicas(plan.replicas())
             .build();
-    Map<Integer, CompletableFuture<Answer<InitResponse>>> answers = new TreeMap<>();
+    Map<Integer, CompletableFuture<Result<InitResponse>>> answers = new TreeMap<>();
     plan.controllers()
         .forEach(
             (id, address) ->
-                answers.put(id, question.ask(address, INIT, request, InitResponse.parser())));
+                answers.put(id, ask(address, INIT, request, InitResponse.parser())));
     answers.forEach((id, answer) -> requireInit(id, answer.join(), cluster));
     return cluster;
   }
 
-  private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
-    Map<Integer, CompletableFuture<Answer<HelloResponse>>> answers = new TreeMap<>();
+  private <T> CompletableFuture<Result<T>> ask(String address, String method, MessageLite request, Parser<T> parser) { return Replies.future(parser, reply -> rpc.askWhenConnected(address, method, request.toByteString(), timeoutNanos, reply)); }
+
+private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
+    Map<Integer, CompletableFuture<Result<HelloResponse>>> answers = new TreeMap<>();
     HelloRequest request = HelloRequest.getDefaultInstance();
     plan.controllers()
         .forEach(
             (id, address) ->
-                answers.put(id, question.ask(address, HELLO, request, HelloResponse.parser())));
+                answers.put(id, ask(address, HELLO, request, HelloResponse.parser())));
     SortedMap<Integer, HelloResponse> hellos = new TreeMap<>();
     answers.forEach((id, answer) -> hellos.put(id, requireHello(id, plan, answer.join())));
     return hellos;
   }
 
-  private static HelloResponse requireHello(int id, Plan plan, Answer<HelloResponse> answer) {
+  private static HelloResponse requireHello(int id, Plan plan, Result<HelloResponse> answer) {
     String address = plan.address(id);
-    if (answer instanceof Answer.Missing<HelloResponse> missing) {
+    if (answer.failure().isPresent()) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,
           "node %d at %s does not answer (%s); start it, then run init again",
           id,
           address,
-          missing.failure().message());
+          answer.failure().get().message());
     }
-    HelloResponse hello = ((Answer.Given<HelloResponse>) answer).value();
+    HelloResponse hello = answer.response().orElseThrow();
     if (hello.getNode() != id) {
       throw CommandFailure.usage("%s is node %d, not node %d", address, hello.getNode(), id);
     }
@@ -187,15 +194,15 @@ public final class ClusterBootstrap {
     }
   }
 
-  private static void requireInit(int id, Answer<InitResponse> answer, String cluster) {
-    if (answer instanceof Answer.Missing<InitResponse> missing) {
-      boolean isRefused = missing.failure().code() == RpcFailure.Code.INVALID_ARGUMENT;
+  private static void requireInit(int id, Result<InitResponse> answer, String cluster) {
+    if (answer.failure().isPresent()) {
+      boolean isRefused = answer.failure().get().code() == RpcFailure.Code.INVALID_ARGUMENT;
       throw CommandFailure.of(
           isRefused ? Exit.USAGE : Exit.UNKNOWN,
           "node %d did not take cluster %s (%s); run init again with the same words",
           id,
           cluster,
-          missing.failure().message());
+          answer.failure().get().message());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.doctor;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.GrpcServerHost;
@@ -99,17 +100,7 @@ final class Measure {
         HELLO,
         ByteString.EMPTY,
         ASK_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            answered.complete(true);
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            answered.complete(false);
-          }
-        });
+        Replies.of(response -> answered.complete(true), failure -> answered.complete(false)));
     return answered.join();
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -57,7 +58,7 @@ final class NodeCalls {
     return attempts.result;
   }
 
-  private final class Attempts<T> implements RpcReply {
+  private final class Attempts<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final long deadline = deadline();
     private final String address;
@@ -74,26 +75,13 @@ final class NodeCalls {
 
     /** One lost message must not use up the deadline. */
     void send() {
-      rpc.ask(address, method, request, timeoutNanos / 2, this);
+      rpc.ask(address, method, request, timeoutNanos / 2, Replies.parsing(parser, response -> loop.execute(() -> result.complete(response)), failure -> loop.schedule(RETRY_NANOS, () -> retry(failure))));
     }
 
-    @Override
-    public void answer(ByteString response) {
-      try {
-        T parsed = parser.parseFrom(response);
-        loop.execute(() -> result.complete(parsed));
-      } catch (InvalidProtocolBufferException malformed) {
-        fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "the answer is malformed"));
-      }
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
-      loop.schedule(RETRY_NANOS, () -> retry(failure));
-    }
+    
 
     private void retry(RpcFailure failure) {
-      if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT || isExceeded(deadline)) {
+      if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT || failure.equals(Replies.MALFORMED) || isExceeded(deadline)) {
         result.completeExceptionally(
             RebuildFailure.unavailable(address + ": " + failure.message()));
       } else {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.seat;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -117,15 +118,7 @@ public final class SeatPublisher {
         SeatMessages.METHOD,
         message,
         ASK_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {}
-
-          @Override
-          public void fail(RpcFailure failure) {
-            loop.schedule(RETRY_NANOS, () -> resend(update, seats));
-          }
-        });
+        Replies.of(response -> {}, failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats))));
   }
 
   /**

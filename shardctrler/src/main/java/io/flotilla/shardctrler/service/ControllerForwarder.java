@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
@@ -63,7 +64,7 @@ final class ControllerForwarder {
     return line;
   }
 
-  private final class Attempt implements RpcReply {
+  private final class Attempt {
     private final Call call;
     private final RpcReply reply;
     private final ByteString wrapped;
@@ -98,18 +99,10 @@ final class ControllerForwarder {
         return;
       }
       asked = untried.remove(0);
-      rpc.ask(asked, Methods.FORWARD, wrapped, attemptNanos(remaining), this);
+      rpc.ask(asked, Methods.FORWARD, wrapped, attemptNanos(remaining), Replies.onLoop(loop, this::answered, this::failed));
     }
 
-    @Override
-    public void answer(ByteString response) {
-      loop.execute(() -> answered(response));
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
-      loop.execute(() -> failed(failure));
-    }
+    
 
     /**
  * The timeout of one attempt. A change gets the whole deadline, because a retry elsewhere could execute it twice. A query leaves half of its time for other nodes.

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -44,21 +45,10 @@ final class Survey {
           method,
           ByteString.EMPTY,
           TIMEOUT_NANOS,
-          new RpcReply() {
-            @Override
-            public void answer(ByteString response) {
-              loop.execute(
-                  () -> {
+          Replies.onLoop(loop, response -> {
                     answers.byNode.put(node.node(), response);
                     answers.count();
-                  });
-            }
-
-            @Override
-            public void fail(RpcFailure failure) {
-              loop.execute(answers::count);
-            }
-          });
+                  }, failure -> answers.count()));
     }
   }
 

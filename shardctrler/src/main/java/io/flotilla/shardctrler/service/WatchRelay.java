@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
@@ -68,17 +69,7 @@ final class WatchRelay {
     forwarder.forward(
         new Call(Methods.WATCH_AFTER, request, 2 * Watchers.HOLD_NANOS_MAX, CALLER),
         hint,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            loop.execute(() -> answered(response));
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            loop.execute(WatchRelay.this::failed);
-          }
-        });
+        Replies.onLoop(loop, this::answered, failure -> failed()));
   }
 
   private void answered(ByteString response) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
@@ -82,17 +83,7 @@ final class WatchStream implements RpcStream.Listener {
     ByteString request = WatchRequest.newBuilder().setAfterVersion(after).build().toByteString();
     front.route(
         new Call(Methods.WATCH_AFTER, request, 2 * Watchers.HOLD_NANOS_MAX, "watch"),
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            loop.execute(() -> answered(response));
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            loop.schedule(RETRY_NANOS, WatchStream.this::poll);
-          }
-        });
+        Replies.of(response -> loop.execute(() -> answered(response)), failure -> loop.schedule(RETRY_NANOS, this::poll)));
   }
 
   private void answered(ByteString response) {

@@ -87,7 +87,7 @@ public final class GroupCalls {
   /**
  * One request, tried on the members in turn.
  */
-  private final class Attempt<T> implements RpcReply {
+  private final class Attempt<T> {
     private final GroupMembers group;
     private final String method;
     private final ByteString request;
@@ -126,18 +126,10 @@ public final class GroupCalls {
       }
       asked = member.node();
       askedNanos = loop.nanoTime();
-      rpc.ask(member.client(), method, request, allowedNanos, this);
+      rpc.ask(member.client(), method, request, allowedNanos, Replies.onLoop(loop, this::answered, this::failed));
     }
 
-    @Override
-    public void answer(ByteString response) {
-      loop.execute(() -> answered(response));
-    }
-
-    @Override
-    public void fail(RpcFailure failure) {
-      loop.execute(() -> failed(failure));
-    }
+    
 
     private void failed(RpcFailure failure) {
       reader.failed(asked, failure);

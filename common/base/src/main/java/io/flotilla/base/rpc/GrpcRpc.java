@@ -80,22 +80,12 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
         method,
         request,
         timeoutNanos,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            reply.answer(response);
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+        Replies.of(reply::answer, failure -> {long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
             if (leftNanos > 0 && failure.equals(stillConnecting(address))) {
               askWhenConnected(address, method, request, leftNanos, reply);
             } else {
               reply.fail(failure);
-            }
-          }
-        });
+            }}));
   }
 
   @Override

@@ -9,6 +9,7 @@
  * │ └ Call, RpcReply, RpcFailure         a request, its reply, its failure
  * ├ Wire                                 one-way frames between nodes
  * ├ LoopServer                           parses requests and serves them on a loop
+ * ├ Replies                              a caller's callbacks and futures
  * └ GroupCalls, Leaders                  find and call the leader of a group
  * HostPort                               parses addresses
  * (gRPC)
