@@ -58,7 +58,7 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
                 members),
             shards.stream().flatMap(shard -> shard.move().stream()).toList(),
             admissions,
-            reports.stream().map(report -> registration(report.getSelf())).toList(),
+            reports.stream().map(report -> Messages.command(report.getSelf())).toList(),
             lost,
             expireBefore,
             reports.stream().mapToInt(SeatReport::getFeatureLevel).max().orElseThrow());
@@ -129,11 +129,5 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
     return found;
   }
 
-  private static CtrlCommand.Register registration(RegisterRequest self) {
-    return new CtrlCommand.Register(
-        Messages.node(self.getNode()),
-        self.getZone(),
-        !self.getWithoutData(),
-        self.getFeatureLevel());
-  }
+  
 }

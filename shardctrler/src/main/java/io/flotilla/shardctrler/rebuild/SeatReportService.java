@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.rebuild;
 
+import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -36,14 +37,7 @@ public final class SeatReportService {
     SeatReport.Builder report =
         SeatReport.newBuilder()
             .setIncarnation(seat.group().incarnation())
-            .setFeatureLevel(node.level().value());
-    report
-        .getSelfBuilder()
-        .setNode(Messages.voter(node.self()))
-        .setCluster(node.identity().cluster())
-        .setZone(node.config().zone())
-        .setWithoutData(!node.config().holdsData())
-        .setFeatureLevel(node.config().featureLevel());
+            .setFeatureLevel(node.level().value()).setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
     reply.answer(report.build().toByteString());

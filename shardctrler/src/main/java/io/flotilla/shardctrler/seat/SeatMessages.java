@@ -1,5 +1,7 @@
 package io.flotilla.shardctrler.seat;
 
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.internal.v1.RegisterRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.internal.v1.SeatsRequest;
@@ -7,7 +9,7 @@ import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 
 /**
- * Encodes the seats for the network and for the seats file. Pure.
+ * Encodes the seats, for the network and the seats file, and a node's registration. Pure.
  */
 public final class SeatMessages {
   /** The call that tells a node the seats. */
@@ -27,7 +29,10 @@ public final class SeatMessages {
         .build();
   }
 
-  static Seats decode(SeatsRequest message) throws InvalidProtocolBufferException {
+  /** Describes {@code node}, for its registration and for its report to a rebuild. */
+public static RegisterRequest registration(NodeAccess node) { return RegisterRequest.newBuilder().setNode(Messages.voter(node.self())).setCluster(node.identity().cluster()).setZone(node.config().zone()).setWithoutData(!node.config().holdsData()).setFeatureLevel(node.config().featureLevel()).build(); }
+
+static Seats decode(SeatsRequest message) throws InvalidProtocolBufferException {
     if (message.getNodesCount() != message.getReplicasCount()) {
       throw new InvalidProtocolBufferException("seats without numbers");
     }

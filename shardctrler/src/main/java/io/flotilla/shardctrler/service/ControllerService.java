@@ -220,11 +220,7 @@ final class ControllerService implements Backend {
           known.filter(other -> !other.equals(node)),
           other ->
               register(
-                  new CtrlCommand.Register(
-                      node,
-                      request.getZone(),
-                      !request.getWithoutData(),
-                      FeatureLevel.of(request.getFeatureLevel())),
+                  Messages.command(request),
                   other,
                   reply));
     }

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.shardctrler.seat.SeatMessages;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Call;
@@ -37,13 +38,7 @@ final class Registration implements RpcReply {
     this.listener = node.listener();
     this.meter = node.seams().meter();
     this.request =
-        RegisterRequest.newBuilder()
-            .setNode(Messages.voter(node.self()))
-            .setCluster(node.identity().cluster())
-            .setZone(node.config().zone())
-            .setWithoutData(!node.config().holdsData())
-            .setFeatureLevel(node.config().featureLevel())
-            .build()
+        SeatMessages.registration(node)
             .toByteString();
   }
 

@@ -1,5 +1,7 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
@@ -32,7 +34,12 @@ public final class Messages {
     return new NodeAddress(voter.getNode(), voter.getStore(), voter.getClient(), voter.getPeer());
   }
 
-  /**
+  
+
+/** The log command for a registration. */
+public static CtrlCommand.Register command(RegisterRequest request) { return new CtrlCommand.Register(node(request.getNode()), request.getZone(), !request.getWithoutData(), FeatureLevel.of(request.getFeatureLevel())); }
+
+/**
  * Encodes a move's figures.
  */
   public static MoveFigures figures(MoveTally tally) {
