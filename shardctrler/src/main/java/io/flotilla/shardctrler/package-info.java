@@ -1,4 +1,2 @@
-/**
- * The controller. Its replicated log alone decides which group owns each shard.
- */
+/** The controller. Its replicated log alone decides which group owns each shard. */
 package io.flotilla.shardctrler;

@@ -17,9 +17,7 @@ public final class FeatureLevel {
 
   private FeatureLevel() {}
 
-  /**
- * The level in another node's message; {@code announced} is 0 if the message has none.
- */
+  /** The level in another node's message; {@code announced} is 0 if the message has none. */
   public static int of(int announced) {
     return Math.max(FIRST, announced);
   }

@@ -3,12 +3,11 @@ package io.flotilla.base;
 /**
  * Receives metrics. The server exports them; the simulator asserts on them.
  *
- * <p>Names follow Prometheus: {@code flotilla_<subsystem>_<name>_<unit>}, in base units. Any thread.
+ * <p>Names follow Prometheus: {@code flotilla_<subsystem>_<name>_<unit>}, in base units. Any
+ * thread.
  */
 public interface Meter {
-  /**
- * Discards all values.
- */
+  /** Discards all values. */
   Meter NONE =
       new Meter() {
         @Override

@@ -1,4 +1,2 @@
-/**
- * Code that every package may use: seams, assertions, shard arithmetic, metrics.
- */
+/** Code that every package may use: seams, assertions, shard arithmetic, metrics. */
 package io.flotilla.base;

@@ -1,12 +1,12 @@
 package io.flotilla.deploy.bootstrap;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.common.hash.Hashing;
-import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.Replies.Result;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Replies.Result;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.internal.v1.HelloRequest;
@@ -29,7 +29,9 @@ import java.util.random.RandomGenerator;
 /**
  * Initializes a cluster by sending the list of its first controllers to each of them.
  *
- * <p>The cluster id ends with a digest of the voters, their stores, the shard count and the replica count. An interrupted {@code init} resumes when it is repeated with the same arguments. Any other {@code init} is refused if a node already has an identity. One thread.
+ * <p>The cluster id ends with a digest of the voters, their stores, the shard count and the replica
+ * count. An interrupted {@code init} resumes when it is repeated with the same arguments. Any other
+ * {@code init} is refused if a node already has an identity. One thread.
  */
 public final class ClusterBootstrap {
   private static final String HELLO = "flotilla.internal.v1.Node/Hello";
@@ -41,26 +43,23 @@ public final class ClusterBootstrap {
   private static final int NAME_CHARS_MAX = 112;
 
   private final Rpc rpc;
-private final long timeoutNanos;
+  private final long timeoutNanos;
   private final RandomGenerator random;
 
   public ClusterBootstrap(Rpc rpc, RandomGenerator random, long timeoutNanos) {
     this.rpc = rpc;
-this.timeoutNanos = timeoutNanos;
+    this.timeoutNanos = timeoutNanos;
     this.random = random;
   }
 
   /**
- * The initial settings of a cluster.
- *
- * @param name prefix of its id; empty to take it from the configuration of the controllers
- *
- * @param controllers client addresses by node id
- *
- * @param shards number of shards; cannot change later
- *
- * @param replicas default replicas of a group
- */
+   * The initial settings of a cluster.
+   *
+   * @param name prefix of its id; empty to take it from the configuration of the controllers
+   * @param controllers client addresses by node id
+   * @param shards number of shards; cannot change later
+   * @param replicas default replicas of a group
+   */
   public record Plan(
       String name, SortedMap<Integer, String> controllers, int shards, int replicas) {
     String address(int id) {
@@ -96,21 +95,25 @@ this.timeoutNanos = timeoutNanos;
     Map<Integer, CompletableFuture<Result<InitResponse>>> answers = new TreeMap<>();
     plan.controllers()
         .forEach(
-            (id, address) ->
-                answers.put(id, ask(address, INIT, request, InitResponse.parser())));
+            (id, address) -> answers.put(id, ask(address, INIT, request, InitResponse.parser())));
     answers.forEach((id, answer) -> requireInit(id, answer.join(), cluster));
     return cluster;
   }
 
-  private <T> CompletableFuture<Result<T>> ask(String address, String method, MessageLite request, Parser<T> parser) { return Replies.future(parser, reply -> rpc.askWhenConnected(address, method, request.toByteString(), timeoutNanos, reply)); }
+  private <T> CompletableFuture<Result<T>> ask(
+      String address, String method, MessageLite request, Parser<T> parser) {
+    return Replies.future(
+        parser,
+        reply ->
+            rpc.askWhenConnected(address, method, request.toByteString(), timeoutNanos, reply));
+  }
 
-private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
+  private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
     Map<Integer, CompletableFuture<Result<HelloResponse>>> answers = new TreeMap<>();
     HelloRequest request = HelloRequest.getDefaultInstance();
     plan.controllers()
         .forEach(
-            (id, address) ->
-                answers.put(id, ask(address, HELLO, request, HelloResponse.parser())));
+            (id, address) -> answers.put(id, ask(address, HELLO, request, HelloResponse.parser())));
     SortedMap<Integer, HelloResponse> hellos = new TreeMap<>();
     answers.forEach((id, answer) -> hellos.put(id, requireHello(id, plan, answer.join())));
     return hellos;
@@ -146,9 +149,7 @@ private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
         .build();
   }
 
-  /**
- * The id from an interrupted run of the same plan, or else a new id.
- */
+  /** The id from an interrupted run of the same plan, or else a new id. */
   private String clusterId(Plan plan, SortedMap<Integer, HelloResponse> hellos, String digest) {
     String found = "";
     for (Map.Entry<Integer, HelloResponse> hello : hellos.entrySet()) {
@@ -206,9 +207,7 @@ private SortedMap<Integer, HelloResponse> hellos(Plan plan) {
     }
   }
 
-  /**
- * Addresses may change between attempts; nodes, stores and counts may not.
- */
+  /** Addresses may change between attempts; nodes, stores and counts may not. */
   private static String digest(List<Voter> voters, Plan plan) {
     StringBuilder text = new StringBuilder();
     voters.forEach(

@@ -1,4 +1,2 @@
-/**
- * Cluster bootstrap: gives the first controllers their identity.
- */
+/** Cluster bootstrap: gives the first controllers their identity. */
 package io.flotilla.deploy.bootstrap;

@@ -25,15 +25,13 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Runs a benchmark and prints its results.
- */
+/** Runs a benchmark and prints its results. */
 @Command(
     name = "bench",
     description =
         "Measure throughput and latency: a closed loop with N operations outstanding,"
- + " or an open loop at --rate. Several N are measured one after the other, over"
- + " the same keys.")
+            + " or an open loop at --rate. Several N are measured one after the other, over"
+            + " the same keys.")
 final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--workload",
@@ -137,9 +135,7 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  /**
- * A file that cannot be opened is bad input. A later failure means truncated output.
- */
+  /** A file that cannot be opened is bad input. A later failure means truncated output. */
   private static CommandFailure unwritable(String option, IOException refused) {
     int exit = refused instanceof FileSystemException ? Exit.USAGE : Exit.NO;
     return CommandFailure.of(exit, "cannot write %s: %s", option, CommandFailure.reasonOf(refused));
@@ -153,9 +149,7 @@ final class BenchCommand extends EndpointsCommand {
     }
   }
 
-  /**
- * Opened before the load, so that an unwritable report fails early.
- */
+  /** Opened before the load, so that an unwritable report fails early. */
   private Writer sink() {
     if (page.isEmpty()) {
       return Writer.nullWriter();

@@ -12,14 +12,12 @@ import java.io.InputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Checks a history for linearizability.
- */
+/** Checks a history for linearizability. */
 @Command(
     name = "check",
     description =
         "Check whether a recorded history is linearizable: exit code 0 yes, 1 no (the"
- + " smallest offending key is explained), 5 undecided.")
+            + " smallest offending key is explained), 5 undecided.")
 final class CheckCommand extends FlotillaCommand {
   @Parameters(
       paramLabel = "HISTORY.jsonl",
@@ -42,9 +40,7 @@ final class CheckCommand extends FlotillaCommand {
     }
   }
 
-  /**
- * The exit code for a verdict.
- */
+  /** The exit code for a verdict. */
   static int exit(Judgement.Kind kind) {
     return switch (kind) {
       case LINEARIZABLE -> Exit.DONE;

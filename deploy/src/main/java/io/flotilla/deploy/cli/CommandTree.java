@@ -43,9 +43,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * Dispatches all commands, and turns each failure into an exit code and one line.
- */
+/** Dispatches all commands, and turns each failure into an exit code and one line. */
 public final class CommandTree {
   private static final String COMPLETION = "generate-completion";
   private static final String HELP = "help";
@@ -114,8 +112,8 @@ public final class CommandTree {
   }
 
   /**
- * Rewrites {@code help ctl join} to {@code ctl join --help}. An unknown command stays an error.
- */
+   * Rewrites {@code help ctl join} to {@code ctl join --help}. An unknown command stays an error.
+   */
   private String[] askedAbout(String... help) {
     if (help.length > 1 && !commands.containsKey(help[1])) {
       return new String[] {help[1]};
@@ -129,9 +127,7 @@ public final class CommandTree {
     commands.put(name, given -> new CommandLine(command.apply(given)));
   }
 
-  /**
- * Builds only the invoked command, because building all takes a tenth of a second.
- */
+  /** Builds only the invoked command, because building all takes a tenth of a second. */
   private CommandLine root(String... arguments) {
     CommandLine root = new CommandLine(new Root(shell));
     String called = arguments.length == 0 ? "" : arguments[0];
@@ -219,9 +215,7 @@ public final class CommandTree {
     };
   }
 
-  /**
- * The root command, run when no subcommand is given.
- */
+  /** The root command, run when no subcommand is given. */
   @Command(
       name = "flotilla",
       description = "A sharded, linearizable, fault-tolerant key-value store.",
@@ -237,9 +231,7 @@ public final class CommandTree {
       super(shell);
     }
 
-    /**
- * Only declares the option. The parser prints the version and runs nothing.
- */
+    /** Only declares the option. The parser prints the version and runs nothing. */
     @Option(
         names = "--version",
         versionHelp = true,

@@ -7,8 +7,9 @@ import io.flotilla.deploy.shell.Shell;
 /** The main class. */
 public final class Flotilla {
   /**
- * Netty records a stack trace for one buffer in 128, which costs a busy server 3 %. Tests keep it on.
- */
+   * Netty records a stack trace for one buffer in 128, which costs a busy server 3 %. Tests keep it
+   * on.
+   */
   private static final String LEAK_DETECTION = "io.grpc.netty.shaded.io.netty.leakDetection.level";
 
   private Flotilla() {}

@@ -20,14 +20,12 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Initializes a cluster.
- */
+/** Initializes a cluster. */
 @Command(
     name = "init",
     description =
         "Initialize a new cluster on its first controllers. If it is interrupted, run"
- + " the same command again.")
+            + " the same command again.")
 final class InitCommand extends FlotillaCommand {
   @Option(
       names = "--controllers",
@@ -54,7 +52,7 @@ final class InitCommand extends FlotillaCommand {
       paramLabel = "NAME",
       description =
           "Prefix of the cluster's id (default: 'cluster' in the configuration of the"
- + " controllers, else flotilla).")
+              + " controllers, else flotilla).")
   private Optional<String> name = Optional.empty();
 
   @Option(

@@ -17,15 +17,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Shows the textbook consensus scenarios as step tables.
- */
+/** Shows the textbook consensus scenarios as step tables. */
 @Command(
     name = "lab",
     description =
         "Play a situation on the real code in simulation and print it step by step: the"
- + " leader, each log, and the reason for the outcome. Without a name, list the"
- + " situations.")
+            + " leader, each log, and the reason for the outcome. Without a name, list the"
+            + " situations.")
 final class LabCommand extends FlotillaCommand {
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "the situation")
   private Optional<String> name = Optional.empty();

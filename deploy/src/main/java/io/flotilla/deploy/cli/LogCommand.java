@@ -20,15 +20,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Lists a node's write-ahead log.
- */
+/** Lists a node's write-ahead log. */
 @Command(
     name = "log",
     description =
         "Decode and list the log of a stopped node, and verify every checksum. Changes"
- + " nothing. Exit code 1 if it is damaged: the node would fetch what is missing"
- + " from its peers, or refuse to start.")
+            + " nothing. Exit code 1 if it is damaged: the node would fetch what is missing"
+            + " from its peers, or refuse to start.")
 final class LogCommand extends FlotillaCommand {
   private static final String IDENTITY = "identity.json";
   private static final String LOCK = "LOCK";

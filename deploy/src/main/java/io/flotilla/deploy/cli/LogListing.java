@@ -28,8 +28,8 @@ final class LogListing implements Consumer<WalDump.Batch> {
   private long unreadable;
 
   /**
- * @param only the group to list; negative for all
- */
+   * @param only the group to list; negative for all
+   */
   LogListing(PrintStream out, int only, boolean withValues) {
     this.out = out;
     this.only = only;
@@ -52,9 +52,7 @@ final class LogListing implements Consumer<WalDump.Batch> {
     }
   }
 
-  /**
- * Prints the summary line.
- */
+  /** Prints the summary line. */
   void end() {
     out.printf(
         Locale.ROOT,
@@ -138,9 +136,7 @@ final class LogListing implements Consumer<WalDump.Batch> {
         .orElse("NOT DECODED: " + bytes.size() + " bytes");
   }
 
-  /**
- * Values may be sensitive, so they are printed only on request.
- */
+  /** Values may be sensitive, so they are printed only on request. */
   private String text(KvCommand command) {
     if (command instanceof KvCommand.Mutate mutate) {
       String change =

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs a server and a few commands in one process, so that the JVM can write the classes needed at startup to its class data archive. The start script runs it once per build.
+ * Runs a server and a few commands in one process, so that the JVM can write the classes needed at
+ * startup to its class data archive. The start script runs it once per build.
  */
 public final class Rehearsal {
   private static final int TRIES_MAX = 100;
@@ -31,10 +32,10 @@ public final class Rehearsal {
   private Rehearsal() {}
 
   /**
- * Runs the commands and ignores their results.
- *
- * @param arguments an empty working directory
- */
+   * Runs the commands and ignores their results.
+   *
+   * @param arguments an empty working directory
+   */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Path stage = Path.of(arguments[0]);
     int port = freePort();

@@ -18,9 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Runs one node.
- */
+/** Runs one node. */
 @Command(
     name = "server",
     description =

@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
     name = "sim",
     description =
         "Run whole clusters under load, faults and moves in virtual time, each in one"
- + " thread and from its seed; exit code 0 if all passed, 1 if any failed. A"
- + " failure prints the seed, what was violated and the command that replays it.")
+            + " thread and from its seed; exit code 0 if all passed, 1 if any failed. A"
+            + " failure prints the seed, what was violated and the command that replays it.")
 final class SimCommand extends FlotillaCommand {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})");
   private static final Range DEFAULT = new Range(1, 20);
@@ -72,10 +72,7 @@ final class SimCommand extends FlotillaCommand {
       completionCandidates = FaultNames.class)
   private Optional<String> without = Optional.empty();
 
-  @Option(
-      names = "--clients",
-      paramLabel = "N",
-      description = "at most N operations outstanding")
+  @Option(names = "--clients", paramLabel = "N", description = "at most N operations outstanding")
   private Optional<Integer> clients = Optional.empty();
 
   @Option(
@@ -178,9 +175,7 @@ final class SimCommand extends FlotillaCommand {
     }
   }
 
-  /**
- * The requested seeds. With a time limit and no range, they are unbounded.
- */
+  /** The requested seeds. With a time limit and no range, they are unbounded. */
   private Range seedsOr(Range usual) {
     if (seeds.isPresent()) {
       return range("--seeds", seeds.get());

@@ -6,9 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
-/**
- * The versions of Flotilla and Java, for bug reports.
- */
+/** The versions of Flotilla and Java, for bug reports. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() throws IOException {

@@ -7,9 +7,7 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Cancels an uncommitted move.
- */
+/** Cancels an uncommitted move. */
 @Command(
     name = "cancel",
     description = "Cancel a move that is not committed; its shard stays where it is.")

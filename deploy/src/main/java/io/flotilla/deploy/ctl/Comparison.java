@@ -8,18 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/**
- * Compares the digests of a group's replicas with the most common one.
- */
+/** Compares the digests of a group's replicas with the most common one. */
 final class Comparison {
-  /**
- * The most differing shards that are listed for one replica.
- */
+  /** The most differing shards that are listed for one replica. */
   private static final int NAMED_MAX = 8;
 
-  /**
- * The digest of a shard that the other replicas do not have.
- */
+  /** The digest of a shard that the other replicas do not have. */
   private static final ReplicaDigest.Shard NOTHING = new ReplicaDigest.Shard(-1, 0, 0, 0, 0, 0);
 
   private final int gid;

@@ -9,18 +9,14 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/**
- * The parent of the administration commands.
- */
+/** The parent of the administration commands. */
 @Command(name = "ctl", description = "Inspect and administer the cluster.")
 public final class CtlCommand extends FlotillaCommand {
   public CtlCommand(Shell shell) {
     super(shell);
   }
 
-  /**
- * Builds the command with its subcommands.
- */
+  /** Builds the command with its subcommands. */
   public static CommandLine line(Shell shell) {
     CommandLine line = new CommandLine(new CtlCommand(shell));
     List<Object> commands =

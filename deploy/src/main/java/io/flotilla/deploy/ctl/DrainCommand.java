@@ -7,9 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Moves all replicas off a node.
- */
+/** Moves all replicas off a node. */
 @Command(
     name = "drain",
     description =

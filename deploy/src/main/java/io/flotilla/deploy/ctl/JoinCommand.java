@@ -10,12 +10,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Adds a group.
- */
-@Command(
-    name = "join",
-    description = "Create group GID on these nodes and rebalance shards to it.")
+/** Adds a group. */
+@Command(name = "join", description = "Create group GID on these nodes and rebalance shards to it.")
 final class JoinCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
   private boolean hold;

@@ -7,9 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Removes a group.
- */
+/** Removes a group. */
 @Command(
     name = "leave",
     description = "Take group GID out of the cluster once its shards have moved away.")

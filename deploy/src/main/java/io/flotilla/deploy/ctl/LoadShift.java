@@ -6,9 +6,7 @@ import io.flotilla.v1.PlannedMove;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * Each group's operations per minute, before and after the planned moves. Pure.
- */
+/** Each group's operations per minute, before and after the planned moves. Pure. */
 final class LoadShift {
   private LoadShift() {}
 

@@ -7,9 +7,7 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Moves one shard to a group.
- */
+/** Moves one shard to a group. */
 @Command(name = "move", description = "Move SHARD to group GID.")
 final class MoveCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "SHARD", converter = ShardNumber.class)
@@ -35,9 +33,7 @@ final class MoveCommand extends WaitingCommand {
     return Exit.DONE;
   }
 
-  /**
- * The move may have been cancelled or superseded.
- */
+  /** The move may have been cancelled or superseded. */
   private void requireArrived(int owner) {
     if (owner != gid) {
       throw CommandFailure.of(

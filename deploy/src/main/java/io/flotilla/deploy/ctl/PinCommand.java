@@ -7,9 +7,7 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Excludes a shard from rebalancing.
- */
+/** Excludes a shard from rebalancing. */
 @Command(name = "pin", description = "Exclude SHARD from rebalancing.")
 final class PinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)

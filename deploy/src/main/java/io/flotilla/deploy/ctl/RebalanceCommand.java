@@ -15,9 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Spreads the shards evenly. */
-@Command(
-    name = "rebalance",
-    description = "Spread the shards evenly with the fewest moves.")
+@Command(name = "rebalance", description = "Spread the shards evenly with the fewest moves.")
 final class RebalanceCommand extends WaitingCommand {
   private static final double MEGABYTE = 1e6;
   private static final double TENTHS = 10;
@@ -25,10 +23,7 @@ final class RebalanceCommand extends WaitingCommand {
   @Option(names = "--dry-run", description = "Only show what would be moved.")
   private boolean dryRun;
 
-  @Option(
-      names = "--by-load",
-      description =
-          "Move up to 16 shards away from the busiest groups.")
+  @Option(names = "--by-load", description = "Move up to 16 shards away from the busiest groups.")
   private boolean byLoad;
 
   @Option(

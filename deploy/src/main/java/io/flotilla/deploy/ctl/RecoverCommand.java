@@ -28,15 +28,13 @@ import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Inspects and recovers groups that have lost their majority.
- */
+/** Inspects and recovers groups that have lost their majority. */
 @Command(
     name = "recover",
     description =
         "Show each group's reachable replicas, its most advanced log, and the risk of"
- + " data loss or split brain if it continued without the others; exit code 1 if"
- + " one has no majority. Changes nothing without --force.")
+            + " data loss or split brain if it continued without the others; exit code 1 if"
+            + " one has no majority. Changes nothing without --force.")
 final class RecoverCommand extends ListingCommand {
   private static final String ALL = "all";
 

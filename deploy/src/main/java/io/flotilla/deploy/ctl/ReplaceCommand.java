@@ -11,14 +11,12 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Moves one replica to another node.
- */
+/** Moves one replica to another node. */
 @Command(
     name = "replace",
     description =
         "Replace node OLD with node NEW in group GID; 0 is the controller's group. The"
- + " group keeps serving, and OLD is removed when NEW has caught up.")
+            + " group keeps serving, and OLD is removed when NEW has caught up.")
 final class ReplaceCommand extends WaitingCommand {
   @Parameters(index = "0", paramLabel = "GID")
   private int gid;
@@ -43,9 +41,7 @@ final class ReplaceCommand extends WaitingCommand {
     return Exit.DONE;
   }
 
-  /**
- * The replacement may have been cancelled, or aborted because the new node did not respond.
- */
+  /** The replacement may have been cancelled, or aborted because the new node did not respond. */
   private void requireDone(FlotillaClient client) {
     Optional<ReplacementMessage> last =
         named(client, true).max(Comparator.comparingLong(ReplacementMessage::getId));

@@ -3,9 +3,7 @@ package io.flotilla.deploy.ctl;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Parses a shard number. The cluster checks the upper bound.
- */
+/** Parses a shard number. The cluster checks the upper bound. */
 final class ShardNumber implements ITypeConverter<Integer> {
   @Override
   public Integer convert(String text) {

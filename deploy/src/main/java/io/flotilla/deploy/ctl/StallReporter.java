@@ -6,9 +6,7 @@ import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.Shell;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Reports stalled moves to a waiting user, who may have to start a node. One thread.
- */
+/** Reports stalled moves to a waiting user, who may have to start a node. One thread. */
 final class StallReporter {
   private static final long TELL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -21,9 +19,7 @@ final class StallReporter {
     this.admin = admin;
   }
 
-  /**
- * Polls the controller, and prints a line for every minute without progress.
- */
+  /** Polls the controller, and prints a line for every minute without progress. */
   void look() {
     standstill.saw(Await.end(admin.moves(false)), System.nanoTime());
     long now = System.nanoTime();

@@ -8,9 +8,7 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Transfers the leadership of one group.
- */
+/** Transfers the leadership of one group. */
 @Command(
     name = "transfer-leader",
     description =

@@ -7,9 +7,7 @@ import io.flotilla.deploy.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Includes a pinned shard in rebalancing again.
- */
+/** Includes a pinned shard in rebalancing again. */
 @Command(name = "unpin", description = "Let a pinned SHARD move again.")
 final class UnpinCommand extends ClientCommand {
   @Parameters(paramLabel = "SHARD", converter = ShardNumber.class)

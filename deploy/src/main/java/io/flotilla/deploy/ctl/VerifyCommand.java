@@ -16,9 +16,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Compares the full state of all replicas.
- */
+/** Compares the full state of all replicas. */
 @Command(
     name = "verify",
     description =

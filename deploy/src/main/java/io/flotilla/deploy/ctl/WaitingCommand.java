@@ -26,23 +26,17 @@ abstract class WaitingCommand extends ClientCommand {
     super(shell);
   }
 
-  /**
- * How many items of a change remain, and whether it is complete.
- */
+  /** How many items of a change remain, and whether it is complete. */
   private record Rest(long left, boolean isNone) {}
 
-  /**
- * Prints the map version and, with --wait, waits until the affected shards have moved.
- */
+  /** Prints the map version and, with --wait, waits until the affected shards have moved. */
   final int changed(FlotillaClient client, long version, Predicate<ShardMap> isSettled) {
     tell(version);
     settle(client, version, "shards moved", () -> shards(client, version, isSettled));
     return Exit.DONE;
   }
 
-  /**
- * Prints the map version and, with --wait, waits until {@code left} counts no moving replica.
- */
+  /** Prints the map version and, with --wait, waits until {@code left} counts no moving replica. */
   final void changedReplicas(FlotillaClient client, long version, String what, LongSupplier left) {
     tell(version);
     settle(
@@ -55,9 +49,7 @@ abstract class WaitingCommand extends ClientCommand {
         });
   }
 
-  /**
- * With --wait, waits until every shard is at its target.
- */
+  /** With --wait, waits until every shard is at its target. */
   final void spread(FlotillaClient client, long version) {
     settle(
         client, version, "shards moved", () -> shards(client, version, WaitingCommand::isSpread));

@@ -1,4 +1,2 @@
-/**
- * Commands that inspect and administer the cluster through the controller.
- */
+/** Commands that inspect and administer the cluster through the controller. */
 package io.flotilla.deploy.ctl;

@@ -6,9 +6,7 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 
-/**
- * Parses keys and values from the command line.
- */
+/** Parses keys and values from the command line. */
 final class Arguments {
   private static final String STANDARD_INPUT = "-";
 

@@ -27,19 +27,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies every shard once, from a group that served it when its state was written out. A shard that neither group of its move serves at that moment is copied in a later round. One thread.
+ * Copies every shard once, from a group that served it when its state was written out. A shard that
+ * neither group of its move serves at that moment is copied in a later round. One thread.
  */
 final class Backup {
   static final String ABOUT = "backup.json";
 
-  /**
- * The field of {@link #ABOUT} that lists the shards missing from a partial backup.
- */
+  /** The field of {@link #ABOUT} that lists the shards missing from a partial backup. */
   static final String WITHOUT = "without";
 
-  /**
- * The size at which a new file is started.
- */
+  /** The size at which a new file is started. */
   private static final long FILE_BYTES = 64L << 20;
 
   private final FlotillaClient client;
@@ -50,16 +47,12 @@ final class Backup {
   private final List<String> failures = new ArrayList<>();
   private int files;
 
-  /**
- * Receives progress.
- */
+  /** Receives progress. */
   interface Watcher {
     void at(long rows, int shards);
   }
 
-  /**
- * The data copied from one group at one log position.
- */
+  /** The data copied from one group at one log position. */
   private record Taken(
       int gid, long term, long index, List<Integer> shards, long rows, List<String> files) {}
 
@@ -69,16 +62,12 @@ final class Backup {
     this.watcher = watcher;
   }
 
-  /**
- * Rows copied so far.
- */
+  /** Rows copied so far. */
   long rows() {
     return taken.stream().mapToLong(Taken::rows).sum();
   }
 
-  /**
- * The failures of the last round.
- */
+  /** The failures of the last round. */
   List<String> failures() {
     return List.copyOf(failures);
   }
@@ -87,9 +76,7 @@ final class Backup {
     return taken.stream().mapToInt(one -> one.shards().size()).sum();
   }
 
-  /**
- * Copies the available shards of {@code missing} and returns them.
- */
+  /** Copies the available shards of {@code missing} and returns them. */
   Set<Integer> round(ShardMap map, Set<Integer> missing) throws IOException {
     failures.clear();
     TreeSet<Integer> found = new TreeSet<>();
@@ -111,10 +98,10 @@ final class Backup {
   }
 
   /**
- * Writes the metadata and checksums, which completes the backup.
- *
- * @param without shards that hold records and were not copied
- */
+   * Writes the metadata and checksums, which completes the backup.
+   *
+   * @param without shards that hold records and were not copied
+   */
   void seal(String cluster, ShardMap map, Set<Integer> without) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
@@ -149,9 +136,7 @@ final class Backup {
     json.writeArray(shards.stream().mapToInt(Integer::intValue).toArray(), 0, shards.size());
   }
 
-  /**
- * Copies all shards of {@code wanted} that the group serves. A failure leaves no files.
- */
+  /** Copies all shards of {@code wanted} that the group serves. A failure leaves no files. */
   private Set<Integer> take(GroupMembers group, GroupBackup source, Set<Integer> wanted)
       throws IOException {
     wanted.retainAll(source.rows().keySet());
@@ -206,9 +191,7 @@ final class Backup {
     }
   }
 
-  /**
- * The files of one group.
- */
+  /** The files of one group. */
   final class Part {
     private final TreeMap<String, byte[]> checksums = new TreeMap<>();
     private Optional<BackupFile> open = Optional.empty();

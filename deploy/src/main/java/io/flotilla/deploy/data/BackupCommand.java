@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description =
         "Write all records into DIR, which must be empty or absent, with the map and"
- + " checksums. Each group is copied at one point in time and includes all writes"
- + " acknowledged before it. The cluster keeps serving, and shards may move. Load"
- + " the backup with ctl restore.")
+            + " checksums. Each group is copied at one point in time and includes all writes"
+            + " acknowledged before it. The cluster keeps serving, and shards may move. Load"
+            + " the backup with ctl restore.")
 public final class BackupCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 100;
 
@@ -78,7 +78,8 @@ public final class BackupCommand extends ClientCommand {
       }
       try (Stream<Path> files = Files.list(directory)) {
         if (files.findAny().isPresent()) {
-          throw CommandFailure.usage("%s: is not empty; a backup needs its own directory", directory);
+          throw CommandFailure.usage(
+              "%s: is not empty; a backup needs its own directory", directory);
         }
       }
     }

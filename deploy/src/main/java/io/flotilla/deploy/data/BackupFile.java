@@ -36,9 +36,7 @@ final class BackupFile implements AutoCloseable {
     return bytes;
   }
 
-  /**
- * Syncs the file and returns its checksum.
- */
+  /** Syncs the file and returns its checksum. */
   byte[] finish() throws IOException {
     out.flush();
     channel.force(true);

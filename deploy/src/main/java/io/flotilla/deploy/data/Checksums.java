@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * The list of a backup's files with their checksums, in the format of {@code sha256sum}. It is written last, so a directory without it is an incomplete backup. One thread.
+ * The list of a backup's files with their checksums, in the format of {@code sha256sum}. It is
+ * written last, so a directory without it is an incomplete backup. One thread.
  */
 final class Checksums {
   static final String NAME = "SHA256SUMS";
@@ -69,8 +70,7 @@ final class Checksums {
   static Checksums read(Path directory) throws IOException {
     Path path = directory.resolve(NAME);
     if (!Files.isReadable(path)) {
-      throw CommandFailure.usage(
-          "%s: is not a complete backup: it has no %s", directory, NAME);
+      throw CommandFailure.usage("%s: is not a complete backup: it has no %s", directory, NAME);
     }
     Checksums read = new Checksums();
     for (String line : Files.readAllLines(path, StandardCharsets.ISO_8859_1)) {
@@ -83,8 +83,8 @@ final class Checksums {
   }
 
   /**
- * Reads all files and throws on a checksum mismatch. {@code progress} receives the bytes read.
- */
+   * Reads all files and throws on a checksum mismatch. {@code progress} receives the bytes read.
+   */
   void check(Path directory, LongConsumer progress) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     for (Map.Entry<String, String> file : byName.entrySet()) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     name = "export",
     description =
         "Write every record as a line of JSON, sorted by the unsigned bytes of the key;"
- + " import reads this format.")
+            + " import reads this format.")
 public final class ExportCommand extends ClientCommand {
   private static final int PAGE_ROWS = 1_000;
 

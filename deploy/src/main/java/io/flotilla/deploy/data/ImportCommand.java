@@ -84,7 +84,7 @@ public final class ImportCommand extends ClientCommand {
     shell()
         .say(
             "flotilla: %s: interrupted; the first %d records were imported, and maybe some"
- + " after them; import it again to complete it",
+                + " after them; import it again to complete it",
             file, importer.imported());
   }
 }

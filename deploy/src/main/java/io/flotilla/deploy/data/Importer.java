@@ -18,7 +18,8 @@ import java.util.function.LongConsumer;
 /**
  * Puts the records of a file, many at a time. One thread.
  *
- * <p>Two records of one key are never in flight together: the later line must win, and a retry could reorder them.
+ * <p>Two records of one key are never in flight together: the later line must win, and a retry
+ * could reorder them.
  */
 final class Importer {
   private static final int IN_FLIGHT_MAX = 512;
@@ -32,16 +33,12 @@ final class Importer {
   private long bytesInFlight;
   private final AtomicLong imported = new AtomicLong();
 
-  /**
- * Puts every record, overwriting existing keys.
- */
+  /** Puts every record, overwriting existing keys. */
   Importer(FlotillaClient client, String file) {
     this(client::put, file);
   }
 
-  /**
- * Passes every record to {@code write}.
- */
+  /** Passes every record to {@code write}. */
   Importer(Write write, String file) {
     this.write = write;
     this.file = file;
@@ -109,9 +106,7 @@ final class Importer {
     imported.incrementAndGet();
   }
 
-  /**
- * Waits for the writes in flight, so that the reported count is exact.
- */
+  /** Waits for the writes in flight, so that the reported count is exact. */
   private CommandFailure failed(long line, CompletionException failure) {
     long others = 0;
     for (Sent sent : inFlight) {
@@ -134,9 +129,7 @@ final class Importer {
 
   private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}
 
-  /**
- * Writes one record to the cluster.
- */
+  /** Writes one record to the cluster. */
   interface Write {
     CompletableFuture<?> write(ByteString key, ByteString value);
   }

@@ -104,9 +104,7 @@ final class JsonLine {
     }
   }
 
-  /**
- * An unpaired surrogate has no UTF-8 encoding and would be imported as a question mark.
- */
+  /** An unpaired surrogate has no UTF-8 encoding and would be imported as a question mark. */
   private static boolean isAlone(String text, int at) {
     char c = text.charAt(at);
     if (Character.isHighSurrogate(c)) {

@@ -3,18 +3,14 @@ package io.flotilla.deploy.data;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * The record format of a file.
- */
+/** The record format of a file. */
 enum RecordFormat {
   /** {@link TsvReader}. */
   TSV,
   /** {@link JsonLinesReader}. */
   JSONL;
 
-  /**
- * The format that the file name implies.
- */
+  /** The format that the file name implies. */
   static Optional<RecordFormat> of(String file) {
     // The reader names the compression, which helps more than a question about the format.
     String name = file.toLowerCase(Locale.ROOT).replaceFirst("\\.(gz|zst|xz|bz2|zip)$", "");

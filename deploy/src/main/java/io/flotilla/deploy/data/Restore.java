@@ -10,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Writes the records of a verified backup into a cluster. One thread.
- */
+/** Writes the records of a verified backup into a cluster. One thread. */
 final class Restore {
   private final Importer.Write write;
   private final Path directory;

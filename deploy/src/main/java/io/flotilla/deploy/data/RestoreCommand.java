@@ -17,24 +17,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Restores a backup into a new cluster.
- */
+/** Restores a backup into a new cluster. */
 @Command(
     name = "restore",
     description =
         "Put all records of the backup in DIR into a new cluster, which may have other"
- + " nodes, groups and shards. Checks every file before it writes anything; refused"
- + " if the cluster holds data. Values are restored, but versions and sessions are"
- + " not: a client of the old cluster starts a new session and cannot learn whether"
- + " its last calls took effect.")
+            + " nodes, groups and shards. Checks every file before it writes anything; refused"
+            + " if the cluster holds data. Values are restored, but versions and sessions are"
+            + " not: a client of the old cluster starts a new session and cannot learn whether"
+            + " its last calls took effect.")
 public final class RestoreCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
           "Restore even if the cluster holds data, as after an interrupted restore:"
- + " records of the backup overwrite existing keys, and other keys stay. Also"
- + " accept a partial backup, such as the directory of ctl recover.")
+              + " records of the backup overwrite existing keys, and other keys stay. Also"
+              + " accept a partial backup, such as the directory of ctl recover.")
   private boolean force;
 
   @Parameters(paramLabel = "DIR")
@@ -56,9 +54,7 @@ public final class RestoreCommand extends ClientCommand {
     return Exit.DONE;
   }
 
-  /**
- * The directory of ctl recover looks like a backup but holds only some shards.
- */
+  /** The directory of ctl recover looks like a backup but holds only some shards. */
   private void requireWhole() {
     JsonNode without;
     try {

@@ -88,9 +88,7 @@ public final class ScanCommand extends ClientCommand {
     return text.toString();
   }
 
-  /**
- * Appends a character, escaped if needed. A negative value is a raw byte.
- */
+  /** Appends a character, escaped if needed. A negative value is a raw byte. */
   private static void appendPoint(StringBuilder text, int point) {
     if (point == '\\') {
       text.append("\\\\");

@@ -28,14 +28,12 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * Checks whether this machine is fit to run a node, and suggests settings.
- */
+/** Checks whether this machine is fit to run a node, and suggests settings. */
 @Command(
     name = "doctor",
     description =
         "Check ports, clock, file limits, fsync and round-trip times, and whether"
- + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
+            + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
 public final class DoctorCommand extends FlotillaCommand {
   private static final long FILES_MIN = 4_096;
   private static final long NANOS_A_MILLI = 1_000_000;

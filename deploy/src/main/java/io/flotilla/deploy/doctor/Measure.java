@@ -1,13 +1,11 @@
 package io.flotilla.deploy.doctor;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.GrpcServerHost;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcLimits;
-import io.flotilla.base.rpc.RpcReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -50,9 +48,7 @@ final class Measure {
     return new Samples(nanos);
   }
 
-  /**
- * How late timers fire in this process.
- */
+  /** How late timers fire in this process. */
   static Samples lateness() throws InterruptedException {
     long[] nanos = new long[NAPS];
     for (int i = 0; i < NAPS; i++) {
@@ -63,9 +59,7 @@ final class Measure {
     return new Samples(nanos);
   }
 
-  /**
- * Round-trip times to a node; empty if it does not respond.
- */
+  /** Round-trip times to a node; empty if it does not respond. */
   static Optional<Samples> roundTrip(String address) {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
       long[] nanos = new long[QUESTIONS];
@@ -82,9 +76,7 @@ final class Measure {
     }
   }
 
-  /**
- * Round-trip times over loopback within this process: the lower bound on this machine.
- */
+  /** Round-trip times over loopback within this process: the lower bound on this machine. */
   static Samples loopback() throws IOException {
     try (GrpcServerHost echo = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT)) {
       echo.bind(HELLO, (call, reply) -> reply.answer(call.request()));

@@ -1,4 +1,2 @@
-/**
- * Measures whether a machine is fit to run a node.
- */
+/** Measures whether a machine is fit to run a node. */
 package io.flotilla.deploy.doctor;

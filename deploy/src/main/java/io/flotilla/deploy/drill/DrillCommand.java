@@ -36,10 +36,10 @@ import picocli.CommandLine.Parameters;
     name = "drill",
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
- + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
- + " partition, rolling-restart, wipe-node, replace-node, or all of them. Exit code"
- + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
- + " once; 1 if not; 5 if undecided.")
+            + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
+            + " partition, rolling-restart, wipe-node, replace-node, or all of them. Exit code"
+            + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
+            + " once; 1 if not; 5 if undecided.")
 public final class DrillCommand extends FlotillaCommand {
   private static final String ALL = "all";
   private static final int PORTS_TRIED_MAX = 100;

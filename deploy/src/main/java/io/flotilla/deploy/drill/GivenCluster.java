@@ -10,7 +10,6 @@ import java.util.List;
  * An existing cluster. A drill may change its configuration but cannot control its processes.
  *
  * @param endpoints client addresses
- *
  * @param model a group of the cluster; groups that join have the same nodes
  */
 record GivenCluster(List<String> endpoints, GroupMembers model) implements DrillSite {

@@ -1,4 +1,2 @@
-/**
- * The drill command: selects drills and a cluster, and turns verdicts into exit codes.
- */
+/** The drill command: selects drills and a cluster, and turns verdicts into exit codes. */
 package io.flotilla.deploy.drill;

@@ -21,9 +21,7 @@ enum ApiQuery {
 
   private static final String PATH = "/api/";
 
-  /**
- * The query for {@code path}, if there is one.
- */
+  /** The query for {@code path}, if there is one. */
   static Optional<ApiQuery> at(String path) {
     return Stream.of(values())
         .filter(each -> path.equals(PATH + each.name().toLowerCase(Locale.ROOT)))

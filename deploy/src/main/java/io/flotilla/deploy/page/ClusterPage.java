@@ -14,9 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves} and {@code map}.
+ * Serves the status page, its two files, and {@code /api/status}, {@code nodes}, {@code moves} and
+ * {@code map}.
  *
- * <p>The page queries the cluster through a client port, so it can do no more than any client. The client is created on first use. A pending query holds no HTTP thread, so it never delays health probes. Any thread.
+ * <p>The page queries the cluster through a client port, so it can do no more than any client. The
+ * client is created on first use. A pending query holds no HTTP thread, so it never delays health
+ * probes. Any thread.
  */
 public final class ClusterPage implements HttpHandler, AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -29,9 +32,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private static final int NOT_ALLOWED = 405;
   private static final int NOT_NOW = 503;
 
-  /**
- * The page may load only its own resources, because it displays names that nodes supply.
- */
+  /** The page may load only its own resources, because it displays names that nodes supply. */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
 
@@ -48,10 +49,9 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
   private boolean isClosed;
 
   /**
- * @param endpoint the client port to query, {@code host:port}
- *
- * @param threads write the HTTP responses
- */
+   * @param endpoint the client port to query, {@code host:port}
+   * @param threads write the HTTP responses
+   */
   public ClusterPage(String endpoint, Executor threads) {
     this.endpoint = endpoint;
     this.threads = threads;
@@ -85,9 +85,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
     }
   }
 
-  /**
- * Closes the client. Pending requests get an error response.
- */
+  /** Closes the client. Pending requests get an error response. */
   @Override
   public void close() {
     Optional<FlotillaClient> last;

@@ -7,12 +7,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Caches the controller's responses for a second. Each query has at most one call in flight, however many browsers poll. Any thread.
+ * Caches the controller's responses for a second. Each query has at most one call in flight,
+ * however many browsers poll. Any thread.
  */
 final class ResponseCache {
-  /**
- * Slightly less than the page's polling interval.
- */
+  /** Slightly less than the page's polling interval. */
   private static final long FRESH_NANOS = 900_000_000L;
 
   private final Map<ApiQuery, Asked> asked = new ConcurrentHashMap<>();

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/**
- * {@code cluster.json}: the addresses of a running playground. One thread.
- */
+/** {@code cluster.json}: the addresses of a running playground. One thread. */
 final class ClusterFile {
   private final Path file;
   private final Path part;
@@ -21,9 +19,7 @@ final class ClusterFile {
     this.part = dir.resolve("cluster.json.part");
   }
 
-  /**
- * Removes a stale file, because its presence signals that the cluster is serving.
- */
+  /** Removes a stale file, because its presence signals that the cluster is serving. */
   void remove() throws IOException {
     Files.deleteIfExists(file);
   }

@@ -18,12 +18,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns running servers into a serving cluster: bootstrap, registration, groups, first ownership. Completed steps are skipped, so an interrupted playground resumes. One thread.
+ * Turns running servers into a serving cluster: bootstrap, registration, groups, first ownership.
+ * Completed steps are skipped, so an interrupted playground resumes. One thread.
  */
 final class ClusterSetup {
-  /**
- * The timeout for an overloaded server. A server that is down fails immediately.
- */
+  /** The timeout for an overloaded server. A server that is down fails immediately. */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private final Layout layout;

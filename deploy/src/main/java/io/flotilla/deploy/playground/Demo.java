@@ -32,7 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Changes a cluster and injects faults under client load: loads keys, adds a group, moves shards, and kills and restarts a leader. Reports the cost of each step, then checks the clients' history. One thread.
+ * Changes a cluster and injects faults under client load: loads keys, adds a group, moves shards,
+ * and kills and restarts a leader. Reports the cost of each step, then checks the clients' history.
+ * One thread.
  */
 final class Demo {
   private static final int CLIENTS = 24;
@@ -41,9 +43,7 @@ final class Demo {
   private static final long AFTER_MOVES_MILLIS = 1_500;
   private static final long LEADERLESS_MILLIS = 5_000;
 
-  /**
- * The deadline of each initial write. All must succeed, even on a very busy machine.
- */
+  /** The deadline of each initial write. All must succeed, even on a very busy machine. */
   private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
   private static final int IN_FLIGHT_MAX = 256;
@@ -204,9 +204,7 @@ final class Demo {
         .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 
-  /**
- * The highest move id so far. Higher ids belong to the next step.
- */
+  /** The highest move id so far. Higher ids belong to the next step. */
   private static long moveCount(PatientOperator operator) {
     return operator.ask(admin -> admin.moves(true)).getMovesList().stream()
         .mapToLong(MoveMessage::getId)

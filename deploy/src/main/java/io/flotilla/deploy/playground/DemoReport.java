@@ -5,9 +5,7 @@ import io.flotilla.bench.drill.StepCost;
 import io.flotilla.deploy.shell.Shell;
 import java.util.Locale;
 
-/**
- * Prints the demo's output, flushing each line.
- */
+/** Prints the demo's output, flushing each line. */
 final class DemoReport {
   private final Shell shell;
 

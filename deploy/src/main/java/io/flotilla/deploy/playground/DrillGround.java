@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * A playground with fault injection. One thread, except for close.
- */
+/** A playground with fault injection. One thread, except for close. */
 public final class DrillGround implements DrillSite, AutoCloseable {
   private static final int REPLICAS = 3;
   private static final int GROUPS = 3;
@@ -46,18 +44,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   }
 
   /**
- * Creates the cluster without starting it.
- *
- * @param dir its directory, absolute
- *
- * @param basePort as for a playground
- *
- * @param withCuts whether servers can be partitioned
- *
- * @param withSpare whether to add a spare node
- *
- * @param progress receives status lines if a server is slow to start
- */
+   * Creates the cluster without starting it.
+   *
+   * @param dir its directory, absolute
+   * @param basePort as for a playground
+   * @param withCuts whether servers can be partitioned
+   * @param withSpare whether to add a spare node
+   * @param progress receives status lines if a server is slow to start
+   */
   public static DrillGround at(
       Path dir, int basePort, boolean withCuts, boolean withSpare, Consumer<String> progress)
       throws IOException {
@@ -68,9 +62,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
         progress);
   }
 
-  /**
- * Whether all ports needed for {@code basePort} are free now.
- */
+  /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
     return Playground.portInUse(layout(Path.of("/"), basePort, true)).isEmpty();
   }
@@ -196,9 +188,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
     return new Readiness(layout.admins().get(node - 1));
   }
 
-  /**
- * Maps client and peer ports to their nodes. Admin ports are not relayed.
- */
+  /** Maps client and peer ports to their nodes. Admin ports are not relayed. */
   private static Map<Integer, Integer> nodesOfPorts(Layout layout) {
     Map<Integer, Integer> nodes = new TreeMap<>();
     for (int node : layout.nodeIds()) {

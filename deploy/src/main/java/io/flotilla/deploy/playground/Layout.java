@@ -16,15 +16,10 @@ import java.util.stream.IntStream;
  * The nodes, groups, ports and directories of a playground.
  *
  * @param nodes node count; up to the first three hold the controller, all hold data
- *
  * @param groups initial group count
- *
  * @param replicas replicas per group
- *
  * @param shards a power of two
- *
  * @param dir the root directory, absolute
- *
  * @param basePort node i: clients at base + i, admin at base + 100 + i, peers at base + 200 + i
  */
 record Layout(int nodes, int groups, int replicas, int shards, Path dir, int basePort) {
@@ -100,18 +95,14 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
     return found;
   }
 
-  /**
- * One request that joins all initial groups.
- */
+  /** One request that joins all initial groups. */
   JoinRequest firstGroups() {
     JoinRequest.Builder join = JoinRequest.newBuilder();
     IntStream.rangeClosed(1, groups).forEach(gid -> join.addGroups(group(gid)));
     return join.build();
   }
 
-  /**
- * A group and its nodes. Replicas are assigned round-robin, to balance the nodes.
- */
+  /** A group and its nodes. Replicas are assigned round-robin, to balance the nodes. */
   JoinGroup group(int gid) {
     JoinGroup.Builder group = JoinGroup.newBuilder().setGid(gid);
     int dealt = (gid - 1) * replicas;
@@ -129,9 +120,7 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
     return dir.resolve("node" + node + ".yaml");
   }
 
-  /**
- * The content of a node's configuration file.
- */
+  /** The content of a node's configuration file. */
   String config(int node) {
     String controllers =
         controllers().entrySet().stream()

@@ -36,10 +36,10 @@ final class Playground implements AutoCloseable {
   }
 
   /**
- * Returns when every shard is served.
- *
- * @param progress receives status lines during a slow start
- */
+   * Returns when every shard is served.
+   *
+   * @param progress receives status lines during a slow start
+   */
   void start(Consumer<String> progress) throws IOException {
     takeDirectory();
     file.remove();
@@ -60,9 +60,7 @@ final class Playground implements AutoCloseable {
     announce();
   }
 
-  /**
- * Writes cluster.json. Call it again after a server has restarted.
- */
+  /** Writes cluster.json. Call it again after a server has restarted. */
   void announce() throws IOException {
     file.write(layout, servers.pids());
   }
@@ -75,9 +73,7 @@ final class Playground implements AutoCloseable {
     return servers;
   }
 
-  /**
- * Prints the addresses and example commands.
- */
+  /** Prints the addresses and example commands. */
   void greet(Shell shell, String command) {
     shell
         .out()
@@ -141,9 +137,7 @@ final class Playground implements AutoCloseable {
     }
   }
 
-  /**
- * Starting without one of the nodes would lose its data and its vote.
- */
+  /** Starting without one of the nodes would lose its data and its vote. */
   private void requireSameNodes() {
     int found = 0;
     while (Files.exists(layout.configFile(found + 1))) {
@@ -153,14 +147,14 @@ final class Playground implements AutoCloseable {
       if (!Files.isDirectory(layout.nodeDir(node))) {
         throw CommandFailure.usage(
             "%s is missing, and with it the log and votes of node %d; restore it, or choose"
- + " another --dir",
+                + " another --dir",
             layout.nodeDir(node), node);
       }
     }
     if (found > 0 && found != layout.nodes()) {
       throw CommandFailure.usage(
           "%s holds a playground of %d nodes; start it with --nodes %d, or choose another"
- + " --dir",
+              + " --dir",
           layout.dir(), found, found);
     }
   }
@@ -173,9 +167,7 @@ final class Playground implements AutoCloseable {
     }
   }
 
-  /**
- * The first required port that is in use.
- */
+  /** The first required port that is in use. */
   static OptionalInt portInUse(Layout layout) {
     for (int port : layout.ports()) {
       try (ServerSocket probe = new ServerSocket()) {

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
     name = "playground",
     description =
         "Start a whole cluster on 127.0.0.1. Node i has its clients at base-port + i,"
- + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i. INT"
- + " or TERM stops it; a restart on the same directory keeps the data.")
+            + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i. INT"
+            + " or TERM stops it; a restart on the same directory keeps the data.")
 public final class PlaygroundCommand extends FlotillaCommand {
   @Option(names = "--nodes", paramLabel = "N", description = "Nodes (default 3).")
   private int nodes = 3;
@@ -57,7 +57,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
       names = "--demo",
       description =
           "Load 30,000+ keys, then add a group, move shards and kill a leader under load,"
- + " and check the clients' history.")
+              + " and check the clients' history.")
   private boolean demo;
 
   @Option(names = "--exit", description = "Stop after the demo; exit code 0 if all checks passed.")

@@ -15,15 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * Runs each server as a child process, launched like this one. A server exits when its input pipe closes. Only this process holds the pipe, so no server outlives it.
+ * Runs each server as a child process, launched like this one. A server exits when its input pipe
+ * closes. Only this process holds the pipe, so no server outlives it.
  */
 final class ProcessServers implements Servers {
   private static final String MAIN = "io.flotilla.deploy.cli.Flotilla";
   private static final long STOP_SECONDS_MAX = 10;
 
-  /**
- * The timeout for an exit that must happen, even on a very busy machine.
- */
+  /** The timeout for an exit that must happen, even on a very busy machine. */
   private static final long EXIT_SECONDS_MAX = 120;
 
   // The serial collector: G1 takes half as much memory again, with no better p99 during moves.
@@ -44,8 +43,8 @@ final class ProcessServers implements Servers {
   }
 
   /**
- * @param options additional JVM options for each node
- */
+   * @param options additional JVM options for each node
+   */
   ProcessServers(Layout layout, Shell shell, IntFunction<List<String>> options) {
     this.layout = layout;
     this.shell = shell;
@@ -86,9 +85,7 @@ final class ProcessServers implements Servers {
     await(process, EXIT_SECONDS_MAX);
   }
 
-  /**
- * Stops a server gracefully and waits for its exit.
- */
+  /** Stops a server gracefully and waits for its exit. */
   void stop(int node) throws IOException {
     Process process = process(node);
     process.destroy();
@@ -97,9 +94,7 @@ final class ProcessServers implements Servers {
     }
   }
 
-  /**
- * Sends a signal that Java has no API for.
- */
+  /** Sends a signal that Java has no API for. */
   void signal(int node, String name) throws IOException {
     Process kill =
         new ProcessBuilder("kill", "-" + name, Long.toString(process(node).pid()))

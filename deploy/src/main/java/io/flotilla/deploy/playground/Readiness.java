@@ -4,13 +4,9 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/**
- * Polls a node's readiness probe. One thread.
- */
+/** Polls a node's readiness probe. One thread. */
 final class Readiness {
-  /**
- * The timeout for an overloaded server. A server that is down fails immediately.
- */
+  /** The timeout for an overloaded server. A server that is down fails immediately. */
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private final URI page;

@@ -21,9 +21,7 @@ interface Servers extends AutoCloseable {
   /** Process ids in node order. */
   List<Long> pids();
 
-  /**
- * Stops all servers, gracefully if possible.
- */
+  /** Stops all servers, gracefully if possible. */
   @Override
   void close();
 }

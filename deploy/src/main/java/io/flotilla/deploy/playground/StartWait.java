@@ -11,12 +11,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Waits for starting servers, which can be slow on a busy machine. Reports progress, and fails when a server exits. One thread.
+ * Waits for starting servers, which can be slow on a busy machine. Reports progress, and fails when
+ * a server exits. One thread.
  */
 final class StartWait {
-  /**
- * The timeout of one startup step. On a starved machine some take a minute.
- */
+  /** The timeout of one startup step. On a starved machine some take a minute. */
   private static final long STEP_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,10 +28,9 @@ final class StartWait {
   private long toldNanos = startNanos;
 
   /**
- * @param nodes the nodes that must stay alive
- *
- * @param progress receives a line every ten seconds
- */
+   * @param nodes the nodes that must stay alive
+   * @param progress receives a line every ten seconds
+   */
   StartWait(Servers servers, List<Integer> nodes, Consumer<String> progress) {
     this.servers = servers;
     this.nodes = nodes;
@@ -40,10 +38,10 @@ final class StartWait {
   }
 
   /**
- * Returns when {@code isSo} is true. A failed client call counts as false.
- *
- * @throws CommandFailure if a server has exited or the step times out
- */
+   * Returns when {@code isSo} is true. A failed client call counts as false.
+   *
+   * @throws CommandFailure if a server has exited or the step times out
+   */
   void until(String what, BooleanSupplier isSo) {
     String last = "";
     long stepNanos = System.nanoTime();

@@ -3,9 +3,7 @@ package io.flotilla.deploy.relay;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The directions between nodes that are currently cut. Thread-safe.
- */
+/** The directions between nodes that are currently cut. Thread-safe. */
 final class Cuts {
   private final Set<Long> cut = new TreeSet<>();
 

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Proxies all connections between servers, and can partition them.
  *
- * <p>Each server uses its own port of this class as its HTTP proxy. The port identifies the caller and the CONNECT request the callee, so the servers' addresses and configuration do not change. A cut holds bytes back, as TCP retransmission would. Connections are neither refused nor closed, so the servers must detect it by their timeouts. Thread-safe.
+ * <p>Each server uses its own port of this class as its HTTP proxy. The port identifies the caller
+ * and the CONNECT request the callee, so the servers' addresses and configuration do not change. A
+ * cut holds bytes back, as TCP retransmission would. Connections are neither refused nor closed, so
+ * the servers must detect it by their timeouts. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -31,10 +34,10 @@ public final class Relay implements AutoCloseable {
   private final Cuts cuts = new Cuts();
 
   /**
- * Opens a proxy port for each node.
- *
- * @param nodeOfPort the node of each local port of the cluster
- */
+   * Opens a proxy port for each node.
+   *
+   * @param nodeOfPort the node of each local port of the cluster
+   */
   public Relay(Map<Integer, Integer> nodeOfPort) throws IOException {
     this.nodeOfPort.putAll(nodeOfPort);
     for (int node : nodeOfPort.values()) {
@@ -46,9 +49,7 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  /**
- * The JVM options that route {@code node} through the relay.
- */
+  /** The JVM options that route {@code node} through the relay. */
   public List<String> options(int node) {
     ServerSocket proxy = proxies.get(node);
     int port = proxy == null ? 0 : proxy.getLocalPort();
@@ -65,16 +66,12 @@ public final class Relay implements AutoCloseable {
     cuts.add(from, to);
   }
 
-  /**
- * Removes all cuts.
- */
+  /** Removes all cuts. */
   public void heal() {
     cuts.clear();
   }
 
-  /**
- * Closes every connection immediately.
- */
+  /** Closes every connection immediately. */
   public void hangUp() {
     List.copyOf(open.keySet()).forEach(this::hangUp);
   }
@@ -156,9 +153,7 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  /**
- * Reads the CONNECT header byte by byte, so as not to consume tunnelled data.
- */
+  /** Reads the CONNECT header byte by byte, so as not to consume tunnelled data. */
   private static String head(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.length() < HEAD_BYTES_MAX && head.indexOf("\r\n\r\n") < 0) {

@@ -1,4 +1,2 @@
-/**
- * A proxy between local servers that can partition them.
- */
+/** A proxy between local servers that can partition them. */
 package io.flotilla.deploy.relay;

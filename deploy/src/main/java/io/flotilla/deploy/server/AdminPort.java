@@ -25,8 +25,9 @@ final class AdminPort implements AutoCloseable {
   private static final int BACKLOG = 64;
 
   /**
- * An incomplete request holds a thread until it times out. With a small pool, a few such requests would block metrics and health probes.
- */
+   * An incomplete request holds a thread until it times out. With a small pool, a few such requests
+   * would block metrics and health probes.
+   */
   private static final int THREADS_MAX = 32;
 
   private static final String REQUEST_SECONDS_MAX = "5";
@@ -44,16 +45,13 @@ final class AdminPort implements AutoCloseable {
   }
 
   /**
- * Opens the port.
- *
- * @param health evaluated for each probe
- *
- * @param endpoint the client port that the page queries
- *
- * @param hosts names of this node, for {@link HostCheck}
- *
- * @throws IOException with one line for the operator
- */
+   * Opens the port.
+   *
+   * @param health evaluated for each probe
+   * @param endpoint the client port that the page queries
+   * @param hosts names of this node, for {@link HostCheck}
+   * @throws IOException with one line for the operator
+   */
   static AdminPort open(
       HostPort address,
       PrometheusRegistry registry,
@@ -119,8 +117,6 @@ final class AdminPort implements AutoCloseable {
     return thread;
   }
 
-  /**
- * Each supplier returns the current problem, or an empty string if there is none.
- */
+  /** Each supplier returns the current problem, or an empty string if there is none. */
   record Health(Supplier<String> alive, Supplier<String> ready) {}
 }

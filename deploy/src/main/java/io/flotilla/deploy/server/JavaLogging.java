@@ -10,20 +10,14 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
-/**
- * Forwards java.util.logging records to slf4j; by default the JDK prints them. Any thread.
- */
+/** Forwards java.util.logging records to slf4j; by default the JDK prints them. Any thread. */
 final class JavaLogging extends Handler {
-  /**
- * Substitutes a record's arguments into its message pattern.
- */
+  /** Substitutes a record's arguments into its message pattern. */
   private final Formatter format = new SimpleFormatter();
 
   private JavaLogging() {}
 
-  /**
- * Sends all further records to the process's log.
- */
+  /** Sends all further records to the process's log. */
   static void forward() {
     silence();
     Logger root = Logger.getLogger("");
@@ -31,9 +25,7 @@ final class JavaLogging extends Handler {
     root.addHandler(new JavaLogging());
   }
 
-  /**
- * Discards all further records.
- */
+  /** Discards all further records. */
   static void silence() {
     LogManager.getLogManager().reset();
   }
@@ -52,8 +44,9 @@ final class JavaLogging extends Handler {
   }
 
   /**
- * Drops the stack trace of a library warning. Most concern a peer and can repeat often, such as an oversized message or an unresolvable name.
- */
+   * Drops the stack trace of a library warning. Most concern a peer and can repeat often, such as
+   * an oversized message or an unresolvable name.
+   */
   private static String line(String message, Optional<Throwable> thrown) {
     String first = message.lines().findFirst().orElse("");
     return thrown

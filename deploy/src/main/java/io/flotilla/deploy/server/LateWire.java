@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A wire whose port opens only after the data directory is verified, so that a node that must not run never appears on the network. Frames sent earlier are lost, as any wire allows.
+ * A wire whose port opens only after the data directory is verified, so that a node that must not
+ * run never appears on the network. Frames sent earlier are lost, as any wire allows.
  */
 final class LateWire implements Wire, AutoCloseable {
   private final HostPort address;

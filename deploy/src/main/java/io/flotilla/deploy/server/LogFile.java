@@ -9,7 +9,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * A log file that is reopened after it was moved or deleted, as by log rotation. Lines written to a deleted file would be lost. Any thread.
+ * A log file that is reopened after it was moved or deleted, as by log rotation. Lines written to a
+ * deleted file would be lost. Any thread.
  */
 final class LogFile extends RollingFileAppender<ILoggingEvent> {
   /** The file that is written to; empty if the system has no identity for files. */

@@ -19,9 +19,7 @@ public final class Logs {
 
   private Logs() {}
 
-  /**
- * Sends all further logging to {@code directory}. Call it once per process.
- */
+  /** Sends all further logging to {@code directory}. Call it once per process. */
   public static void to(Path directory) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();

@@ -28,14 +28,15 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Routes the calls of the client port to their current handlers. The port's methods are fixed when it opens, but the handlers change: an uninitialized node serves little more than {@code Hello}, an initialized one refuses {@code Init}, and roles bind theirs after log recovery.
+ * Routes the calls of the client port to their current handlers. The port's methods are fixed when
+ * it opens, but the handlers change: an uninitialized node serves little more than {@code Hello},
+ * an initialized one refuses {@code Init}, and roles bind theirs after log recovery.
  *
- * <p>Binding replaces the previous handler. A method without a handler fails with UNAVAILABLE, which proves that nothing happened. Any thread.
+ * <p>Binding replaces the previous handler. A method without a handler fails with UNAVAILABLE,
+ * which proves that nothing happened. Any thread.
  */
 final class MethodRouter implements RpcServer {
-  /**
- * All services of the client port.
- */
+  /** All services of the client port. */
   static final List<FileDescriptor> FILES =
       List.of(
           KvOuterClass.getDescriptor(),
@@ -47,9 +48,7 @@ final class MethodRouter implements RpcServer {
           BackupOuterClass.getDescriptor(),
           RebuildOuterClass.getDescriptor());
 
-  /**
- * Unary calls that one node forwards to another, as raw bytes.
- */
+  /** Unary calls that one node forwards to another, as raw bytes. */
   private static final String PASSED_ON = "flotilla.internal.v1.Kv/Execute";
 
   /** Reflection lists only the services of this package. */
@@ -96,9 +95,7 @@ final class MethodRouter implements RpcServer {
     }
   }
 
-  /**
- * The port's methods are fixed before it opens, so an undeclared one would never be called.
- */
+  /** The port's methods are fixed before it opens, so an undeclared one would never be called. */
   private static void requireKnown(String method) {
     Check.that(KNOWN.contains(method), "%s is not declared", method);
   }
@@ -144,9 +141,7 @@ final class MethodRouter implements RpcServer {
     return handler.accept(stream);
   }
 
-  /**
- * Discards the frames of a refused stream.
- */
+  /** Discards the frames of a refused stream. */
   private enum Discarding implements RpcStream.Listener {
     LISTENER;
 

@@ -8,13 +8,9 @@ import io.flotilla.shardkv.DataRole;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The roles of a node. Every node gets the controller role, because seats can move to it.
- */
+/** The roles of a node. Every node gets the controller role, because seats can move to it. */
 final class NodeAssembly {
-  /**
- * The heap size divided by this is the memory for the tables of data groups.
- */
+  /** The heap size divided by this is the memory for the tables of data groups. */
   private static final int TABLE_SHARE = 4;
 
   private NodeAssembly() {}

@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * A meter for Prometheus. A metric appears when it is first used. Any thread.
  *
- * <p>Exemplars are off: there are no traces to link to, and sampling them wakes a thread ten times a second for each active metric.
+ * <p>Exemplars are off: there are no traces to link to, and sampling them wakes a thread ten times
+ * a second for each active metric.
  */
 final class PrometheusMeter implements Meter {
   private final PrometheusRegistry registry;

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One node on the real seams: its loops, its directory and its three ports.
  *
- * <p>The ports open after the directory is locked and verified and the log is recovered. {@link #start} and {@link #close} are called from one thread, and both always return.
+ * <p>The ports open after the directory is locked and verified and the log is recovered. {@link
+ * #start} and {@link #close} are called from one thread, and both always return.
  */
 public final class ServerNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
@@ -54,10 +55,10 @@ public final class ServerNode implements AutoCloseable {
   private volatile String defect = "";
 
   /**
- * Creates a node without starting it.
- *
- * @param onDeath receives the reason if the running node fails; it then needs a restart
- */
+   * Creates a node without starting it.
+   *
+   * @param onDeath receives the reason if the running node fails; it then needs a restart
+   */
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
     this.config = config;
     this.onDeath = onDeath;
@@ -72,10 +73,11 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
- * Locks the directory, recovers, starts the roles and opens the ports. Returns when the node accepts calls; an uninitialized node serves only a few methods.
- *
- * @throws IOException with one line for the operator; nothing is left open
- */
+   * Locks the directory, recovers, starts the roles and opens the ports. Returns when the node
+   * accepts calls; an uninitialized node serves only a few methods.
+   *
+   * @throws IOException with one line for the operator; nothing is left open
+   */
   public void start() throws IOException {
     try {
       begin();
@@ -98,8 +100,9 @@ public final class ServerNode implements AutoCloseable {
   }
 
   /**
- * Transfers leaderships, stops serving, and closes the ports and the directory. Acknowledged writes are already on disk.
- */
+   * Transfers leaderships, stops serving, and closes the ports and the directory. Acknowledged
+   * writes are already on disk.
+   */
   @Override
   public synchronized void close() {
     if (isClosed) {
@@ -170,9 +173,7 @@ public final class ServerNode implements AutoCloseable {
         config.listen().admin());
   }
 
-  /**
- * Why the node is not ready; empty if it is.
- */
+  /** Why the node is not ready; empty if it is. */
   private String unreadiness() {
     if (!isServing) {
       return "not serving: recovering or not initialized";

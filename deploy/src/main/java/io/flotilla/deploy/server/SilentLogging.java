@@ -9,7 +9,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 /**
  * Turns logging off for commands. A server redirects it to its log files when it starts.
  *
- * <p>Logback loads this as a service. An XML configuration would cost 50 ms, a tenth of a short command.
+ * <p>Logback loads this as a service. An XML configuration would cost 50 ms, a tenth of a short
+ * command.
  */
 public final class SilentLogging extends ContextAwareBase implements Configurator {
   @Override

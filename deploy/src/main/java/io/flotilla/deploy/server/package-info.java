@@ -1,4 +1,2 @@
-/**
- * The server process: the node on real seams, its ports, metrics and shutdown.
- */
+/** The server process: the node on real seams, its ports, metrics and shutdown. */
 package io.flotilla.deploy.server;

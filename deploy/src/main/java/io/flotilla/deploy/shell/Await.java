@@ -6,22 +6,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Waits for client futures and rethrows their failures unwrapped.
- */
+/** Waits for client futures and rethrows their failures unwrapped. */
 public final class Await {
   private Await() {}
 
-  /**
- * Waits without a time limit.
- */
+  /** Waits without a time limit. */
   public static <T> T end(CompletableFuture<T> call) {
     return answer(call, Long.MAX_VALUE);
   }
 
-  /**
- * Waits at most {@code seconds} for a call that has its own deadline.
- */
+  /** Waits at most {@code seconds} for a call that has its own deadline. */
   public static <T> T answer(CompletableFuture<T> call, long seconds) {
     try {
       return call.get(seconds, TimeUnit.SECONDS);

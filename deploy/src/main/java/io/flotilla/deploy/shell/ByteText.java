@@ -13,7 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Converts bytes to text and back without loss. Valid UTF-8 is decoded. Any other byte becomes an unpaired surrogate from U+DC80 to U+DCFF, which valid text never contains.
+ * Converts bytes to text and back without loss. Valid UTF-8 is decoded. Any other byte becomes an
+ * unpaired surrogate from U+DC80 to U+DCFF, which valid text never contains.
  */
 public final class ByteText {
   private static final char FIRST = '\udc80';
@@ -54,8 +55,9 @@ public final class ByteText {
   }
 
   /**
- * The path with exactly these bytes. It is built from a URI, because a path built from text uses the locale's encoding, which may lack a character.
- */
+   * The path with exactly these bytes. It is built from a URI, because a path built from text uses
+   * the locale's encoding, which may lack a character.
+   */
   public static Path path(String text) {
     Path path = exactPath(text);
     boolean isCwdLost = System.getProperty("user.dir", "").contains("\ufffd");

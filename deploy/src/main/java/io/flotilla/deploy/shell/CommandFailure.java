@@ -33,16 +33,12 @@ public final class CommandFailure extends RuntimeException {
     return of(Exit.USAGE, format, arguments);
   }
 
-  /**
- * Ends a command with an exit code and no message.
- */
+  /** Ends a command with an exit code and no message. */
   static CommandFailure silent(int exit) {
     return new CommandFailure(exit, SILENCE);
   }
 
-  /**
- * The failure's message, or its class name if it has none.
- */
+  /** The failure's message, or its class name if it has none. */
   public static String reasonOf(Throwable failure) {
     Throwable cause = failure.getCause();
     Throwable root = failure instanceof CompletionException && cause != null ? cause : failure;
@@ -53,9 +49,7 @@ public final class CommandFailure extends RuntimeException {
     return message == null ? root.getClass().getSimpleName() : message;
   }
 
-  /**
- * Common file errors are identified by their class and have no reason text.
- */
+  /** Common file errors are identified by their class and have no reason text. */
   private static String reasonOf(FileSystemException refused) {
     if (refused instanceof NoSuchFileException) {
       return "no such file or directory";
@@ -70,9 +64,7 @@ public final class CommandFailure extends RuntimeException {
     return reason == null ? refused.getClass().getSimpleName() : reason;
   }
 
-  /**
- * Whether there is no message to print.
- */
+  /** Whether there is no message to print. */
   public boolean isSilent() {
     return SILENCE.equals(getMessage());
   }

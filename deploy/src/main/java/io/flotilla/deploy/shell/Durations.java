@@ -9,9 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Spans of time as people write them: {@code 100ms}, {@code 2s}, {@code 5m}, {@code 1h}. */
 public final class Durations implements ITypeConverter<Duration> {
-  /**
- * The accepted format, for error messages.
- */
+  /** The accepted format, for error messages. */
   public static final String FORM = "a whole number and one of us, ms, s, m, h (as in 100ms)";
 
   private static final List<Unit> UNITS =
@@ -31,9 +29,7 @@ public final class Durations implements ITypeConverter<Duration> {
             () -> new TypeConversionException("'" + text + "' is not a duration: " + FORM));
   }
 
-  /**
- * Parses a duration; empty if {@code text} is invalid.
- */
+  /** Parses a duration; empty if {@code text} is invalid. */
   public static Optional<Duration> parse(String text) {
     String trimmed = text.trim().toLowerCase(Locale.ROOT);
     int digits = 0;

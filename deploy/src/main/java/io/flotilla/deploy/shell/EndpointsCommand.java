@@ -6,13 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/**
- * A command with the options --endpoints and --timeout.
- */
+/** A command with the options --endpoints and --timeout. */
 public abstract class EndpointsCommand extends FlotillaCommand {
-  /**
- * The endpoint used if none is given.
- */
+  /** The endpoint used if none is given. */
   public static final String ENDPOINT_DEFAULT = "127.0.0.1:7101";
 
   /** The variable that names endpoints. */
@@ -44,9 +40,7 @@ public abstract class EndpointsCommand extends FlotillaCommand {
     return timeout;
   }
 
-  /**
- * The client configuration from the options and the environment.
- */
+  /** The client configuration from the options and the environment. */
   protected final ClientConfig config() {
     return ClientConfig.of(endpoints()).withDeadline(timeout);
   }

@@ -24,9 +24,7 @@ public final class Exit {
 
   private Exit() {}
 
-  /**
- * The exit code for a failed client call.
- */
+  /** The exit code for a failed client call. */
   public static int of(FlotillaException.Code code) {
     return switch (code) {
       case INVALID_ARGUMENT -> USAGE;

@@ -24,9 +24,7 @@ public abstract class FlotillaCommand implements Callable<Integer> {
     return shell;
   }
 
-  /**
- * Only declares the option. The parser prints the help and runs nothing.
- */
+  /** Only declares the option. The parser prints the help and runs nothing. */
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,

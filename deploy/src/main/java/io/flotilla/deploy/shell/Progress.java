@@ -3,9 +3,7 @@ package io.flotilla.deploy.shell;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/**
- * A terminal line with the progress, rate and remaining time of a long command.
- */
+/** A terminal line with the progress, rate and remaining time of a long command. */
 public final class Progress {
   private static final long DRAW_NANOS = 200_000_000L;
   private static final double NANOS = 1e9;
@@ -23,12 +21,11 @@ public final class Progress {
   }
 
   /**
- * Redraws the line a few times a second, on a terminal only.
- *
- * @param done items so far
- *
- * @param fraction completed part, between 0 and 1; 0 if unknown
- */
+   * Redraws the line a few times a second, on a terminal only.
+   *
+   * @param done items so far
+   * @param fraction completed part, between 0 and 1; 0 if unknown
+   */
   public void at(long done, double fraction) {
     long now = System.nanoTime();
     if (!shell.terminal() || now - drawnNanos < DRAW_NANOS) {
@@ -53,9 +50,7 @@ public final class Progress {
     shell.err().flush();
   }
 
-  /**
- * Replaces the line with a summary.
- */
+  /** Replaces the line with a summary. */
   public void end(String verb, long done) {
     if (drawn) {
       shell.err().print("\r\u001b[K");

@@ -14,13 +14,9 @@ import java.util.Map;
  * The streams and environment of a command.
  *
  * @param in standard input
- *
  * @param out results only
- *
  * @param err progress and errors
- *
  * @param env the environment
- *
  * @param terminal whether standard error is a terminal, so that progress may be drawn
  */
 public record Shell(
@@ -28,8 +24,8 @@ public record Shell(
   private static final int OUT_BUFFER_BYTES = 1 << 16;
 
   /**
- * The shell of this process. The start script sets a property if standard error is a terminal.
- */
+   * The shell of this process. The start script sets a property if standard error is a terminal.
+   */
   public static Shell real() {
     PrintStream out =
         new PrintStream(
@@ -42,9 +38,7 @@ public record Shell(
     return new Shell(System.in, out, err, System.getenv(), Boolean.getBoolean("flotilla.terminal"));
   }
 
-  /**
- * Prints one line to standard error. Quoted arguments keep their original bytes.
- */
+  /** Prints one line to standard error. Quoted arguments keep their original bytes. */
   @FormatMethod
   public void say(String format, Object... arguments) {
     String line = String.format(Locale.ROOT, format, arguments) + System.lineSeparator();

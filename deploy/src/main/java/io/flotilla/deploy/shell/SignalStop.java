@@ -8,9 +8,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jline.utils.Signals;
 
 /**
- * Runs a stop action on INT, TERM or HUP, and exits with a given code. Closing restores the previous handlers. Any thread.
+ * Runs a stop action on INT, TERM or HUP, and exits with a given code. Closing restores the
+ * previous handlers. Any thread.
  *
- * <p>A shutdown hook could set the exit code only by halting. That would cut off other hooks and leave flight recordings empty.
+ * <p>A shutdown hook could set the exit code only by halting. That would cut off other hooks and
+ * leave flight recordings empty.
  */
 public final class SignalStop implements AutoCloseable {
   private static final List<String> STOPS = List.of("INT", "TERM");
@@ -22,9 +24,7 @@ public final class SignalStop implements AutoCloseable {
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final Map<String, Object> before = new LinkedHashMap<>();
 
-  /**
- * Exits with code 0 after a signal. Inactive until armed.
- */
+  /** Exits with code 0 after a signal. Inactive until armed. */
   public SignalStop(Shell shell, Runnable stop) {
     this(shell, stop, Exit.DONE);
   }
@@ -40,17 +40,16 @@ public final class SignalStop implements AutoCloseable {
     this.exit = exit;
   }
 
-  /**
- * Installs the signal handlers.
- */
+  /** Installs the signal handlers. */
   public void arm() {
     armService();
     handle(HANG_UP, this::end);
   }
 
   /**
- * Like {@link #arm}, but ignores HUP, so that a service survives a closed terminal or log rotation.
- */
+   * Like {@link #arm}, but ignores HUP, so that a service survives a closed terminal or log
+   * rotation.
+   */
   public void armService() {
     handle(HANG_UP, () -> {});
     STOPS.forEach(each -> handle(each, this::end));

@@ -5,12 +5,11 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /**
- * Ends the command when its output cannot be written. A {@code PrintStream} swallows such failures, so truncated output would look complete.
+ * Ends the command when its output cannot be written. A {@code PrintStream} swallows such failures,
+ * so truncated output would look complete.
  */
 final class StandardOutput extends OutputStream {
-  /**
- * The system's message when the reader has closed the pipe, as {@code head} does.
- */
+  /** The system's message when the reader has closed the pipe, as {@code head} does. */
   private static final String CLOSED = "Broken pipe";
 
   private final OutputStream out;

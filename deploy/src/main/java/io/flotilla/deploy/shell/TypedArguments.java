@@ -36,9 +36,7 @@ public final class TypedArguments {
     }
   }
 
-  /**
- * Takes the last arguments of {@code commandLine}, where each ends with a zero byte.
- */
+  /** Takes the last arguments of {@code commandLine}, where each ends with a zero byte. */
   static String[] of(byte[] commandLine, String... decoded) {
     List<String> all = new ArrayList<>();
     int start = 0;

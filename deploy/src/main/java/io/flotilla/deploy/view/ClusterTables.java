@@ -6,9 +6,7 @@ import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.ReplacementMessage;
 
-/**
- * Formats the controller's lists as tables.
- */
+/** Formats the controller's lists as tables. */
 public final class ClusterTables {
   private ClusterTables() {}
 
@@ -40,9 +38,7 @@ public final class ClusterTables {
     return table;
   }
 
-  /**
- * The replica replacements.
- */
+  /** The replica replacements. */
   public static Table replacements(MovesResponse moves) {
     Table table = new Table("move", "group", "from", "to", "phase", "reason");
     for (ReplacementMessage each : moves.getReplacementsList()) {
@@ -57,9 +53,7 @@ public final class ClusterTables {
     return table;
   }
 
-  /**
- * The shard moves and their progress.
- */
+  /** The shard moves and their progress. */
   public static Table moves(MovesResponse moves) {
     Table table =
         new Table(

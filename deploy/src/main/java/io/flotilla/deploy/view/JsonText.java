@@ -8,9 +8,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 
-/**
- * A value that can write itself as JSON.
- */
+/** A value that can write itself as JSON. */
 public interface JsonText {
   /** Writes one value. */
   void write(JsonGenerator json) throws IOException;

@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * Rows with named columns, printed as text or as a JSON array of objects. One thread.
- */
+/** Rows with named columns, printed as text or as a JSON array of objects. One thread. */
 public final class Table {
   private final List<String> names;
   private final List<List<Object>> rows = new ArrayList<>();

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The output and exit codes of commands that do not reach a cluster.
- */
+/** The output and exit codes of commands that do not reach a cluster. */
 final class CommandTreeTest {
   @TempDir Path temp;
 
@@ -216,9 +214,7 @@ final class CommandTreeTest {
     return err.toString(StandardCharsets.UTF_8);
   }
 
-  /**
- * An address without a listener.
- */
+  /** An address without a listener. */
   private static String nobody() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return "127.0.0.1:" + socket.getLocalPort();

@@ -9,9 +9,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Behaviour that needs a separate process: argument bytes and failing output.
- */
+/** Behaviour that needs a separate process: argument bytes and failing output. */
 @EnabledOnOs(OS.LINUX)
 final class RealCommandTest {
   private static final String FLOTILLA =
@@ -70,9 +68,7 @@ final class RealCommandTest {
                     .endsWith("No space left on device"));
   }
 
-  /**
- * The standard error of {@code script}, byte for byte.
- */
+  /** The standard error of {@code script}, byte for byte. */
   private Said run(String script) throws Exception {
     Process shell =
         new ProcessBuilder(

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Records round-trip through a file, and malformed lines are refused.
- */
+/** Records round-trip through a file, and malformed lines are refused. */
 final class RecordFormatTest {
   @Test
   void anyBytesComeBackFromJson() throws Exception {

@@ -20,17 +20,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * The page over HTTP, for a cluster that accepts connections but never responds.
- */
+/** The page over HTTP, for a cluster that accepts connections but never responds. */
 final class ClusterPageTest {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
   private final HttpClient browser = HttpClient.newHttpClient();
 
-  /**
- * One thread is enough, because a pending query holds none.
- */
+  /** One thread is enough, because a pending query holds none. */
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
   private ServerSocket silent;

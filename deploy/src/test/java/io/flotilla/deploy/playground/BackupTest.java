@@ -27,9 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Backup from one cluster and restore into another.
- */
+/** Backup from one cluster and restore into another. */
 final class BackupTest {
   private static final int RECORDS = 4_000;
 

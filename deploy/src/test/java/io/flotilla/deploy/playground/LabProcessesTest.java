@@ -104,9 +104,7 @@ final class LabProcessesTest {
 
   // --- lab 3 ---
 
-  /**
- * A leader with paused followers acknowledges nothing. All writes complete when they resume.
- */
+  /** A leader with paused followers acknowledges nothing. All writes complete when they resume. */
   @Test
   void failNoAgree3B() throws IOException {
     lab.count("alone", 10);
@@ -143,9 +141,7 @@ final class LabProcessesTest {
         });
   }
 
-  /**
- * A write during a partition executes once, whichever node received it first.
- */
+  /** A write during a partition executes once, whichever node received it first. */
   @Test
   void leaderPartition4A() throws IOException {
     lab.count("partition", 10);
@@ -154,9 +150,7 @@ final class LabProcessesTest {
     assertThat(lab.strokes("partition")).isEqualTo(120);
   }
 
-  /**
- * All servers are killed with calls in flight. Each call executes exactly once.
- */
+  /** All servers are killed with calls in flight. Each call executes exactly once. */
   @Test
   void restartSubmit4A() throws IOException {
     lab.count("restarted", 100);
@@ -184,9 +178,7 @@ final class LabProcessesTest {
         });
   }
 
-  /**
- * The leader is killed and restarted twice while clients keep working.
- */
+  /** The leader is killed and restarted twice while clients keep working. */
   @Test
   void persistConcurrent4B() throws IOException {
     lab.judged(
@@ -199,9 +191,7 @@ final class LabProcessesTest {
         });
   }
 
-  /**
- * A server that was down while the others compacted their logs gets a snapshot.
- */
+  /** A server that was down while the others compacted their logs gets a snapshot. */
   @Test
   void snapshotRpc4C() throws IOException {
     int leader = lab.leaderOf("large");
@@ -213,9 +203,7 @@ final class LabProcessesTest {
 
   // --- the older lab of a controller ---
 
-  /**
- * Every server returns the same map history.
- */
+  /** Every server returns the same map history. */
   @Test
   void historicalQueries() {
     List<List<ShardMap>> histories = new ArrayList<>();
@@ -266,9 +254,7 @@ final class LabProcessesTest {
         });
   }
 
-  /**
- * Connections between servers are reset repeatedly.
- */
+  /** Connections between servers are reset repeatedly. */
   @Test
   void manyConcurrentClerkUnreliable5A() throws IOException {
     lab.judged(

@@ -31,9 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/**
- * The fixture of the lab cases: three server processes and two clients.
- */
+/** The fixture of the lab cases: three server processes and two clients. */
 final class LabServers implements AutoCloseable {
   private static final long THINK_NANOS = 5_000_000;
   private static final long POLL_NANOS = 10_000_000;
@@ -42,9 +40,7 @@ final class LabServers implements AutoCloseable {
   private static final String CHECKPOINTS = "flotilla_store_checkpoint_seconds_count";
   private static final int VALUE_BYTES = 1 << 20;
 
-  /**
- * This many values are too few to trigger a checkpoint.
- */
+  /** This many values are too few to trigger a checkpoint. */
   private static final int UNCOMPACTED = 60;
 
   private final Path directory;
@@ -52,9 +48,7 @@ final class LabServers implements AutoCloseable {
   private final FlotillaClient client;
   private final FlotillaClient operator;
 
-  /**
- * The steps to run during a fault or a load.
- */
+  /** The steps to run during a fault or a load. */
   interface Steps {
     void happen() throws IOException;
   }
@@ -81,9 +75,7 @@ final class LabServers implements AutoCloseable {
     return ground;
   }
 
-  /**
- * A client whose deadline is long enough for a very busy machine.
- */
+  /** A client whose deadline is long enough for a very busy machine. */
   FlotillaClient client() {
     return client;
   }
@@ -93,9 +85,7 @@ final class LabServers implements AutoCloseable {
     return operator;
   }
 
-  /**
- * Runs clients during {@code steps} and checks that their history is linearizable.
- */
+  /** Runs clients during {@code steps} and checks that their history is linearizable. */
   void judged(String name, int clerks, Steps steps) throws IOException {
     SortedMap<String, String> loaded = new TreeMap<>();
     for (int number = 0; number < LOADED; number++) {
@@ -120,18 +110,14 @@ final class LabServers implements AutoCloseable {
     }
   }
 
-  /**
- * Appends to a key {@code strokes} times, partly concurrently.
- */
+  /** Appends to a key {@code strokes} times, partly concurrently. */
   void count(String key, int strokes) {
     for (int left = strokes; left > 0; left -= 5) {
       begin(key, Math.min(left, 5)).forEach(CompletableFuture::join);
     }
   }
 
-  /**
- * Starts all appends concurrently and does not wait.
- */
+  /** Starts all appends concurrently and does not wait. */
   List<CompletableFuture<Void>> begin(String key, int strokes) {
     List<CompletableFuture<Void>> calls = new ArrayList<>();
     for (int stroke = 0; stroke < strokes; stroke++) {
@@ -140,9 +126,7 @@ final class LabServers implements AutoCloseable {
     return calls;
   }
 
-  /**
- * Overwrites one key until {@code leader} has checkpointed and compacted its log.
- */
+  /** Overwrites one key until {@code leader} has checkpointed and compacted its log. */
   void writeUntilCompacted(String key, int leader) {
     ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
     for (int written = 0; written < UNCOMPACTED; written++) {
@@ -189,9 +173,7 @@ final class LabServers implements AutoCloseable {
     }
   }
 
-  /**
- * Partitions a server from the others in both directions during {@code steps}.
- */
+  /** Partitions a server from the others in both directions during {@code steps}. */
   void cutOff(int node, Steps steps) throws IOException {
     for (int other : others(node)) {
       ground.cut(node, other);
@@ -237,9 +219,7 @@ final class LabServers implements AutoCloseable {
     return insist(admin -> admin.query(-1));
   }
 
-  /**
- * The leader of a key's group. Waits for an election if needed.
- */
+  /** The leader of a key's group. Waits for an election if needed. */
   int leaderOf(String key) {
     while (true) {
       int gid = ownerOf(key);
@@ -259,9 +239,7 @@ final class LabServers implements AutoCloseable {
     return map.shard(map.shardOf(bytes(key))).owner();
   }
 
-  /**
- * Whether all replicas of a key's group were verified and are equal.
- */
+  /** Whether all replicas of a key's group were verified and are equal. */
   boolean isSameEverywhere(String key) {
     List<ReplicaDigest> replicas =
         client.replicas().verify(map().groups().get(ownerOf(key)), (rows, shard) -> {}).join();
@@ -269,9 +247,7 @@ final class LabServers implements AutoCloseable {
         && replicas.stream().map(ReplicaDigest::shards).distinct().count() == 1;
   }
 
-  /**
- * The value of a server's metric; 0 if it does not exist yet.
- */
+  /** The value of a server's metric; 0 if it does not exist yet. */
   double counted(int node, String name) {
     URI metrics = URI.create("http://" + ground.admins().get(node - 1) + "/metrics");
     try (InputStream page = metrics.toURL().openStream()) {
@@ -289,9 +265,7 @@ final class LabServers implements AutoCloseable {
     return FlotillaClient.connect(ClientConfig.of(ground.endpoints()).withDeadline(deadline));
   }
 
-  /**
- * Retries an idempotent controller call until it succeeds.
- */
+  /** Retries an idempotent controller call until it succeeds. */
   <T> T insist(Function<AdminClient, CompletableFuture<T>> question) {
     while (true) {
       try {

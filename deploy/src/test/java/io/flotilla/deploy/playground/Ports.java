@@ -7,9 +7,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Finds free ports.
- */
+/** Finds free ports. */
 public final class Ports {
   private Ports() {}
 

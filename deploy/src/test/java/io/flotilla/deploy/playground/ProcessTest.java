@@ -36,9 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, real kills. */
 final class ProcessTest {
-  /**
- * Generous, so that the test does not depend on an idle machine.
- */
+  /** Generous, so that the test does not depend on an idle machine. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir Path temp;
@@ -88,9 +86,7 @@ final class ProcessTest {
     logsAreListedAndDamageIsNamed(dir.resolve("node1"));
   }
 
-  /**
- * Inspects offline the logs that the kills left.
- */
+  /** Inspects offline the logs that the kills left. */
   private static void logsAreListedAndDamageIsNamed(Path node) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -144,9 +140,7 @@ final class ProcessTest {
     return process;
   }
 
-  /**
- * Reads cluster.json. A stale file is removed before any port opens.
- */
+  /** Reads cluster.json. A stale file is removed before any port opens. */
   private JsonNode served(Process playground, Path dir) throws IOException {
     BufferedReader said = playground.inputReader();
     String line = said.readLine();

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Moves the controller away from its initial nodes, with real processes.
- */
+/** Moves the controller away from its initial nodes, with real processes. */
 final class SeatsProcessTest {
   @TempDir Path temp;
 

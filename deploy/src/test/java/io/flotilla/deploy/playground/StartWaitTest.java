@@ -39,9 +39,7 @@ final class StartWaitTest {
     return new StartWait(new Processes(), List.of(nodes), told::add);
   }
 
-  /**
- * Fake servers, of which node 2 may have exited.
- */
+  /** Fake servers, of which node 2 may have exited. */
   private final class Processes implements Servers {
     @Override
     public void start(int node) {}

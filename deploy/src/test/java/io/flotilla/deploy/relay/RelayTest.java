@@ -17,9 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Node 1 connects to node 2 through its proxy port.
- */
+/** Node 1 connects to node 2 through its proxy port. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RelayTest {
   private static final int SILENCE_MILLIS = 100;

@@ -13,9 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Keys, values and file names are bytes, and conversion to text must preserve them.
- */
+/** Keys, values and file names are bytes, and conversion to text must preserve them. */
 final class ByteTextTest {
   private static final byte[] NOT_UTF_8 = {'k', (byte) 0xff};
 

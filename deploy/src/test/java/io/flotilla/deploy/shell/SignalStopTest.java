@@ -37,9 +37,7 @@ final class SignalStopTest {
     }
   }
 
-  /**
- * A service that prints its lifecycle events.
- */
+  /** A service that prints its lifecycle events. */
   static final class Service {
     private Service() {}
 

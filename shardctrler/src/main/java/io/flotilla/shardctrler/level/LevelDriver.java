@@ -22,26 +22,20 @@ public final class LevelDriver {
   private final Nodes nodes;
   private final int understood;
 
-  /**
- * Increases when leadership starts or ends, which stops the polling of earlier generations.
- */
+  /** Increases when leadership starts or ends, which stops the polling of earlier generations. */
   private long generation;
 
   /** Asks every registered node. */
   public interface Nodes {
-    /**
- * Calls {@code then} on the loop with the highest level of each node that responds.
- */
+    /** Calls {@code then} on the loop with the highest level of each node that responds. */
     void ask(Consumer<SortedMap<Integer, Integer>> then);
   }
 
   /**
- * @param state supplies the current applied state
- *
- * @param decisions the controller's log
- *
- * @param understood the highest level of this node
- */
+   * @param state supplies the current applied state
+   * @param decisions the controller's log
+   * @param understood the highest level of this node
+   */
   public LevelDriver(
       EventLoop loop,
       Supplier<ControllerState> state,
@@ -61,9 +55,7 @@ public final class LevelDriver {
     ask(generation);
   }
 
-  /**
- * Called when this node loses leadership.
- */
+  /** Called when this node loses leadership. */
   public void stop() {
     generation++;
   }

@@ -1,8 +1,6 @@
 package io.flotilla.shardctrler.move;
 
-/**
- * The retry state of one command to a group: when it is due, and whether it is in flight.
- */
+/** The retry state of one command to a group: when it is due, and whether it is in flight. */
 final class CommandRetry {
   private long dueNanos;
   private int failures;
@@ -17,16 +15,12 @@ final class CommandRetry {
     return !isUnderWay && nowNanos - dueNanos >= 0;
   }
 
-  /**
- * The time until it is due; {@code Long.MAX_VALUE} while it is in flight.
- */
+  /** The time until it is due; {@code Long.MAX_VALUE} while it is in flight. */
   long remaining(long nowNanos) {
     return isUnderWay ? Long.MAX_VALUE : Math.max(0, dueNanos - nowNanos);
   }
 
-  /**
- * Whether the last attempt got no response.
- */
+  /** Whether the last attempt got no response. */
   boolean isUnanswered() {
     return isUnanswered;
   }
@@ -35,9 +29,7 @@ final class CommandRetry {
     isUnderWay = true;
   }
 
-  /**
- * The command succeeded. It is repeated at {@code nextNanos} only to poll for progress.
- */
+  /** The command succeeded. It is repeated at {@code nextNanos} only to poll for progress. */
   void heard(long nextNanos) {
     isUnderWay = false;
     isUnanswered = false;
@@ -45,18 +37,14 @@ final class CommandRetry {
     dueNanos = nextNanos;
   }
 
-  /**
- * The response showed no progress.
- */
+  /** The response showed no progress. */
   void failed(long nowNanos, Backoff backoff) {
     isUnderWay = false;
     isUnanswered = false;
     dueNanos = nowNanos + backoff.after(failures++);
   }
 
-  /**
- * There was no response.
- */
+  /** There was no response. */
   void unanswered(long nowNanos, Backoff backoff) {
     failed(nowNanos, backoff);
     isUnanswered = true;

@@ -23,9 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Builds and sends the controller's commands to groups. Stateless.
- */
+/** Builds and sends the controller's commands to groups. Stateless. */
 public final class GroupCommands {
   private static final String METHOD = "flotilla.internal.v1.Group/Command";
 
@@ -62,8 +60,9 @@ public final class GroupCommands {
   }
 
   /**
- * Sends a command to {@code group}. Calls {@code then} on the loop with the result; empty if no leader responded.
- */
+   * Sends a command to {@code group}. Calls {@code then} on the loop with the result; empty if no
+   * leader responded.
+   */
   static void tell(
       GroupCalls calls,
       ControllerState sender,
@@ -83,16 +82,12 @@ public final class GroupCommands {
         : GroupCalls.Heard.notLeader(response.getNotLeader().getLeader());
   }
 
-  /**
- * The command that expires the sessions of lower blocks.
- */
+  /** The command that expires the sessions of lower blocks. */
   public static GroupCommandRequest expireBefore(GroupId group, long block) {
     return to(group).setExpireBefore(ExpireBefore.newBuilder().setBlock(block)).build();
   }
 
-  /**
- * The group that receives {@code step}.
- */
+  /** The group that receives {@code step}. */
   static GroupId group(Step step, Move move) {
     return step.isToTarget()
         ? new GroupId(move.to(), move.toIncarnation())

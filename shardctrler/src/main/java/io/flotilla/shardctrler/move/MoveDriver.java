@@ -25,17 +25,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Drives moves to completion while this node leads the controller. It acts only on replicated state, so a new leader continues where the old one stopped. All its commands are idempotent. Owned by the loop.
+ * Drives moves to completion while this node leads the controller. It acts only on replicated
+ * state, so a new leader continues where the old one stopped. All its commands are idempotent.
+ * Owned by the loop.
  */
 public final class MoveDriver {
-  /**
- * How often the target is polled during a copy, in case its report is lost.
- */
+  /** How often the target is polled during a copy, in case its report is lost. */
   private static final long POLL_NANOS = 150_000_000L;
 
-  /**
- * A move without progress for this long is stalled and no longer blocks other moves.
- */
+  /** A move without progress for this long is stalled and no longer blocks other moves. */
   private static final long STALL_NANOS = 5_000_000_000L;
 
   private static final long WAKE_NANOS_MAX = 1_000_000_000L;
@@ -57,10 +55,9 @@ public final class MoveDriver {
   private long proposeNanos;
 
   /**
- * @param state supplies the current applied state
- *
- * @param decisions the controller's log
- */
+   * @param state supplies the current applied state
+   * @param decisions the controller's log
+   */
   public MoveDriver(
       EventLoop loop,
       Rpc rpc,
@@ -83,8 +80,9 @@ public final class MoveDriver {
   }
 
   /**
- * Called when this node loses leadership. Commands in flight may still take effect, which is harmless.
- */
+   * Called when this node loses leadership. Commands in flight may still take effect, which is
+   * harmless.
+   */
   public void stop() {
     isRunning = false;
     generation++;
@@ -95,16 +93,12 @@ public final class MoveDriver {
     wake = Optional.empty();
   }
 
-  /**
- * Called after entries were applied.
- */
+  /** Called after entries were applied. */
   public void onApplied() {
     pumpSoon();
   }
 
-  /**
- * Handles a group's unsolicited report about a shard.
- */
+  /** Handles a group's unsolicited report about a shard. */
   public void onReport(ShardStatus status) {
     Track track = tracks.get(status.getStamp().getMove());
     if (track != null) {
@@ -114,9 +108,7 @@ public final class MoveDriver {
     }
   }
 
-  /**
- * The progress of a move's copy, as last reported to this leader.
- */
+  /** The progress of a move's copy, as last reported to this leader. */
   public Optional<MoveProgress> progress(long move) {
     long now = loop.nanoTime();
     return Optional.ofNullable(tracks.get(move))
@@ -125,8 +117,9 @@ public final class MoveDriver {
   }
 
   /**
- * Coalesces events into one pass over all moves and shards. With 16,384 shards, a pass per report would delay a new controller's heartbeats until it lost leadership.
- */
+   * Coalesces events into one pass over all moves and shards. With 16,384 shards, a pass per report
+   * would delay a new controller's heartbeats until it lost leadership.
+   */
   private void pumpSoon() {
     if (!isPumpComing) {
       isPumpComing = true;
@@ -151,9 +144,7 @@ public final class MoveDriver {
     arm(now);
   }
 
-  /**
- * Updates the tracks from the applied state.
- */
+  /** Updates the tracks from the applied state. */
   private void follow(long now) {
     for (Track track : List.copyOf(tracks.values())) {
       Move before = track.move();
@@ -244,9 +235,7 @@ public final class MoveDriver {
     }
   }
 
-  /**
- * The track of {@code move}, unless its phase has changed since the command was sent.
- */
+  /** The track of {@code move}, unless its phase has changed since the command was sent. */
   private Optional<Track> trackInPhase(Move move) {
     return Optional.ofNullable(tracks.get(move.id()))
         .filter(track -> track.move().phase() == move.phase());
@@ -282,7 +271,8 @@ public final class MoveDriver {
     List<Route> live =
         tracks.values().stream().map(track -> track.route(now, STALL_NANOS)).toList();
     List<Integer> shards =
-        MovePlanner.plan(state.get().map(), live, state.get().leaving(), shardBackoff.now(now), limits);
+        MovePlanner.plan(
+            state.get().map(), live, state.get().leaving(), shardBackoff.now(now), limits);
     if (!isStarting && !shards.isEmpty()) {
       isStarting = true;
       propose(new CtrlCommand.StartMoves(shards), List.of());

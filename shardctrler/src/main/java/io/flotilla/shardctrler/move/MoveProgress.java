@@ -6,24 +6,18 @@ import io.flotilla.shardctrler.state.MoveTally;
  * The progress of a copy, for display only. Immutable.
  *
  * @param come what the target has received
- *
  * @param totalBytes the source's size at the start; 0 if unknown
- *
  * @param elapsedNanos time since this leader first saw the move
  */
 public record MoveProgress(MoveTally come, long totalBytes, long elapsedNanos) {
   private static final double SECOND_NANOS = 1e9;
 
-  /**
- * The average rate so far.
- */
+  /** The average rate so far. */
   public long bytesPerSecond() {
     return elapsedNanos <= 0 ? 0 : (long) (come.bytes() / (elapsedNanos / SECOND_NANOS));
   }
 
-  /**
- * The remaining time at that rate; 0 if unknown.
- */
+  /** The remaining time at that rate; 0 if unknown. */
   public double etaSeconds() {
     long left = totalBytes - come.bytes();
     return left <= 0 || bytesPerSecond() == 0 ? 0 : (double) left / bytesPerSecond();

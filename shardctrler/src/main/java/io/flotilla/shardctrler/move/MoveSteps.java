@@ -14,18 +14,18 @@ import java.util.List;
  *   ABORTED    END to the source, DROP to the target, in any order
  * </pre>
  *
- * <p>The log does not record which commands were sent. A new leader sends them again, and they are idempotent. No decision depends on a timeout.
+ * <p>The log does not record which commands were sent. A new leader sends them again, and they are
+ * idempotent. No decision depends on a timeout.
  */
 public final class MoveSteps {
   private MoveSteps() {}
 
   /**
- * The steps to send now. Each is repeated until its group confirms it.
- *
- * @param isImporting whether the target has confirmed BEGIN_IMPORT
- *
- * @param isExporting whether the source has confirmed BEGIN_EXPORT
- */
+   * The steps to send now. Each is repeated until its group confirms it.
+   *
+   * @param isImporting whether the target has confirmed BEGIN_IMPORT
+   * @param isExporting whether the source has confirmed BEGIN_EXPORT
+   */
   public static List<Step> due(Move move, boolean isImporting, boolean isExporting) {
     List<Step> due = new ArrayList<>();
     switch (move.phase()) {
@@ -71,9 +71,7 @@ public final class MoveSteps {
     return status.getRefused() ? StepOutcome.NOTHING : StepOutcome.ACKNOWLEDGED;
   }
 
-  /**
- * What an unsolicited {@code status} means for {@code move}.
- */
+  /** What an unsolicited {@code status} means for {@code move}. */
   public static StepOutcome readReport(Move move, ShardStatus status) {
     boolean isTarget = status.getStamp().getGid() == move.to();
     return move.phase() == Move.Phase.COPY && isAbout(move, isTarget, status)
@@ -103,9 +101,7 @@ public final class MoveSteps {
     };
   }
 
-  /**
- * Whether the status is about the move's shard, from the expected group and incarnation.
- */
+  /** Whether the status is about the move's shard, from the expected group and incarnation. */
   private static boolean isAbout(Move move, boolean isTarget, ShardStatus status) {
     return status.getStamp().getShard() == move.shard()
         && status.getStamp().getGid() == (isTarget ? move.to() : move.from())

@@ -14,9 +14,11 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Advances the log's time while this node leads, and tells every group which sessions have expired. Owned by the loop.
+ * Advances the log's time while this node leads, and tells every group which sessions have expired.
+ * Owned by the loop.
  *
- * <p>Sessions expire a quarter of a block's lifetime after clients must stop using them, because clients use their own clocks and clock rates differ.
+ * <p>Sessions expire a quarter of a block's lifetime after clients must stop using them, because
+ * clients use their own clocks and clock rates differ.
  */
 public final class SessionExpiry {
   private static final Backoff BACKOFF = new Backoff(1_000_000_000L, 30_000_000_000L);
@@ -59,8 +61,9 @@ public final class SessionExpiry {
   }
 
   /**
- * Called when this node loses leadership. Time that was not yet stamped is lost, which is harmless.
- */
+   * Called when this node loses leadership. Time that was not yet stamped is lost, which is
+   * harmless.
+   */
   public void stop() {
     isRunning = false;
     isAdvancing = false;
@@ -72,8 +75,10 @@ public final class SessionExpiry {
   }
 
   /**
- * Returns the time since this leader's last stamp, for the caller's log entry. It is 0 before {@link #start}: a new leader already serves then, and its last stamp may date from an earlier leadership.
- */
+   * Returns the time since this leader's last stamp, for the caller's log entry. It is 0 before
+   * {@link #start}: a new leader already serves then, and its last stamp may date from an earlier
+   * leadership.
+   */
   public long stamp() {
     if (!isRunning) {
       return 0;
@@ -138,9 +143,7 @@ public final class SessionExpiry {
     }
   }
 
-  /**
- * Forgets removed groups. A new incarnation has not received the watermark yet.
- */
+  /** Forgets removed groups. A new incarnation has not received the watermark yet. */
   private void forgetOthers() {
     TreeSet<GroupId> present = new TreeSet<>();
     for (GroupMembers group : state.get().map().groups().values()) {

@@ -4,9 +4,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Exponential backoff for shards whose moves were aborted.
- */
+/** Exponential backoff for shards whose moves were aborted. */
 final class ShardBackoff {
   private static final Backoff PAUSE = new Backoff(500_000_000L, 30_000_000_000L);
 

@@ -1,8 +1,6 @@
 package io.flotilla.shardctrler.move;
 
-/**
- * A command that the controller sends to a group during a move.
- */
+/** A command that the controller sends to a group during a move. */
 public enum Step {
   BEGIN_IMPORT(true),
   BEGIN_EXPORT(false),

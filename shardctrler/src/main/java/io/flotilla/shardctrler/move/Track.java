@@ -14,7 +14,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The responses that the driver has received for one move in its current phase. Not replicated: the next leader collects them again.
+ * The responses that the driver has received for one move in its current phase. Not replicated: the
+ * next leader collects them again.
  */
 final class Track {
   private final EnumMap<Step, CommandRetry> retries = new EnumMap<>(Step.class);
@@ -42,9 +43,7 @@ final class Track {
     return move;
   }
 
-  /**
- * Updates the move from the log. A new phase discards the responses so far.
- */
+  /** Updates the move from the log. A new phase discards the responses so far. */
   void follow(Move latest, long nowNanos) {
     boolean isNewPhase = latest.phase() != move.phase();
     move = latest;
@@ -103,16 +102,12 @@ final class Track {
     }
   }
 
-  /**
- * The target's figures once it is ready; empty while a proposal is pending.
- */
+  /** The target's figures once it is ready; empty while a proposal is pending. */
   Optional<MoveTally> ready() {
     return isPending ? Optional.empty() : ready;
   }
 
-  /**
- * Why the move must be aborted; empty if no failure is known.
- */
+  /** Why the move must be aborted; empty if no failure is known. */
   String abortReason() {
     return isPending ? "" : abortReason;
   }
@@ -127,17 +122,17 @@ final class Track {
     return acks;
   }
 
-  /**
- * Marks the responses so far as being proposed.
- */
+  /** Marks the responses so far as being proposed. */
   void propose() {
     proposedAcks = acks();
     isPending = true;
   }
 
   /**
- * Ends the pending proposal. If it was applied without effect, the groups must respond again. Only the proposed acknowledgements are dropped: losing one that arrived meanwhile would delay the move until the next poll.
- */
+   * Ends the pending proposal. If it was applied without effect, the groups must respond again.
+   * Only the proposed acknowledgements are dropped: losing one that arrived meanwhile would delay
+   * the move until the next poll.
+   */
   void proposed(boolean isApplied) {
     isPending = false;
     if (isApplied) {
@@ -148,9 +143,7 @@ final class Track {
     }
   }
 
-  /**
- * The progress of the copy, as last reported to this leader.
- */
+  /** The progress of the copy, as last reported to this leader. */
   MoveProgress progress(long nowNanos) {
     return new MoveProgress(figures, whole.bytes(), nowNanos - begunNanos);
   }

@@ -19,20 +19,18 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Drives replacements to completion while this node leads the controller: it requests each group's new voters until they are committed. It acts only on replicated state, and its requests are idempotent. Owned by the loop.
+ * Drives replacements to completion while this node leads the controller: it requests each group's
+ * new voters until they are committed. It acts only on replicated state, and its requests are
+ * idempotent. Owned by the loop.
  */
 public final class ReplacementDriver {
   private static final long POLL_NANOS = 200_000_000L;
   private static final long ASK_NANOS = 500_000_000L;
 
-  /**
- * Concurrent replacements; each copies a whole group. A stalled one yields its slot.
- */
+  /** Concurrent replacements; each copies a whole group. A stalled one yields its slot. */
   private static final int AT_ONCE_MAX = 4;
 
-  /**
- * Replacements that make progress come first, then the least recently polled.
- */
+  /** Replacements that make progress come first, then the least recently polled. */
   private static final Comparator<Track> TURNS =
       Comparator.<Track, Boolean>comparing(track -> !track.isMoving)
           .thenComparingLong(track -> track.turn);
@@ -47,36 +45,26 @@ public final class ReplacementDriver {
   private boolean isRunning;
   private long turns;
 
-  /**
- * This leader's view of one replacement.
- */
+  /** This leader's view of one replacement. */
   private static final class Track {
     boolean isBusy;
     boolean isTooLate;
 
-    /**
- * Whether the group's last response showed progress.
- */
+    /** Whether the group's last response showed progress. */
     boolean isMoving;
 
-    /**
- * The sequence number of its last request.
- */
+    /** The sequence number of its last request. */
     long turn;
 
-    /**
- * How often the new replica has failed to catch up.
- */
+    /** How often the new replica has failed to catch up. */
     int delays;
   }
 
   /**
- * @param own the voters of the controller's own group
- *
- * @param state supplies the current applied state
- *
- * @param decisions the controller's log
- */
+   * @param own the voters of the controller's own group
+   * @param state supplies the current applied state
+   * @param decisions the controller's log
+   */
   public ReplacementDriver(
       EventLoop loop,
       Rpc rpc,
@@ -97,8 +85,9 @@ public final class ReplacementDriver {
   }
 
   /**
- * Called when this node loses leadership. Requests in flight may still take effect, which is harmless.
- */
+   * Called when this node loses leadership. Requests in flight may still take effect, which is
+   * harmless.
+   */
   public void stop() {
     isRunning = false;
     tracks.clear();
@@ -106,9 +95,7 @@ public final class ReplacementDriver {
     wake = Optional.empty();
   }
 
-  /**
- * Called after entries were applied.
- */
+  /** Called after entries were applied. */
   public void onApplied() {
     if (isRunning && wake.isEmpty() && !live().isEmpty()) {
       pump();
@@ -169,8 +156,10 @@ public final class ReplacementDriver {
   }
 
   /**
- * Whether to abort a replacement whose new replica is late. A node gets one more attempt for each earlier failure. Otherwise a drain with only one possible target would use up the group's replica numbers.
- */
+   * Whether to abort a replacement whose new replica is late. A node gets one more attempt for each
+   * earlier failure. Otherwise a drain with only one possible target would use up the group's
+   * replica numbers.
+   */
   private boolean isGivenUp(Replacement replacement, Track track) {
     return !replacement.isGivenUp()
         && !replacement.isOfLostDisk()

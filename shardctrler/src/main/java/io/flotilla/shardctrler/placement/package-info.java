@@ -1,4 +1,2 @@
-/**
- * Moves the replicas of groups to the nodes that the controller's log assigns.
- */
+/** Moves the replicas of groups to the nodes that the controller's log assigns. */
 package io.flotilla.shardctrler.placement;

@@ -9,16 +9,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Moves shards from busy groups to less busy ones. If the receiver already has as many shards, it gives its lightest in exchange. Shard counts therefore stay as even as they were, and {@link Rebalancer} does not undo the result. Pure and deterministic.
+ * Moves shards from busy groups to less busy ones. If the receiver already has as many shards, it
+ * gives its lightest in exchange. Shard counts therefore stay as even as they were, and {@link
+ * Rebalancer} does not undo the result. Pure and deterministic.
  *
- * <p>Each step takes at least an eighth of an even share off the busier group. So groups that differ by less than a quarter are left alone, and small load fluctuations cause no moves.
+ * <p>Each step takes at least an eighth of an even share off the busier group. So groups that
+ * differ by less than a quarter are left alone, and small load fluctuations cause no moves.
  */
 public final class LoadRebalancer {
   private static final int WORTH_PART = 8;
 
-  /**
- * The smallest gain that justifies a move: one operation per second.
- */
+  /** The smallest gain that justifies a move: one operation per second. */
   private static final long WORTH_MIN = 60;
 
   private final List<Load> loads;
@@ -26,9 +27,7 @@ public final class LoadRebalancer {
   private final TreeMap<Integer, Group> groups = new TreeMap<>();
   private final List<Group> idlestFirst = new ArrayList<>();
 
-  /**
- * Orders by operations, then by bytes.
- */
+  /** Orders by operations, then by bytes. */
   private final Comparator<Integer> lightestFirst =
       Comparator.comparingLong((Integer shard) -> operations(shard))
           .thenComparingLong(this::bytes)
@@ -43,18 +42,14 @@ public final class LoadRebalancer {
   }
 
   /**
- * The target group of each shard.
- *
- * @param places one for each shard; only those with the hold HOME move
- *
- * @param loads one for each shard
- *
- * @param gids the groups that may receive shards
- *
- * @param resting shards that moved recently
- *
- * @param movesMax the most shards to reassign
- */
+   * The target group of each shard.
+   *
+   * @param places one for each shard; only those with the hold HOME move
+   * @param loads one for each shard
+   * @param gids the groups that may receive shards
+   * @param resting shards that moved recently
+   * @param movesMax the most shards to reassign
+   */
   public static List<Integer> targets(
       List<Place> places,
       List<Load> loads,
@@ -83,9 +78,7 @@ public final class LoadRebalancer {
     return plan.targets;
   }
 
-  /**
- * Unloads the busiest group that has a worthwhile move; false if there is none.
- */
+  /** Unloads the busiest group that has a worthwhile move; false if there is none. */
   private boolean step(long worth) {
     idlestFirst.sort(
         Comparator.comparingLong((Group group) -> group.operations)
@@ -112,9 +105,7 @@ public final class LoadRebalancer {
     return false;
   }
 
-  /**
- * Moves the shard that best evens out the two groups, if the gain is large enough.
- */
+  /** Moves the shard that best evens out the two groups, if the gain is large enough. */
   private boolean relieve(Group from, Group to, long worth) {
     boolean isExchange = from.shards <= to.shards;
     int moves = isExchange ? 2 : 1;
@@ -136,8 +127,8 @@ public final class LoadRebalancer {
   }
 
   /**
- * How much the higher of two loads falls if {@code shard} is exchanged for the load {@code back}.
- */
+   * How much the higher of two loads falls if {@code shard} is exchanged for the load {@code back}.
+   */
   private long gain(int shard, long gap, long back) {
     long taken = operations(shard) - back;
     return Math.min(taken, gap - taken);
@@ -162,9 +153,7 @@ public final class LoadRebalancer {
   private final class Group {
     private final int gid;
 
-    /**
- * The movable shards, lightest first.
- */
+    /** The movable shards, lightest first. */
     private final List<Integer> free = new ArrayList<>();
 
     private int shards;
@@ -190,18 +179,19 @@ public final class LoadRebalancer {
     }
 
     /**
- * A quick check whether any receiver could help. Trying each would dominate the running time.
- *
- * @param least the lowest load of any group without its lightest shard
- */
+     * A quick check whether any receiver could help. Trying each would dominate the running time.
+     *
+     * @param least the lowest load of any group without its lightest shard
+     */
     boolean canBeHelped(long worth, long least) {
       int given = firstFrom(worth);
       return given < free.size() && operations - operations(free.get(given)) >= worth + least;
     }
 
     /**
- * The movable shard with the greatest gain, or the first of equals; at least one exists. The gain peaks at half the gap, so only the two shards next to that point are candidates.
- */
+     * The movable shard with the greatest gain, or the first of equals; at least one exists. The
+     * gain peaks at half the gap, so only the two shards next to that point are candidates.
+     */
     int closestTo(long gap, long back) {
       int above = firstFrom(back + gap / 2 + 1);
       if (above == 0) {
@@ -213,9 +203,7 @@ public final class LoadRebalancer {
       return isAbove ? free.get(above) : below;
     }
 
-    /**
- * The index of the first movable shard with at least {@code least} operations.
- */
+    /** The index of the first movable shard with at least {@code least} operations. */
     private int firstFrom(long least) {
       int low = 0;
       int high = free.size();

@@ -6,10 +6,9 @@ import io.flotilla.base.check.Check;
  * Limits on concurrent moves. A shard's first ownership copies no rows and is not counted.
  *
  * @param moves active moves in the cluster, excluding stalled ones
- *
  * @param perGroup active moves out of or into one group
- *
- * @param stalled moves that wait for an unresponsive group; they are counted separately, so that a dead group does not block other moves
+ * @param stalled moves that wait for an unresponsive group; they are counted separately, so that a
+ *     dead group does not block other moves
  */
 public record MoveLimits(int moves, int perGroup, int stalled) {
   /** One move a group: two at once finish sooner, but about double the clients' p99 latency. */

@@ -10,9 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Chooses the moves to start now. Pure and deterministic.
- */
+/** Chooses the moves to start now. Pure and deterministic. */
 public final class MovePlanner {
   private MovePlanner() {}
 
@@ -53,17 +51,16 @@ public final class MovePlanner {
     return starts;
   }
 
-  /**
- * The remaining capacity under the limits.
- */
+  /** The remaining capacity under the limits. */
   private static final class Capacity {
     private final MoveLimits limits;
     private final TreeMap<Integer, Integer> perGroup = new TreeMap<>();
     private final TreeSet<Integer> silent = new TreeSet<>();
 
     /**
- * Stalled moves by source and target. Without a limit per pair, two groups that cannot reach each other would fill the stalled limit and block all other moves.
- */
+     * Stalled moves by source and target. Without a limit per pair, two groups that cannot reach
+     * each other would fill the stalled limit and block all other moves.
+     */
     private final TreeMap<Long, Integer> stuck = new TreeMap<>();
 
     private int moves;
@@ -82,9 +79,7 @@ public final class MovePlanner {
               && stuck.getOrDefault(way(route), 0) < limits.perGroup());
     }
 
-    /**
- * A move with an unresponsive group would waste the other group's slot.
- */
+    /** A move with an unresponsive group would waste the other group's slot. */
     private boolean hasCapacity(int gid) {
       return !silent.contains(gid) && perGroup.getOrDefault(gid, 0) < limits.perGroup();
     }

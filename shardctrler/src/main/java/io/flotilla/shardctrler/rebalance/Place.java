@@ -13,13 +13,9 @@ public record Place(int gid, Hold hold) {
     LOOSE,
     /** Its rows are there: one move. */
     HOME,
-    /**
- * Its rows are moving there: a second move right after the first.
- */
+    /** Its rows are moving there: a second move right after the first. */
     MOVING,
-    /**
- * Pinned by an operator: it moves only if its group leaves.
- */
+    /** Pinned by an operator: it moves only if its group leaves. */
     PINNED
   }
 }

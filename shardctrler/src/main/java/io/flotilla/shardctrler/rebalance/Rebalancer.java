@@ -96,9 +96,7 @@ public final class Rebalancer {
     return given;
   }
 
-  /**
- * Assigns each free shard to the group that is furthest below its quota.
- */
+  /** Assigns each free shard to the group that is furthest below its quota. */
   private static void fill(
       List<Integer> targets,
       SortedMap<Integer, List<Integer>> held,
@@ -106,7 +104,8 @@ public final class Rebalancer {
       SortedSet<Integer> free) {
     PriorityQueue<Deficit> lacking = new PriorityQueue<>();
     held.forEach(
-        (gid, shards) -> lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
+        (gid, shards) ->
+            lacking.add(new Deficit(gid, quotas.getOrDefault(gid, 0) - shards.size())));
     for (int shard : free) {
       Deficit most = lacking.remove();
       Check.that(most.shards() > 0, "no room for shard %d", shard);
@@ -115,9 +114,7 @@ public final class Rebalancer {
     }
   }
 
-  /**
- * A group's deficit of shards. The largest sorts first, then the lowest gid.
- */
+  /** A group's deficit of shards. The largest sorts first, then the lowest gid. */
   private record Deficit(int gid, int shards) implements Comparable<Deficit> {
     @Override
     public int compareTo(Deficit other) {

@@ -56,12 +56,11 @@ public final class ControllerRebuild {
   }
 
   /**
- * Rebuilds the controller. Empty if it has a majority. Fails with {@link RebuildFailure}.
- *
- * @param lost the nodes that the operator declares lost; exactly these must be silent
- *
- * @param progress receives one line after each step
- */
+   * Rebuilds the controller. Empty if it has a majority. Fails with {@link RebuildFailure}.
+   *
+   * @param lost the nodes that the operator declares lost; exactly these must be silent
+   * @param progress receives one line after each step
+   */
   public CompletableFuture<Optional<RebuildPlan>> run(
       List<Integer> lost, Consumer<String> progress) {
     NodeSurvey survey = new NodeSurvey(calls);

@@ -109,8 +109,8 @@ final class GroupView {
   }
 
   /**
- * The members in the rebuilt map. An unfinished replacement ends with the group's current voters.
- */
+   * The members in the rebuilt map. An unfinished replacement ends with the group's current voters.
+   */
   GroupMembers members(List<NodeAddress> known) {
     if (health != Health.LED) {
       return mapped;

@@ -1,13 +1,11 @@
 package io.flotilla.shardctrler.rebuild;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,13 +73,21 @@ final class NodeCalls {
 
     /** One lost message must not use up the deadline. */
     void send() {
-      rpc.ask(address, method, request, timeoutNanos / 2, Replies.parsing(parser, response -> loop.execute(() -> result.complete(response)), failure -> loop.schedule(RETRY_NANOS, () -> retry(failure))));
+      rpc.ask(
+          address,
+          method,
+          request,
+          timeoutNanos / 2,
+          Replies.parsing(
+              parser,
+              response -> loop.execute(() -> result.complete(response)),
+              failure -> loop.schedule(RETRY_NANOS, () -> retry(failure))));
     }
 
-    
-
     private void retry(RpcFailure failure) {
-      if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT || failure.equals(Replies.MALFORMED) || isExceeded(deadline)) {
+      if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
+          || failure.equals(Replies.MALFORMED)
+          || isExceeded(deadline)) {
         result.completeExceptionally(
             RebuildFailure.unavailable(address + ": " + failure.message()));
       } else {

@@ -4,10 +4,8 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.ReplicaNumber;
-import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
@@ -128,6 +126,4 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
     }
     return found;
   }
-
-  
 }

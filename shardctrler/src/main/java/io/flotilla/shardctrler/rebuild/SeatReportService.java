@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.rebuild;
 
-import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -8,6 +7,7 @@ import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.seat.LocalSeat;
+import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.Messages;
 
 /** Reports what this node knows and holds of the controller. Owned by the loop. */
@@ -37,7 +37,8 @@ public final class SeatReportService {
     SeatReport.Builder report =
         SeatReport.newBuilder()
             .setIncarnation(seat.group().incarnation())
-            .setFeatureLevel(node.level().value()).setSelf(SeatMessages.registration(node));
+            .setFeatureLevel(node.level().value())
+            .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);
     reply.answer(report.build().toByteString());

@@ -27,34 +27,31 @@ import java.util.stream.Stream;
 /**
  * This node's record of the controller's members, and its own controller replica, if any.
  *
- * <p>Until its first update, a node has the seat from its bootstrap, or none. An update takes effect only when it is durable, and only if its version is newer. A replica that loses its seat is deleted. A later replica on this node has a new number and starts only after the old one is completely gone: a replica must neither inherit another's votes nor forget its own. Owned by the loop.
+ * <p>Until its first update, a node has the seat from its bootstrap, or none. An update takes
+ * effect only when it is durable, and only if its version is newer. A replica that loses its seat
+ * is deleted. A later replica on this node has a new number and starts only after the old one is
+ * completely gone: a replica must neither inherit another's votes nor forget its own. Owned by the
+ * loop.
  */
 public final class LocalSeat {
 
   private static final String FILE = "seats";
   private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /**
- * The local controller replica.
- */
+  /** The local controller replica. */
   public interface Replica {
     /**
- * Opens the replica.
- *
- * @param shards the cluster's shard count
- *
- * @param then called on the loop once it is open
- */
+     * Opens the replica.
+     *
+     * @param shards the cluster's shard count
+     * @param then called on the loop once it is open
+     */
     void open(GroupSpec spec, int shards, Runnable then);
 
-    /**
- * Stops everything that uses the replica, before it is deleted.
- */
+    /** Stops everything that uses the replica, before it is deleted. */
     void close();
 
-    /**
- * The replica's durable state cannot be read.
- */
+    /** The replica's durable state cannot be read. */
     void unreadable(DiskException failure);
   }
 
@@ -68,9 +65,7 @@ public final class LocalSeat {
   /** Number of the replica that is open or being opened; 0 for none. */
   private int held;
 
-  /**
- * Whether the last update is still being carried out.
- */
+  /** Whether the last update is still being carried out. */
   private boolean isBusy = true;
 
   private boolean isStopped;
@@ -85,9 +80,7 @@ public final class LocalSeat {
     this.file = new SealedFile(node.seams().disk(), "", FILE);
   }
 
-  /**
- * Loads the stored seats, opens the replica if there is one, and accepts updates.
- */
+  /** Loads the stored seats, opens the replica if there is one, and accepts updates. */
   public void start() {
     new LoopServer(node.seams().loop(), node.seams().server())
         .bind(SeatMessages.METHOD, this::receive);
@@ -104,16 +97,15 @@ public final class LocalSeat {
     return isBusy;
   }
 
-  /**
- * Prevents further work from starting.
- */
+  /** Prevents further work from starting. */
   public void stop() {
     isStopped = true;
   }
 
   /**
- * Client addresses of other nodes that hold the controller or can name it: the known members first, then the configured nodes.
- */
+   * Client addresses of other nodes that hold the controller or can name it: the known members
+   * first, then the configured nodes.
+   */
   public List<String> controllers() {
     LinkedHashSet<String> addresses = new LinkedHashSet<>();
     for (NodeAddress holder :
@@ -185,7 +177,9 @@ public final class LocalSeat {
           new RpcFailure(
               RpcFailure.Code.INVALID_ARGUMENT,
               "this node belongs to cluster " + node.identity().cluster()));
-    } else if (!isNewer && request.getRebuild() != 0 && request.getRebuild() != current.getRebuild()) {
+    } else if (!isNewer
+        && request.getRebuild() != 0
+        && request.getRebuild() != current.getRebuild()) {
       // Two runs with one incarnation would give its replicas different first states.
       reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "another rebuild came first"));
     } else if (!isNewer) {
@@ -246,9 +240,7 @@ public final class LocalSeat {
     return new GroupId(Seats.GID, Seats.incarnationOf(seats.getVersion()));
   }
 
-  /**
- * Deletes the files first and then the log, as for every removed replica.
- */
+  /** Deletes the files first and then the log, as for every removed replica. */
   private void leave() {
     List<GroupId> logs =
         Stream.concat(node.host().groups().stream(), node.host().unopened().stream())
@@ -282,9 +274,7 @@ public final class LocalSeat {
     }
   }
 
-  /**
- * Called when the previous replica is completely deleted.
- */
+  /** Called when the previous replica is completely deleted. */
   private void arrive() {
     int number = numberIn(known.orElseThrow());
     if (number == 0) {
@@ -315,9 +305,7 @@ public final class LocalSeat {
     }
   }
 
-  /**
- * Only founders start with a membership. Later replicas learn it from a leader.
- */
+  /** Only founders start with a membership. Later replicas learn it from a leader. */
   private GroupSpec specOf(int number) {
     int admission = ReplicaNumber.admission(number);
     List<Integer> first = node.identity().controllers().stream().map(NodeAddress::node).toList();
@@ -338,9 +326,7 @@ public final class LocalSeat {
     file.write(SeatsRecord.newBuilder().setSeats(seats).setHeld(isHeld).build().toByteArray());
   }
 
-  /**
- * Retries, because the disk may recover and waiting loses nothing.
- */
+  /** Retries, because the disk may recover and waiting loses nothing. */
   private void again(Runnable onFileLoop) {
     node.seams()
         .loop()

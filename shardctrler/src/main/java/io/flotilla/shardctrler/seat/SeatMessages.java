@@ -1,16 +1,14 @@
 package io.flotilla.shardctrler.seat;
 
-import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.internal.v1.RegisterRequest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.SeatsRequest;
+import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.Seats;
 
-/**
- * Encodes the seats, for the network and the seats file, and a node's registration. Pure.
- */
+/** Encodes the seats, for the network and the seats file, and a node's registration. Pure. */
 public final class SeatMessages {
   /** The call that tells a node the seats. */
   public static final String METHOD = "flotilla.internal.v1.Node/Seats";
@@ -30,9 +28,17 @@ public final class SeatMessages {
   }
 
   /** Describes {@code node}, for its registration and for its report to a rebuild. */
-public static RegisterRequest registration(NodeAccess node) { return RegisterRequest.newBuilder().setNode(Messages.voter(node.self())).setCluster(node.identity().cluster()).setZone(node.config().zone()).setWithoutData(!node.config().holdsData()).setFeatureLevel(node.config().featureLevel()).build(); }
+  public static RegisterRequest registration(NodeAccess node) {
+    return RegisterRequest.newBuilder()
+        .setNode(Messages.voter(node.self()))
+        .setCluster(node.identity().cluster())
+        .setZone(node.config().zone())
+        .setWithoutData(!node.config().holdsData())
+        .setFeatureLevel(node.config().featureLevel())
+        .build();
+  }
 
-static Seats decode(SeatsRequest message) throws InvalidProtocolBufferException {
+  static Seats decode(SeatsRequest message) throws InvalidProtocolBufferException {
     if (message.getNodesCount() != message.getReplicasCount()) {
       throw new InvalidProtocolBufferException("seats without numbers");
     }

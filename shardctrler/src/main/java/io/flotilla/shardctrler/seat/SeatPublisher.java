@@ -1,10 +1,8 @@
 package io.flotilla.shardctrler.seat;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.shardctrler.move.Decisions;
@@ -15,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Sends the controller's members to every node until each has stored them. A node that gains a seat creates a replica, and one that loses it deletes its replica. All nodes can then find the controller regardless of their configuration. Runs while this node leads the controller. Owned by the loop.
+ * Sends the controller's members to every node until each has stored them. A node that gains a seat
+ * creates a replica, and one that loses it deletes its replica. All nodes can then find the
+ * controller regardless of their configuration. Runs while this node leads the controller. Owned by
+ * the loop.
  */
 public final class SeatPublisher {
   private static final long ASK_NANOS = 1_000_000_000L;
@@ -32,22 +33,18 @@ public final class SeatPublisher {
   private boolean isFounding;
 
   /**
- * Increases each time this node becomes leader, which stops the retries of earlier leaderships.
- */
+   * Increases each time this node becomes leader, which stops the retries of earlier leaderships.
+   */
   private long generation;
 
-  /**
- * The last update sent to a node.
- */
+  /** The last update sent to a node. */
   private record Update(NodeAddress node, long version, long generation) {}
 
   /**
- * @param state supplies the current applied state
- *
- * @param decisions the controller's log
- *
- * @param founders the controller's initial voters, proposed if the log has no seats yet
- */
+   * @param state supplies the current applied state
+   * @param decisions the controller's log
+   * @param founders the controller's initial voters, proposed if the log has no seats yet
+   */
   public SeatPublisher(
       EventLoop loop,
       Rpc rpc,
@@ -70,17 +67,13 @@ public final class SeatPublisher {
     onApplied();
   }
 
-  /**
- * Called when this node loses leadership. Updates already sent stay valid.
- */
+  /** Called when this node loses leadership. Updates already sent stay valid. */
   public void stop() {
     isRunning = false;
     updates.clear();
   }
 
-  /**
- * Called after entries were applied.
- */
+  /** Called after entries were applied. */
   public void onApplied() {
     if (isRunning) {
       state.get().seats().ifPresentOrElse(this::sendAll, this::found);
@@ -118,12 +111,11 @@ public final class SeatPublisher {
         SeatMessages.METHOD,
         message,
         ASK_NANOS,
-        Replies.of(response -> {}, failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats))));
+        Replies.of(
+            response -> {}, failure -> loop.schedule(RETRY_NANOS, () -> resend(update, seats))));
   }
 
-  /**
- * Retries unless the update is superseded or leadership was lost.
- */
+  /** Retries unless the update is superseded or leadership was lost. */
   private void resend(Update update, Seats seats) {
     if (update.equals(updates.get(update.node().node()))) {
       send(update, seats);

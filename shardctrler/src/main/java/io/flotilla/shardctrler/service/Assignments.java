@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Assigns single shards, but only to groups with a leader. A shard that is moving to a dead group cannot move elsewhere until that group returns, even if the move is aborted. Owned by the loop.
+ * Assigns single shards, but only to groups with a leader. A shard that is moving to a dead group
+ * cannot move elsewhere until that group returns, even if the move is aborted. Owned by the loop.
  */
 final class Assignments {
   /** Longer than a group takes to elect a leader. */
@@ -38,8 +39,8 @@ final class Assignments {
   }
 
   /**
- * @param remainingNanos time until the caller's deadline; the response comes before it
- */
+   * @param remainingNanos time until the caller's deadline; the response comes before it
+   */
   void serve(MoveRequest request, long remainingNanos, RpcReply reply) {
     Assign assign = new Assign(request.getShard(), request.getGid());
     long until = loop.nanoTime() + Math.min(LEADER_WAIT_NANOS, remainingNanos / 2);

@@ -16,9 +16,7 @@ import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.ReplaceRequest;
 
-/**
- * Serves the administrative calls that change state. Owned by the loop.
- */
+/** Serves the administrative calls that change state. Owned by the loop. */
 final class Changes {
   private final ControllerLog log;
 
@@ -62,9 +60,7 @@ final class Changes {
     return true;
   }
 
-  /**
- * Proposes {@code command} and responds with the resulting map version.
- */
+  /** Proposes {@code command} and responds with the resulting map version. */
   void change(CtrlCommand command, RpcReply reply) {
     log.change(
         command,

@@ -1,9 +1,9 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -16,7 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Forwards calls to the controller's leader, at most one hop. A node that responds "not leader" has done nothing, so the next may be tried. A node that does not respond may have executed the call. Owned by the loop.
+ * Forwards calls to the controller's leader, at most one hop. A node that responds "not leader" has
+ * done nothing, so the next may be tried. A node that does not respond may have executed the call.
+ * Owned by the loop.
  */
 final class ControllerForwarder {
   private static final long QUERY_NANOS = 1_000_000_000L;
@@ -37,24 +39,20 @@ final class ControllerForwarder {
   }
 
   /**
- * Forwards {@code call}.
- *
- * @param hint client address of the leader; empty to use the last known one
- */
+   * Forwards {@code call}.
+   *
+   * @param hint client address of the leader; empty to use the last known one
+   */
   void forward(Call call, String hint, RpcReply reply) {
     new Attempt(call, hint.isEmpty() ? leader : hint, reply).next();
   }
 
-  /**
- * The client address of the last leader that responded; empty if none is known.
- */
+  /** The client address of the last leader that responded; empty if none is known. */
   String leader() {
     return leader;
   }
 
-  /**
- * Puts unresponsive nodes last, or they would use up the deadline of every call.
- */
+  /** Puts unresponsive nodes last, or they would use up the deadline of every call. */
   private List<String> lineUp() {
     List<String> known = controllers.get();
     silent.retainAll(known);
@@ -99,14 +97,18 @@ final class ControllerForwarder {
         return;
       }
       asked = untried.remove(0);
-      rpc.ask(asked, Methods.FORWARD, wrapped, attemptNanos(remaining), Replies.onLoop(loop, this::answered, this::failed));
+      rpc.ask(
+          asked,
+          Methods.FORWARD,
+          wrapped,
+          attemptNanos(remaining),
+          Replies.onLoop(loop, this::answered, this::failed));
     }
 
-    
-
     /**
- * The timeout of one attempt. A change gets the whole deadline, because a retry elsewhere could execute it twice. A query leaves half of its time for other nodes.
- */
+     * The timeout of one attempt. A change gets the whole deadline, because a retry elsewhere could
+     * execute it twice. A query leaves half of its time for other nodes.
+     */
     private long attemptNanos(long remaining) {
       if (call.method().equals(Methods.WATCH_AFTER)) {
         return Math.min(remaining, Watchers.HOLD_NANOS_MAX + QUERY_NANOS);

@@ -8,7 +8,8 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ControllerCall;
 
 /**
- * Routes controller calls on every node: served locally on the controller's leader, otherwise forwarded. Owned by the loop.
+ * Routes controller calls on every node: served locally on the controller's leader, otherwise
+ * forwarded. Owned by the loop.
  */
 final class ControllerFront {
   private final EventLoop loop;
@@ -44,9 +45,7 @@ final class ControllerFront {
     }
   }
 
-  /**
- * A node without a controller replica falls back on the forwarder's last leader.
- */
+  /** A node without a controller replica falls back on the forwarder's last leader. */
   private String leaderAddress() {
     String known = backend.leaderAddress();
     return known.isEmpty() ? forwarder.leader() : known;

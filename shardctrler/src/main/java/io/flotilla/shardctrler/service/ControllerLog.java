@@ -31,9 +31,7 @@ final class ControllerLog implements Decisions {
     return group.status().leader();
   }
 
-  /**
- * Whether this controller replica is a voter in the local membership.
- */
+  /** Whether this controller replica is a voter in the local membership. */
   boolean hasVoter(int replica) {
     return group.status().membership().isVoter(replica);
   }
@@ -46,9 +44,7 @@ final class ControllerLog implements Decisions {
         result -> loop.execute(() -> onOver.accept(result instanceof ProposeResult.Applied)));
   }
 
-  /**
- * Proposes a caller's command; {@code then} turns the result into the response.
- */
+  /** Proposes a caller's command; {@code then} turns the result into the response. */
   void change(CtrlCommand command, RpcReply reply, Consumer<CtrlResult> then) {
     group.propose(
         CommandCodec.encode(command),
@@ -69,9 +65,7 @@ final class ControllerLog implements Decisions {
         });
   }
 
-  /**
- * Runs {@code read} after a read index, so that it is linearizable.
- */
+  /** Runs {@code read} after a read index, so that it is linearizable. */
   void read(RpcReply reply, Runnable read) {
     group.readIndex(
         result -> {

@@ -21,9 +21,7 @@ import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * An open controller replica and the drivers that run while it leads. Owned by the loop.
- */
+/** An open controller replica and the drivers that run while it leads. Owned by the loop. */
 final class ControllerReplica {
   private static final long RETRY_NANOS = 100_000_000L;
 
@@ -94,9 +92,7 @@ final class ControllerReplica {
     }
   }
 
-  /**
- * Called after entries were applied.
- */
+  /** Called after entries were applied. */
   void onApplied() {
     learnNodes();
     service.watchers().onApplied();
@@ -105,9 +101,7 @@ final class ControllerReplica {
     seats.onApplied();
   }
 
-  /**
- * Stops all work that only a leader does.
- */
+  /** Stops all work that only a leader does. */
   void stepDown() {
     if (termLed != 0) {
       termLed = 0;
@@ -121,8 +115,9 @@ final class ControllerReplica {
   }
 
   /**
- * Starts the drivers once all entries of earlier terms are applied. Acting on older state would be safe, but would send obsolete commands to groups.
- */
+   * Starts the drivers once all entries of earlier terms are applied. Acting on older state would
+   * be safe, but would send obsolete commands to groups.
+   */
   private void takeOver(long term) {
     group.readIndex(
         result -> {
@@ -141,9 +136,7 @@ final class ControllerReplica {
         });
   }
 
-  /**
- * Until the log records the seats, the voters are those from bootstrap.
- */
+  /** Until the log records the seats, the voters are those from bootstrap. */
   private CtrlCommand.Found founders() {
     List<Integer> voters = group.status().membership().voters();
     List<NodeAddress> nodes = new ArrayList<>();
@@ -156,9 +149,7 @@ final class ControllerReplica {
     return new CtrlCommand.Found(nodes, voters);
   }
 
-  /**
- * Learns the peers' last registered addresses. This node keeps its own configured ones.
- */
+  /** Learns the peers' last registered addresses. This node keeps its own configured ones. */
   private void learnNodes() {
     for (NodeAddress address : machine.state().nodes().values()) {
       if (address.node() != node.identity().node()) {

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Every node's part in the controller: it accepts controller calls, and holds a replica while it has a seat. Owned by the loop.
+ * Every node's part in the controller: it accepts controller calls, and holds a replica while it
+ * has a seat. Owned by the loop.
  */
 public final class ControllerRole implements NodeRole {
   /** The controller's group as {@code init} creates it. */

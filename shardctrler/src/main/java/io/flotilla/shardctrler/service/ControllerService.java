@@ -2,7 +2,6 @@ package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
@@ -41,7 +40,8 @@ import java.util.OptionalInt;
 import java.util.function.IntFunction;
 
 /**
- * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the loop.
+ * Serves controller calls on the leader. Reads use a read index and are linearizable. Owned by the
+ * loop.
  */
 final class ControllerService implements Backend {
   private final String cluster;
@@ -88,9 +88,7 @@ final class ControllerService implements Backend {
             loop, () -> state().map().version(), () -> answer(state().map()), () -> cluster);
   }
 
-  /**
- * The long polls for a newer map. The replica notifies them of applied entries.
- */
+  /** The long polls for a newer map. The replica notifies them of applied entries. */
   Watchers watchers() {
     return watchers;
   }
@@ -205,9 +203,7 @@ final class ControllerService implements Backend {
         .toList();
   }
 
-  /**
- * An uninitialized node learns its cluster here. A node of another cluster is refused.
- */
+  /** An uninitialized node learns its cluster here. A node of another cluster is refused. */
   private void register(RegisterRequest request, RpcReply reply) {
     NodeAddress node = Messages.node(request.getNode());
     if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
@@ -218,11 +214,7 @@ final class ControllerService implements Backend {
       Optional<NodeAddress> known = Optional.ofNullable(state().nodes().get(node.node()));
       duplicates.find(
           known.filter(other -> !other.equals(node)),
-          other ->
-              register(
-                  Messages.command(request),
-                  other,
-                  reply));
+          other -> register(Messages.command(request), other, reply));
     }
   }
 
@@ -239,8 +231,9 @@ final class ControllerService implements Backend {
   }
 
   /**
- * Whether init may have named this store as a founder. Initialized by registration instead, it would lack the replica that the other founders count on.
- */
+   * Whether init may have named this store as a founder. Initialized by registration instead, it
+   * would lack the replica that the other founders count on.
+   */
   private boolean isFounder(NodeAddress node) {
     OptionalInt seat = seatOf(node);
     return state().seats().isEmpty()
@@ -255,9 +248,7 @@ final class ControllerService implements Backend {
         .orElse(OptionalInt.empty());
   }
 
-  /**
- * A controller node that lost its disk gets its new replica with this response.
- */
+  /** A controller node that lost its disk gets its new replica with this response. */
   private RegisterResponse registered(NodeAddress node) {
     RegisterResponse.Builder response = RegisterResponse.newBuilder().setCluster(cluster);
     OptionalInt seat = seatOf(node);

@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Detects a second machine with the id of a live node, as opposed to a node that returns with a new disk or address. Two such machines would keep replacing each other's replicas. Owned by the loop.
+ * Detects a second machine with the id of a live node, as opposed to a node that returns with a new
+ * disk or address. Two such machines would keep replacing each other's replicas. Owned by the loop.
  */
 final class DuplicateNodeCheck {
   private final Survey survey;
@@ -18,8 +19,10 @@ final class DuplicateNodeCheck {
   }
 
   /**
- * Calls the last address of {@code known}. If that node responds unchanged, {@code then} receives it, and the registering node is a duplicate. Otherwise {@code then} receives empty within a second.
- */
+   * Calls the last address of {@code known}. If that node responds unchanged, {@code then} receives
+   * it, and the registering node is a duplicate. Otherwise {@code then} receives empty within a
+   * second.
+   */
   void find(Optional<NodeAddress> known, Consumer<Optional<NodeAddress>> then) {
     survey.ask(
         known.stream().toList(),

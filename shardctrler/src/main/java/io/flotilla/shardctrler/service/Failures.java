@@ -3,9 +3,7 @@ package io.flotilla.shardctrler.service;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 
-/**
- * Creates the failures of controller calls.
- */
+/** Creates the failures of controller calls. */
 final class Failures {
   private Failures() {}
 

@@ -6,17 +6,15 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.ControllerAnswer;
 import java.util.function.Supplier;
 
-/**
- * Wraps the leader's response or failure, so that the forwarding node can reproduce it exactly.
- */
+/** Wraps the leader's response or failure, so that the forwarding node can reproduce it exactly. */
 final class ForwardedReply implements RpcReply {
   private final RpcReply reply;
   private final Backend backend;
   private final Supplier<String> leader;
 
   /**
- * @param leader supplies the client address of the controller's leader, if known
- */
+   * @param leader supplies the client address of the controller's leader, if known
+   */
   ForwardedReply(RpcReply reply, Backend backend, Supplier<String> leader) {
     this.reply = reply;
     this.backend = backend;

@@ -17,9 +17,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlResult;
 import java.util.Optional;
 
-/**
- * Opens and closes this node's controller replica, and passes calls to it. Owned by the loop.
- */
+/** Opens and closes this node's controller replica, and passes calls to it. Owned by the loop. */
 final class HeldController implements LocalSeat.Replica, Backend {
   private final NodeAccess node;
   private final ControllerConfig config;
@@ -54,9 +52,7 @@ final class HeldController implements LocalSeat.Replica, Backend {
     replica = Optional.empty();
   }
 
-  /**
- * Treated as a disk failure: without its state the replica must not acknowledge anything.
- */
+  /** Treated as a disk failure: without its state the replica must not acknowledge anything. */
   @Override
   public void unreadable(DiskException failure) {
     if (!isStopped) {

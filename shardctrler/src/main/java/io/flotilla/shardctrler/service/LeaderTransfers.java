@@ -19,14 +19,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Transfers a group's leadership to a named node: directly for the controller's group, through its leader for any other. Idempotent. Owned by the loop.
+ * Transfers a group's leadership to a named node: directly for the controller's group, through its
+ * leader for any other. Idempotent. Owned by the loop.
  */
 final class LeaderTransfers {
   private static final String METHOD = "flotilla.internal.v1.Group/TransferLeader";
 
-  /**
- * Longer than any election timeout, so the old leader has given up or is gone by then.
- */
+  /** Longer than any election timeout, so the old leader has given up or is gone by then. */
   private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
   private final RaftGroup<?> controller;
@@ -59,8 +58,8 @@ final class LeaderTransfers {
   }
 
   /**
- * Repeats the request at the new leader, so that it knows it was chosen and keeps the leadership.
- */
+   * Repeats the request at the new leader, so that it knows it was chosen and keeps the leadership.
+   */
   private void confirm(TransferResult first, GroupMembers group, int node, RpcReply reply) {
     if (first instanceof TransferResult.Done done && done.leader() == node) {
       ask(group, node, second -> answer(second, reply), reply);

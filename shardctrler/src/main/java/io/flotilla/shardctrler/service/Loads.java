@@ -17,23 +17,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/**
- * The shard loads that all nodes reported, summed. Immutable.
- */
+/** The shard loads that all nodes reported, summed. Immutable. */
 final class Loads {
-  /**
- * A shard is hot if it has at least this multiple of the average operations.
- */
+  /** A shard is hot if it has at least this multiple of the average operations. */
   private static final long HOT_TIMES = 4;
 
-  /**
- * The most hot shards that are reported.
- */
+  /** The most hot shards that are reported. */
   private static final int HOT_MAX = 5;
 
-  /**
- * A shard with less than one operation per second is never hot.
- */
+  /** A shard with less than one operation per second is never hot. */
   private static final long HOT_OPERATIONS_MIN = 60;
 
   private final List<Load> byShard;
@@ -68,9 +60,7 @@ final class Loads {
     return new Loads(map, byShard, heard);
   }
 
-  /**
- * Parses a node's response. A malformed one counts as empty.
- */
+  /** Parses a node's response. A malformed one counts as empty. */
   static ReplicasResponse replicas(ByteString answer) {
     try {
       return ReplicasResponse.parseFrom(answer);
@@ -87,16 +77,12 @@ final class Loads {
     return byGroup.getOrDefault(gid, Load.NONE);
   }
 
-  /**
- * Whether the group's leader responded.
- */
+  /** Whether the group's leader responded. */
   boolean isKnown(int gid) {
     return heard.contains(gid);
   }
 
-  /**
- * The shards with far more operations than average, hottest first.
- */
+  /** The shards with far more operations than average, hottest first. */
   List<Integer> hot() {
     long all = byShard.stream().mapToLong(Load::operations).sum();
     long least = Math.max(HOT_OPERATIONS_MIN, HOT_TIMES * all / byShard.size());

@@ -29,9 +29,7 @@ final class Methods {
   static final String HELLO = "flotilla.internal.v1.Node/Hello";
   static final String REPLICAS = "flotilla.internal.v1.Node/Replicas";
 
-  /**
- * Bound on every node. Nodes other than the controller's leader forward them.
- */
+  /** Bound on every node. Nodes other than the controller's leader forward them. */
   static final List<String> SERVED =
       List.of(
           JOIN,
@@ -60,9 +58,7 @@ final class Methods {
 
   private Methods() {}
 
-  /**
- * Whether the method is safe to retry after an unknown outcome.
- */
+  /** Whether the method is safe to retry after an unknown outcome. */
   static boolean isRetryable(String method) {
     return RETRYABLE.contains(method);
   }

@@ -17,23 +17,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
-/**
- * Serves rebalance requests and estimates their cost. Owned by the loop.
- */
+/** Serves rebalance requests and estimates their cost. Owned by the loop. */
 final class Rebalancing {
-  /**
- * The assumed copy rate of a group on a busy machine.
- */
+  /** The assumed copy rate of a group on a busy machine. */
   private static final long BYTES_PER_SECOND = 20_000_000;
 
-  /**
- * The assumed fixed cost of a move.
- */
+  /** The assumed fixed cost of a move. */
   private static final double MOVE_SECONDS = 0.1;
 
-  /**
- * The most shards that one rebalance by load moves. The next call sees the new loads.
- */
+  /** The most shards that one rebalance by load moves. The next call sees the new loads. */
   private static final int LOAD_MOVES_MAX = 16;
 
   /** A shard that was moved for its load stays where it is for ten minutes. */
@@ -44,9 +36,7 @@ final class Rebalancing {
   private final ControllerMachine machine;
   private final Survey survey;
 
-  /**
- * When each shard was last moved by load. Lost with the leadership, which is harmless.
- */
+  /** When each shard was last moved by load. Lost with the leadership, which is harmless. */
   private final TreeMap<Integer, Long> movedAt = new TreeMap<>();
 
   Rebalancing(EventLoop loop, ControllerLog log, ControllerMachine machine, Survey survey) {

@@ -1,6 +1,5 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.shardctrler.seat.SeatMessages;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Call;
@@ -8,16 +7,17 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
-import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeListener;
-import io.flotilla.shardctrler.state.Messages;
+import io.flotilla.shardctrler.seat.SeatMessages;
 import java.util.Optional;
 
 /**
- * Registers a node's current addresses and store with the controller, and retries until that succeeds.
+ * Registers a node's current addresses and store with the controller, and retries until that
+ * succeeds.
  *
- * <p>A delayed registration from before a restart can overwrite them with an old address or a lost disk, and peers would then refuse this node. So it registers again at doubling intervals.
+ * <p>A delayed registration from before a restart can overwrite them with an old address or a lost
+ * disk, and peers would then refuse this node. So it registers again at doubling intervals.
  */
 final class Registration implements RpcReply {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
@@ -37,9 +37,7 @@ final class Registration implements RpcReply {
     this.front = front;
     this.listener = node.listener();
     this.meter = node.seams().meter();
-    this.request =
-        SeatMessages.registration(node)
-            .toByteString();
+    this.request = SeatMessages.registration(node).toByteString();
   }
 
   /** The controller may have taken this node for outdated, or may need it for a seat. */

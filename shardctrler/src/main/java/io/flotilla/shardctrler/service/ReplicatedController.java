@@ -16,9 +16,7 @@ final class ReplicatedController implements BlobStateMachine.State<CtrlResult> {
     this.machine = machine;
   }
 
-  /**
- * Sets the listener for state changes.
- */
+  /** Sets the listener for state changes. */
   void onApplied(Runnable listener) {
     onApplied = listener;
   }

@@ -1,10 +1,8 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import java.util.Collection;
@@ -14,9 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/**
- * Sends the same request to all nodes in parallel. Owned by the loop.
- */
+/** Sends the same request to all nodes in parallel. Owned by the loop. */
 final class Survey {
   /** A node that has not answered by then counts as not reachable. */
   static final long TIMEOUT_NANOS = 1_000_000_000L;
@@ -29,9 +25,7 @@ final class Survey {
     this.rpc = rpc;
   }
 
-  /**
- * Calls {@code then} with the responses by node id. Nodes that did not respond are absent.
- */
+  /** Calls {@code then} with the responses by node id. Nodes that did not respond are absent. */
   void ask(
       Collection<NodeAddress> nodes, String method, Consumer<SortedMap<Integer, ByteString>> then) {
     List<NodeAddress> asked = List.copyOf(nodes);
@@ -45,10 +39,13 @@ final class Survey {
           method,
           ByteString.EMPTY,
           TIMEOUT_NANOS,
-          Replies.onLoop(loop, response -> {
-                    answers.byNode.put(node.node(), response);
-                    answers.count();
-                  }, failure -> answers.count()));
+          Replies.onLoop(
+              loop,
+              response -> {
+                answers.byNode.put(node.node(), response);
+                answers.count();
+              },
+              failure -> answers.count()));
     }
   }
 

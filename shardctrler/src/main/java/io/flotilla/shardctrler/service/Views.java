@@ -30,9 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/**
- * Builds the responses that show the controller's state. Pure.
- */
+/** Builds the responses that show the controller's state. Pure. */
 final class Views {
   private Views() {}
 
@@ -79,9 +77,7 @@ final class Views {
     return response.build();
   }
 
-  /**
- * The feature level of each node that responded to {@code Hello}.
- */
+  /** The feature level of each node that responded to {@code Hello}. */
   static SortedMap<Integer, Integer> featureLevels(SortedMap<Integer, ByteString> hellos) {
     TreeMap<Integer, Integer> levels = new TreeMap<>();
     hellos.forEach(
@@ -163,8 +159,9 @@ final class Views {
   }
 
   /**
- * Shards whose moves are queued, because a group takes part in one move at a time. They are listed so that a caller does not mistake a queued move for a finished one.
- */
+   * Shards whose moves are queued, because a group takes part in one move at a time. They are
+   * listed so that a caller does not mistake a queued move for a finished one.
+   */
   private static List<MoveMessage> waiting(ControllerState state) {
     List<MoveMessage> waiting = new ArrayList<>();
     for (int shard = 0; shard < state.map().shardCount(); shard++) {
@@ -210,9 +207,7 @@ final class Views {
         .build();
   }
 
-  /**
- * Prefers the later term, and within a term the leader.
- */
+  /** Prefers the later term, and within a term the leader. */
   private static boolean isFurther(ReplicaStatus one, ReplicaStatus other) {
     return one.getLeader() == other.getLeader()
         ? one.getTerm() > other.getTerm()

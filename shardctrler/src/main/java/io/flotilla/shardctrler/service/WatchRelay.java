@@ -1,19 +1,21 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 
 /**
- * Serves the long polls on a node that does not lead the controller, from one shared poll at the leader. Forwarding the polls of a thousand clients would fill the single connection and delay leases and registrations.
+ * Serves the long polls on a node that does not lead the controller, from one shared poll at the
+ * leader. Forwarding the polls of a thousand clients would fill the single connection and delay
+ * leases and registrations.
  *
- * <p>The shared poll runs even without waiting clients, so that this node can give new clients a map while the controller has no leader. Owned by the loop.
+ * <p>The shared poll runs even without waiting clients, so that this node can give new clients a
+ * map while the controller has no leader. Owned by the loop.
  */
 final class WatchRelay {
   private static final String CALLER = "watch relay";
@@ -88,9 +90,7 @@ final class WatchRelay {
     }
   }
 
-  /**
- * No leader responds. Fail the waiting polls, so that their callers can try another node.
- */
+  /** No leader responds. Fail the waiting polls, so that their callers can try another node. */
   private void failed() {
     isPolling = false;
     watchers.dismiss();

@@ -1,18 +1,18 @@
 package io.flotilla.shardctrler.service;
 
-import io.flotilla.base.rpc.Replies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 
 /**
- * Streams maps to one client through successive long polls, which follow the leader. Nothing is sent between maps, and at most one map is queued for a client that does not read.
+ * Streams maps to one client through successive long polls, which follow the leader. Nothing is
+ * sent between maps, and at most one map is queued for a client that does not read.
  */
 final class WatchStream implements RpcStream.Listener {
   private static final long RETRY_NANOS = 200_000_000L;
@@ -83,7 +83,9 @@ final class WatchStream implements RpcStream.Listener {
     ByteString request = WatchRequest.newBuilder().setAfterVersion(after).build().toByteString();
     front.route(
         new Call(Methods.WATCH_AFTER, request, 2 * Watchers.HOLD_NANOS_MAX, "watch"),
-        Replies.of(response -> loop.execute(() -> answered(response)), failure -> loop.schedule(RETRY_NANOS, this::poll)));
+        Replies.of(
+            response -> loop.execute(() -> answered(response)),
+            failure -> loop.schedule(RETRY_NANOS, this::poll)));
   }
 
   private void answered(ByteString response) {

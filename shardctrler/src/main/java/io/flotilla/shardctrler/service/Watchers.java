@@ -13,14 +13,10 @@ import java.util.function.Supplier;
 
 /** Long polls that wait for a newer map. Owned by the loop. */
 final class Watchers {
-  /**
- * The longest time a poll is held. It is short, so that a lost leader is noticed soon.
- */
+  /** The longest time a poll is held. It is short, so that a lost leader is noticed soon. */
   static final long HOLD_NANOS_MAX = 5_000_000_000L;
 
-  /**
- * The most waiting polls. Further ones get BUSY.
- */
+  /** The most waiting polls. Further ones get BUSY. */
   static final int WAITING_MAX = 10_000;
 
   /** Polls answered in one turn of the loop. */
@@ -36,12 +32,10 @@ final class Watchers {
   private long appliedVersion = -1;
 
   /**
- * @param version supplies the latest map version
- *
- * @param map supplies the latest map as a response
- *
- * @param cluster supplies the cluster id
- */
+   * @param version supplies the latest map version
+   * @param map supplies the latest map as a response
+   * @param cluster supplies the cluster id
+   */
   Watchers(
       EventLoop loop, LongSupplier version, Supplier<ByteString> map, Supplier<String> cluster) {
     this.loop = loop;
@@ -50,9 +44,7 @@ final class Watchers {
     this.cluster = cluster;
   }
 
-  /**
- * Responds when there is a map newer than {@code after}, or without a map on timeout.
- */
+  /** Responds when there is a map newer than {@code after}, or without a map on timeout. */
   void await(long after, long remainingNanos, RpcReply reply) {
     if (after < 0) {
       reply.fail(Failures.invalid("after_version must be below 2^63"));
@@ -69,9 +61,7 @@ final class Watchers {
     }
   }
 
-  /**
- * Called after entries were applied.
- */
+  /** Called after entries were applied. */
   void onApplied() {
     if (version.getAsLong() != appliedVersion) {
       appliedVersion = version.getAsLong();
@@ -88,9 +78,7 @@ final class Watchers {
     }
   }
 
-  /**
- * Encodes each version once for all waiting polls.
- */
+  /** Encodes each version once for all waiting polls. */
   private ByteString latest() {
     long now = version.getAsLong();
     if (now != encodedVersion) {
@@ -100,9 +88,7 @@ final class Watchers {
     return encoded;
   }
 
-  /**
- * Fails all polls, because this node lost leadership or knows no leader.
- */
+  /** Fails all polls, because this node lost leadership or knows no leader. */
   void dismiss() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
@@ -130,8 +116,8 @@ final class Watchers {
     }
 
     /**
- * Responds without a map. Most polls end here, the map is large, and the caller has it already.
- */
+     * Responds without a map. Most polls end here, the map is large, and the caller has it already.
+     */
     void giveUp() {
       if (waiting.remove(this)) {
         reply.answer(QueryResponse.newBuilder().setCluster(cluster.get()).build().toByteString());

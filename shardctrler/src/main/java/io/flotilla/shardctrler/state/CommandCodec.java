@@ -29,9 +29,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
 
-/**
- * Encodes commands for the log and decodes them.
- */
+/** Encodes commands for the log and decodes them. */
 public final class CommandCodec {
   private CommandCodec() {}
 

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Applies the controller's log: decodes each command, runs its rule and returns the result. Owned by the loop of the controller's group.
+ * Applies the controller's log: decodes each command, runs its rule and returns the result. Owned
+ * by the loop of the controller's group.
  */
 public final class ControllerMachine {
   private final int shardCount;
@@ -37,8 +38,9 @@ public final class ControllerMachine {
   }
 
   /**
- * Applies one log entry. An unknown command stops the replica: newer replicas apply it, so skipping it would diverge.
- */
+   * Applies one log entry. An unknown command stops the replica: newer replicas apply it, so
+   * skipping it would diverge.
+   */
   public CtrlResult apply(ByteString entry) {
     try {
       CtrlCommand command = CommandCodec.decode(entry);
@@ -122,14 +124,12 @@ public final class ControllerMachine {
   }
 
   /**
- * Plans a rebalance by load without changing the state.
- *
- * @param loads one for each shard
- *
- * @param resting shards that must not move
- *
- * @param movesMax the most shards to move
- */
+   * Plans a rebalance by load without changing the state.
+   *
+   * @param loads one for each shard
+   * @param resting shards that must not move
+   * @param movesMax the most shards to move
+   */
   public List<Integer> plannedTargets(List<Load> loads, SortedSet<Integer> resting, int movesMax) {
     return LoadRebalancer.targets(
         ShardRules.places(state), loads, state.staying(), resting, movesMax);

@@ -18,20 +18,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The controller's replicated state. Only the rules of this package change it, one command at a time. {@link #seal} turns a command's changes to the map into one new version. Owned by the loop of the controller's group.
+ * The controller's replicated state. Only the rules of this package change it, one command at a
+ * time. {@link #seal} turns a command's changes to the map into one new version. Owned by the loop
+ * of the controller's group.
  */
 public final class ControllerState {
-  /**
- * The most finished moves that are kept for display.
- */
+  /** The most finished moves that are kept for display. */
   static final int FINISHED_MAX = 1_000;
 
   final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
   final TreeMap<Integer, String> zones = new TreeMap<>();
 
-  /**
- * Controller-only nodes, which cannot hold data groups.
- */
+  /** Controller-only nodes, which cannot hold data groups. */
   final TreeSet<Integer> withoutData = new TreeSet<>();
 
   /** Nodes that have not announced the level of the cluster; they can hold nothing. */
@@ -51,9 +49,7 @@ public final class ControllerState {
   private int featureLevel = FeatureLevel.FIRST;
   private long nextMove = 1;
 
-  /**
- * The state of a new cluster.
- */
+  /** The state of a new cluster. */
   ControllerState(int shardCount, SessionBlocks blocks) {
     this(new MapHistory(ShardMap.empty(shardCount)), blocks, 1);
   }
@@ -85,16 +81,12 @@ public final class ControllerState {
     return Collections.unmodifiableSortedMap(nodes);
   }
 
-  /**
- * The zone of a node; empty if it has none.
- */
+  /** The zone of a node; empty if it has none. */
   public String zoneOf(int node) {
     return zones.getOrDefault(node, "");
   }
 
-  /**
- * The controller's members; empty until its first leader has recorded them.
- */
+  /** The controller's members; empty until its first leader has recorded them. */
   public Optional<Seats> seats() {
     return seats;
   }
@@ -139,23 +131,17 @@ public final class ControllerState {
     return Collections.unmodifiableCollection(finished);
   }
 
-  /**
- * The replica replacements.
- */
+  /** The replica replacements. */
   public Replacements replacements() {
     return replacements;
   }
 
-  /**
- * All sessions of lower blocks have expired.
- */
+  /** All sessions of lower blocks have expired. */
   public long expireBefore() {
     return blocks.expireBefore();
   }
 
-  /**
- * Whether any block has yet to expire, so that the log's time must advance.
- */
+  /** Whether any block has yet to expire, so that the log's time must advance. */
   public boolean hasLiveBlocks() {
     return !blocks.live().isEmpty();
   }
@@ -172,9 +158,7 @@ public final class ControllerState {
     return nextMove;
   }
 
-  /**
- * The controller's own group, if known, then the data groups by gid.
- */
+  /** The controller's own group, if known, then the data groups by gid. */
   List<GroupMembers> groups() {
     List<GroupMembers> groups = new ArrayList<>();
     seats.map(Seats::members).ifPresent(groups::add);
@@ -189,9 +173,7 @@ public final class ControllerState {
         : Optional.ofNullable(draft.groups().get(gid));
   }
 
-  /**
- * Adds or replaces a group.
- */
+  /** Adds or replaces a group. */
   void put(GroupMembers group) {
     if (group.gid() != Seats.GID) {
       draft.put(group);
@@ -204,9 +186,7 @@ public final class ControllerState {
     seats = Optional.of(known);
   }
 
-  /**
- * Nodes learn the level with the seats, so the seats get a new version.
- */
+  /** Nodes learn the level with the seats, so the seats get a new version. */
   void raise(int level, SortedSet<Integer> nodesBehind) {
     restoreLevel(level, nodesBehind);
     seats = seats.map(known -> new Seats(known.version() + 1, known.members()));
@@ -218,9 +198,7 @@ public final class ControllerState {
     outdated.addAll(nodesBehind);
   }
 
-  /**
- * A new id for a move or a replacement.
- */
+  /** A new id for a move or a replacement. */
   long takeMoveId() {
     return nextMove++;
   }
@@ -260,18 +238,14 @@ public final class ControllerState {
     return move;
   }
 
-  /**
- * Adds a move, new or from a checkpoint.
- */
+  /** Adds a move, new or from a checkpoint. */
   void restore(Move move) {
     Check.that(!moveOfShard.containsKey(move.shard()), "shard %d is in a move", move.shard());
     moves.put(move.id(), move);
     moveOfShard.put(move.shard(), move.id());
   }
 
-  /**
- * Updates an unfinished move, and archives it once both sides have acknowledged.
- */
+  /** Updates an unfinished move, and archives it once both sides have acknowledged. */
   void advance(Move move) {
     Check.that(moves.containsKey(move.id()), "move %d is not live", move.id());
     moves.put(move.id(), move);
@@ -289,9 +263,7 @@ public final class ControllerState {
     }
   }
 
-  /**
- * Ends a command. Its changes to the map become one new version.
- */
+  /** Ends a command. Its changes to the map become one new version. */
   long seal() {
     MapDelta delta = draft.drain(history.latest());
     if (!delta.isEmpty()) {

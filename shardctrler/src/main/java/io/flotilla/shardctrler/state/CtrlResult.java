@@ -2,17 +2,14 @@ package io.flotilla.shardctrler.state;
 
 import java.util.List;
 
-/**
- * The result of applying a {@link CtrlCommand}.
- */
+/** The result of applying a {@link CtrlCommand}. */
 public sealed interface CtrlResult {
   /**
- * The command succeeded.
- *
- * @param version the map version that contains the change
- *
- * @param warnings human-readable lines
- */
+   * The command succeeded.
+   *
+   * @param version the map version that contains the change
+   * @param warnings human-readable lines
+   */
   record Changed(long version, List<String> warnings) implements CtrlResult {
     public Changed {
       warnings = List.copyOf(warnings);
@@ -20,10 +17,10 @@ public sealed interface CtrlResult {
   }
 
   /**
- * The command is invalid in the current state and changed nothing.
- *
- * @param reason one human-readable line
- */
+   * The command is invalid in the current state and changed nothing.
+   *
+   * @param reason one human-readable line
+   */
   record Refused(String reason) implements CtrlResult {}
 
   /** A block of session ids is reserved. */

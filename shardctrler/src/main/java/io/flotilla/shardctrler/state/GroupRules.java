@@ -65,9 +65,7 @@ final class GroupRules {
     return shards.changed();
   }
 
-  /**
- * A founder may have registered a new address or disk since bootstrap.
- */
+  /** A founder may have registered a new address or disk since bootstrap. */
   CtrlResult found(Found found) {
     if (state.seats().isEmpty()) {
       List<NodeAddress> members =
@@ -148,8 +146,10 @@ final class GroupRules {
   }
 
   /**
- * The lost group counts as having acknowledged all its moves, which may free a leaving group that waited only for it. Its shards lose their owner. The next owner starts empty, at an epoch above any that the lost group has seen.
- */
+   * The lost group counts as having acknowledged all its moves, which may free a leaving group that
+   * waited only for it. Its shards lose their owner. The next owner starts empty, at an epoch above
+   * any that the lost group has seen.
+   */
   CtrlResult abandon(Abandon abandon) {
     int gid = abandon.gid();
     if (!state.incarnations.containsKey(gid)) {
@@ -186,9 +186,7 @@ final class GroupRules {
     return shards.changed();
   }
 
-  /**
- * Removes leaving groups without shards or moves. Every rule that can empty a group calls it.
- */
+  /** Removes leaving groups without shards or moves. Every rule that can empty a group calls it. */
   void removeEmptied() {
     for (int gid : List.copyOf(state.leaving)) {
       boolean isNeeded =
@@ -201,9 +199,7 @@ final class GroupRules {
     }
   }
 
-  /**
- * The last groups leave by force, so none remains to receive shards or acknowledge moves.
- */
+  /** The last groups leave by force, so none remains to receive shards or acknowledge moves. */
   private void abandonAll() {
     for (Move move : List.copyOf(state.moves())) {
       Move over = move.phase() == Move.Phase.COPY ? shards.abort(move, "all groups leave") : move;
@@ -284,7 +280,8 @@ final class GroupRules {
       return fault("group %d: group ids start at 1", gid);
     }
     if (group.nodes().isEmpty() || group.nodes().size() > VOTERS_MAX) {
-      return fault("group %d has %d nodes; 1 to %d are allowed", gid, group.nodes().size(), VOTERS_MAX);
+      return fault(
+          "group %d has %d nodes; 1 to %d are allowed", gid, group.nodes().size(), VOTERS_MAX);
     }
     if (new TreeSet<>(group.nodes()).size() < group.nodes().size()) {
       return fault("group %d names a node twice", gid);
@@ -331,16 +328,12 @@ final class GroupRules {
         : Optional.empty();
   }
 
-  /**
- * Whether all named groups have already left, which makes the command a no-op.
- */
+  /** Whether all named groups have already left, which makes the command a no-op. */
   private boolean isGone(Leave leave) {
     return leave.gids().stream().noneMatch(state.draft().groups()::containsKey);
   }
 
-  /**
- * Whether the group already exists on these nodes, which makes its join a no-op.
- */
+  /** Whether the group already exists on these nodes, which makes its join a no-op. */
   private boolean isMember(NewGroup group) {
     GroupMembers known = state.draft().groups().get(group.gid());
     return known != null
@@ -355,8 +348,9 @@ final class GroupRules {
   }
 
   /**
- * A member's address after its node has registered. Only the same store takes the new address. A different store is a different replica, so the old one becomes unreachable.
- */
+   * A member's address after its node has registered. Only the same store takes the new address. A
+   * different store is a different replica, so the old one becomes unreachable.
+   */
   private static NodeAddress now(NodeAddress member, NodeAddress registered) {
     return member.store() == registered.store()
         ? registered

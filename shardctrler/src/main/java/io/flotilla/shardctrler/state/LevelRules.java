@@ -21,10 +21,11 @@ public final class LevelRules {
   }
 
   /**
- * The command that raises the level to the highest that all nodes with a replica support, if that is higher.
- *
- * @param announced the level of each node that responded
- */
+   * The command that raises the level to the highest that all nodes with a replica support, if that
+   * is higher.
+   *
+   * @param announced the level of each node that responded
+   */
   public static Optional<RaiseLevel> next(ControllerState state, Map<Integer, Integer> announced) {
     int level =
         holders(state).stream()
@@ -42,9 +43,7 @@ public final class LevelRules {
     return Optional.of(new RaiseLevel(level, nodes));
   }
 
-  /**
- * Checks again, because another node may have received a replica since the survey.
- */
+  /** Checks again, because another node may have received a replica since the survey. */
   CtrlResult raise(RaiseLevel raise) {
     TreeSet<Integer> outdated = new TreeSet<>(state.nodes().keySet());
     outdated.removeAll(raise.nodes());
@@ -59,9 +58,7 @@ public final class LevelRules {
     return shards.changed();
   }
 
-  /**
- * The refusal for a node that has not announced the cluster's level.
- */
+  /** The refusal for a node that has not announced the cluster's level. */
   static String outdated(int node) {
     return "node " + node + " runs a release that is too old for this cluster";
   }

@@ -34,9 +34,7 @@ record MapDelta(
     groups.forEach(group -> members.put(group.gid(), group));
   }
 
-  /**
- * Its storage cost, in shard entries. A group weighs more because of its members' addresses.
- */
+  /** Its storage cost, in shard entries. A group weighs more because of its members' addresses. */
   int weight() {
     return shards.size() + GROUP_WEIGHT * groups.size() + removed.size();
   }

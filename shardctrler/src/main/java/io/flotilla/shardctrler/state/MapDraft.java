@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * The mutable map during a command. It tracks which entries were touched, not their old values.
- */
+/** The mutable map during a command. It tracks which entries were touched, not their old values. */
 final class MapDraft {
   private final ArrayList<ShardEntry> shards;
   private final TreeMap<Integer, GroupMembers> groups;
@@ -57,9 +55,7 @@ final class MapDraft {
     touchedGroups.add(gid);
   }
 
-  /**
- * Returns the changes since {@code before} and resets the tracking.
- */
+  /** Returns the changes since {@code before} and resets the tracking. */
   MapDelta drain(ShardMap before) {
     TreeMap<Integer, ShardEntry> changedShards = new TreeMap<>();
     for (int shard : touchedShards) {

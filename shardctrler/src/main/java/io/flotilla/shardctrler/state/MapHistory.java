@@ -12,18 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The retained versions of the shard map: the oldest in full, then one delta per version.
- */
+/** The retained versions of the shard map: the oldest in full, then one delta per version. */
 final class MapHistory {
-  /**
- * The most deltas kept. Groups and clients need only much newer versions.
- */
+  /** The most deltas kept. Groups and clients need only much newer versions. */
   static final int VERSIONS_MAX = 10_000;
 
-  /**
- * The limit on their total weight: about 40 MiB of a checkpoint.
- */
+  /** The limit on their total weight: about 40 MiB of a checkpoint. */
   static final int WEIGHT_MAX = 2_000_000;
 
   private final ArrayDeque<MapDelta> deltas = new ArrayDeque<>();

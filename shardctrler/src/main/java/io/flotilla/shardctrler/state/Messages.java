@@ -1,23 +1,19 @@
 package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
-import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.internal.v1.ControllerBlob;
 import io.flotilla.internal.v1.MoveFigures;
+import io.flotilla.internal.v1.RegisterRequest;
 import io.flotilla.internal.v1.Voter;
 
-/**
- * Conversions shared by the log, the checkpoint and the calls between nodes.
- */
+/** Conversions shared by the log, the checkpoint and the calls between nodes. */
 public final class Messages {
   private Messages() {}
 
-  /**
- * Encodes a node's address.
- */
+  /** Encodes a node's address. */
   public static Voter voter(NodeAddress node) {
     return Voter.newBuilder()
         .setNode(node.node())
@@ -27,21 +23,21 @@ public final class Messages {
         .build();
   }
 
-  /**
- * Decodes a node's address.
- */
+  /** Decodes a node's address. */
   public static NodeAddress node(Voter voter) {
     return new NodeAddress(voter.getNode(), voter.getStore(), voter.getClient(), voter.getPeer());
   }
 
-  
+  /** The log command for a registration. */
+  public static CtrlCommand.Register command(RegisterRequest request) {
+    return new CtrlCommand.Register(
+        node(request.getNode()),
+        request.getZone(),
+        !request.getWithoutData(),
+        FeatureLevel.of(request.getFeatureLevel()));
+  }
 
-/** The log command for a registration. */
-public static CtrlCommand.Register command(RegisterRequest request) { return new CtrlCommand.Register(node(request.getNode()), request.getZone(), !request.getWithoutData(), FeatureLevel.of(request.getFeatureLevel())); }
-
-/**
- * Encodes a move's figures.
- */
+  /** Encodes a move's figures. */
   public static MoveFigures figures(MoveTally tally) {
     return MoveFigures.newBuilder()
         .setBytes(tally.bytes())
@@ -51,9 +47,7 @@ public static CtrlCommand.Register command(RegisterRequest request) { return new
         .build();
   }
 
-  /**
- * Decodes a move's figures.
- */
+  /** Decodes a move's figures. */
   public static MoveTally tally(MoveFigures figures) {
     return new MoveTally(
         figures.getBytes(), figures.getRows(), figures.getRounds(), figures.getPauseNanos());

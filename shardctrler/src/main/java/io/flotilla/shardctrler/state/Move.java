@@ -6,27 +6,16 @@ import io.flotilla.base.check.Check;
  * The move of one shard. Immutable.
  *
  * @param id never reused
- *
  * @param shard the shard that moves
- *
  * @param from gid of the source, 0 if the shard had no owner
- *
  * @param fromIncarnation incarnation of the source
- *
  * @param to gid of the target
- *
  * @param toIncarnation incarnation of the target
- *
  * @param newEpoch the epoch of the target's ownership
- *
  * @param phase the current phase
- *
  * @param sourceAcked whether the source has released the shard, or serves it again
- *
  * @param targetAcked whether the target serves the shard, or has dropped its copy
- *
  * @param reason why it was aborted; empty otherwise
- *
  * @param tally what it cost
  */
 public record Move(
@@ -42,25 +31,15 @@ public record Move(
     boolean targetAcked,
     String reason,
     MoveTally tally) {
-  /**
- * The phases of a move.
- */
+  /** The phases of a move. */
   public enum Phase {
-    /**
- * The source owns the shard, and rows are being copied.
- */
+    /** The source owns the shard, and rows are being copied. */
     COPY,
-    /**
- * The target owns the shard. Acknowledgements are pending.
- */
+    /** The target owns the shard. Acknowledgements are pending. */
     COMMITTED,
-    /**
- * The source keeps the shard. Acknowledgements are pending.
- */
+    /** The source keeps the shard. Acknowledgements are pending. */
     ABORTED,
-    /**
- * Committed, and acknowledged by both sides.
- */
+    /** Committed, and acknowledged by both sides. */
     DONE
   }
 
@@ -74,9 +53,7 @@ public record Move(
     return from == 0;
   }
 
-  /**
- * The epoch of its current commands. After an abort it is one above the move's own.
- */
+  /** The epoch of its current commands. After an abort it is one above the move's own. */
   public long commandEpoch() {
     return phase == Phase.ABORTED ? newEpoch + 1 : newEpoch;
   }

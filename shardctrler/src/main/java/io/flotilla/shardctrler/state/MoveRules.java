@@ -10,7 +10,8 @@ import io.flotilla.shardctrler.state.CtrlResult.Refused;
 import java.util.Optional;
 
 /**
- * Rules about moves in progress. The driver's commands may be late or duplicated, so invalid items are skipped. Only an operator's command is refused.
+ * Rules about moves in progress. The driver's commands may be late or duplicated, so invalid items
+ * are skipped. Only an operator's command is refused.
  */
 final class MoveRules {
   private final ControllerState state;

@@ -4,20 +4,15 @@ package io.flotilla.shardctrler.state;
  * The cost of a move, as reported by its groups.
  *
  * @param bytes bytes copied
- *
  * @param rows rows copied
- *
  * @param rounds catch-up rounds
- *
  * @param pauseNanos time from freeze to activation
  */
 public record MoveTally(long bytes, long rows, int rounds, long pauseNanos) {
   /** Nothing known. */
   public static final MoveTally NONE = new MoveTally(0, 0, 0, 0);
 
-  /**
- * Both sides report partial counts of the same things, so the larger value wins.
- */
+  /** Both sides report partial counts of the same things, so the larger value wins. */
   MoveTally merge(MoveTally other) {
     return new MoveTally(
         Math.max(bytes, other.bytes),

@@ -3,39 +3,29 @@ package io.flotilla.shardctrler.state;
 import io.flotilla.raft.ReplicaNumber;
 
 /**
- * The replacement of one replica by a new one, on another node or on a new disk of the same node. Immutable.
+ * The replacement of one replica by a new one, on another node or on a new disk of the same node.
+ * Immutable.
  *
  * @param id unique among replacements and moves
- *
  * @param gid the group
- *
  * @param leaving number of the old replica; 0 if the group grows
- *
  * @param coming number of the new replica
- *
  * @param isGivenUp whether it is being rolled back or, once ended, was rolled back
- *
  * @param reason why it was aborted; empty otherwise
  */
 public record Replacement(
     long id, int gid, int leaving, int coming, boolean isGivenUp, String reason) {
-  /**
- * The node of the old replica.
- */
+  /** The node of the old replica. */
   public int from() {
     return ReplicaNumber.node(leaving);
   }
 
-  /**
- * The node of the new replica.
- */
+  /** The node of the new replica. */
   public int to() {
     return ReplicaNumber.node(coming);
   }
 
-  /**
- * Whether it restores a replica from a lost disk. Such a replacement cannot be cancelled.
- */
+  /** Whether it restores a replica from a lost disk. Such a replacement cannot be cancelled. */
   public boolean isOfLostDisk() {
     return from() == to();
   }
@@ -44,9 +34,7 @@ public record Replacement(
     return new Replacement(id, gid, leaving, coming, true, why);
   }
 
-  /**
- * Clears the abort: the group may have promoted the new replica before the abort arrived.
- */
+  /** Clears the abort: the group may have promoted the new replica before the abort arrived. */
   Replacement done() {
     return new Replacement(id, gid, leaving, coming, false, "");
   }

@@ -9,35 +9,25 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * The controller's replica replacements. Each group has at most one in progress.
- */
+/** The controller's replica replacements. Each group has at most one in progress. */
 public final class Replacements {
-  /**
- * Ended replacements are kept for display, and to avoid nodes that failed.
- */
+  /** Ended replacements are kept for display, and to avoid nodes that failed. */
   static final int ENDED_MAX = 100;
 
   final TreeMap<Integer, Replacement> live = new TreeMap<>();
 
-  /**
- * How many replicas were added to each group, so that no replica number is reused.
- */
+  /** How many replicas were added to each group, so that no replica number is reused. */
   final TreeMap<Integer, Integer> admissions = new TreeMap<>();
 
   final TreeSet<Integer> drained = new TreeSet<>();
   private final ArrayDeque<Replacement> ended = new ArrayDeque<>();
 
-  /**
- * The replacements in progress, by gid.
- */
+  /** The replacements in progress, by gid. */
   public SortedMap<Integer, Replacement> live() {
     return Collections.unmodifiableSortedMap(live);
   }
 
-  /**
- * The most recently ended replacements, oldest first.
- */
+  /** The most recently ended replacements, oldest first. */
   public Collection<Replacement> ended() {
     return Collections.unmodifiableCollection(ended);
   }
@@ -47,9 +37,7 @@ public final class Replacements {
     return Collections.unmodifiableSortedSet(drained);
   }
 
-  /**
- * The replacement in progress with {@code id}.
- */
+  /** The replacement in progress with {@code id}. */
   public Optional<Replacement> find(long id) {
     return live.values().stream().filter(each -> each.id() == id).findFirst();
   }
@@ -62,17 +50,13 @@ public final class Replacements {
     }
   }
 
-  /**
- * Drops the replacement and the admission count of a removed group.
- */
+  /** Drops the replacement and the admission count of a removed group. */
   void forget(int gid) {
     live.remove(gid);
     admissions.remove(gid);
   }
 
-  /**
- * How many recent replacements to {@code node} were aborted.
- */
+  /** How many recent replacements to {@code node} were aborted. */
   public long failuresOf(int node) {
     return ended.stream().filter(each -> each.isGivenUp() && each.to() == node).count();
   }

@@ -19,7 +19,10 @@ import java.util.Optional;
 /**
  * Rules about which nodes hold the replicas of a group.
  *
- * <p>A replacement first adds the new replica to the map, and its node creates it empty. The group then swaps the replicas by joint consensus. Only after the group confirms this does the old replica leave the map, and its node deletes it. So after any crash the group still has all members it counts on.
+ * <p>A replacement first adds the new replica to the map, and its node creates it empty. The group
+ * then swaps the replicas by joint consensus. Only after the group confirms this does the old
+ * replica leave the map, and its node deletes it. So after any crash the group still has all
+ * members it counts on.
  */
 final class ReplicaRules {
   private final ControllerState state;
@@ -70,9 +73,7 @@ final class ReplicaRules {
     return shards.changed();
   }
 
-  /**
- * Handles a group's report of its committed voters.
- */
+  /** Handles a group's report of its committed voters. */
   CtrlResult settle(Settle settle) {
     Optional<Replacement> found = state.replacements.find(settle.replacement());
     if (found.isPresent()) {
@@ -90,9 +91,7 @@ final class ReplicaRules {
     return shards.changed();
   }
 
-  /**
- * Requests a rollback. The group decides whether that is still possible.
- */
+  /** Requests a rollback. The group decides whether that is still possible. */
   CtrlResult giveUp(GiveUp giveUp) {
     Optional<Replacement> found = state.replacements.find(giveUp.replacement());
     if (found.isPresent() && found.get().isOfLostDisk()) {
@@ -108,8 +107,9 @@ final class ReplicaRules {
   }
 
   /**
- * Handles a registration. If the node has a new disk, aborts the replacements that target its old one.
- */
+   * Handles a registration. If the node has a new disk, aborts the replacements that target its old
+   * one.
+   */
   void registered(NodeAddress node) {
     for (Replacement live : List.copyOf(state.replacements.live.values())) {
       GroupMembers group = group(live.gid());
@@ -136,9 +136,7 @@ final class ReplicaRules {
         && hasNumbersLeft(Seats.GID);
   }
 
-  /**
- * Starts the replacements for lost disks and drained nodes.
- */
+  /** Starts the replacements for lost disks and drained nodes. */
   void tend() {
     for (GroupMembers group : state.groups()) {
       if (!state.replacements.live.containsKey(group.gid()) && hasNumbersLeft(group.gid())) {
@@ -167,9 +165,7 @@ final class ReplicaRules {
     }
   }
 
-  /**
- * A founder of the controller may not have registered yet.
- */
+  /** A founder of the controller may not have registered yet. */
   private boolean hasLostDisk(NodeAddress member) {
     NodeAddress now = state.nodes.get(member.node());
     return now != null && now.store() != member.store();
@@ -207,8 +203,9 @@ final class ReplicaRules {
   }
 
   /**
- * The best node for a replica that leaves {@code from}: fewest recent failures, then fewest group members in its zone, then fewest replicas.
- */
+   * The best node for a replica that leaves {@code from}: fewest recent failures, then fewest group
+   * members in its zone, then fewest replicas.
+   */
   private Optional<Integer> target(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
         .filter(node -> node != from && !isOn(group, node))
@@ -222,15 +219,14 @@ final class ReplicaRules {
   }
 
   /**
- * Any node can hold the controller. A controller-only node never opens a data replica, but would be chosen first because it has the fewest replicas.
- */
+   * Any node can hold the controller. A controller-only node never opens a data replica, but would
+   * be chosen first because it has the fewest replicas.
+   */
   private boolean canHold(int gid, int node) {
     return gid == Seats.GID || !state.withoutData.contains(node);
   }
 
-  /**
- * How many remaining members of the group are in the zone of {@code node}.
- */
+  /** How many remaining members of the group are in the zone of {@code node}. */
   private long neighbours(GroupMembers group, int from, int node) {
     String zone = state.zoneOf(node);
     return group.nodes().stream()
@@ -257,7 +253,7 @@ final class ReplicaRules {
     if (live != null) {
       return fault(
           "%s is replacing its replica on node %d with one on node %d; wait for it or"
- + " cancel %d",
+              + " cancel %d",
           nameOf(gid), live.from(), live.to(), live.id());
     }
     if (!isOn(group(gid), replace.from())) {

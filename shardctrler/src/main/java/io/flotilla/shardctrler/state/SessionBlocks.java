@@ -8,20 +8,18 @@ import java.util.Collections;
 /**
  * Blocks of session ids, and the log's time by which they expire.
  *
- * <p>The log's time is the sum of what leaders measured on their monotonic clocks while they led. It stops between leaders and is capped per entry. So it never runs ahead of real time, and no session expires early.
+ * <p>The log's time is the sum of what leaders measured on their monotonic clocks while they led.
+ * It stops between leaders and is capped per entry. So it never runs ahead of real time, and no
+ * session expires early.
  */
 final class SessionBlocks {
   /** The most one entry may add. */
   static final long STEP_NANOS_MAX = 600_000_000_000L;
 
-  /**
- * The most unexpired blocks. At the limit no more are issued.
- */
+  /** The most unexpired blocks. At the limit no more are issued. */
   static final int LIVE_MAX = 100_000;
 
-  /**
- * With the offset within a block, these bits keep a session id positive.
- */
+  /** With the offset within a block, these bits keep a session id positive. */
   private static final int CLUSTER_BITS = 20;
 
   private static final int COUNT_BITS = 23;
@@ -45,8 +43,10 @@ final class SessionBlocks {
   }
 
   /**
- * The first block of a cluster. It starts from a hash of the cluster id, so that sessions of an earlier cluster at the same addresses are not reissued. A client of that cluster would otherwise share operation ids with a new client and get its recorded answers.
- */
+   * The first block of a cluster. It starts from a hash of the cluster id, so that sessions of an
+   * earlier cluster at the same addresses are not reissued. A client of that cluster would
+   * otherwise share operation ids with a new client and get its recorded answers.
+   */
   static long firstOf(String cluster) {
     int scattered = cluster.hashCode() * HASH_FACTOR;
     long hash = Integer.toUnsignedLong(scattered >>> (Integer.SIZE - CLUSTER_BITS));
@@ -61,9 +61,7 @@ final class SessionBlocks {
     return next;
   }
 
-  /**
- * All sessions of lower blocks have expired.
- */
+  /** All sessions of lower blocks have expired. */
   long expireBefore() {
     return expireBefore;
   }

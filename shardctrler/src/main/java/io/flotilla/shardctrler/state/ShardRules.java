@@ -30,9 +30,7 @@ final class ShardRules {
     return changed();
   }
 
-  /**
- * The state may have changed since the plan was made, so invalid assignments are skipped.
- */
+  /** The state may have changed since the plan was made, so invalid assignments are skipped. */
   CtrlResult assignAll(AssignAll all) {
     for (Assign assign : all.assigns()) {
       if (faultOf(assign).isEmpty()) {
@@ -118,9 +116,7 @@ final class ShardRules {
                     live.to()));
   }
 
-  /**
- * Aborts a move that is still copying. Its new epoch is never used.
- */
+  /** Aborts a move that is still copying. Its new epoch is never used. */
   Move abort(Move move, String reason) {
     Move aborted = move.aborted(reason);
     state.advance(aborted);

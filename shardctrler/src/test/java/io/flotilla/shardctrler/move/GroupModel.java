@@ -12,12 +12,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A small model of one incarnation of a data group. It follows the rules of moves, and counts writes instead of storing rows.
+ * A small model of one incarnation of a data group. It follows the rules of moves, and counts
+ * writes instead of storing rows.
  */
 public final class GroupModel {
-  /**
- * The group's state of one shard.
- */
+  /** The group's state of one shard. */
   public static final class Shard {
     public State state = State.ABSENT;
     public long fence;
@@ -90,9 +89,7 @@ public final class GroupModel {
     return statuses;
   }
 
-  /**
- * The status that it would report for {@code shard}.
- */
+  /** The status that it would report for {@code shard}. */
   public ShardStatus status(int shard) {
     Shard known = shard(shard);
     return ShardStatus.newBuilder()
@@ -109,10 +106,10 @@ public final class GroupModel {
   }
 
   /**
- * Freezes the source and copies everything to the target, if both are in the same move.
- *
- * @return whether the target became ready
- */
+   * Freezes the source and copies everything to the target, if both are in the same move.
+   *
+   * @return whether the target became ready
+   */
   public static boolean transfer(GroupModel source, GroupModel target, int shard) {
     Shard from = source.shard(shard);
     Shard to = target.shard(shard);

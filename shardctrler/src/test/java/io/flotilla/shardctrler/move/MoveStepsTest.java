@@ -43,7 +43,8 @@ final class MoveStepsTest {
   void interpretsTargetStatusDuringCopy() {
     assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.STAGING)))
         .isEqualTo(StepOutcome.IMPORTING);
-    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.READY))).isEqualTo(StepOutcome.READY);
+    assertThat(MoveSteps.read(COPY, BEGIN_IMPORT, target(State.READY)))
+        .isEqualTo(StepOutcome.READY);
     assertThat(MoveSteps.readReport(COPY, target(State.READY))).isEqualTo(StepOutcome.READY);
     assertThat(MoveSteps.read(COPY, BEGIN_EXPORT, source(State.FROZEN)))
         .isEqualTo(StepOutcome.EXPORTING);
@@ -114,7 +115,8 @@ final class MoveStepsTest {
   void responseFromAnEarlierPhaseIsIgnored() {
     assertThat(MoveSteps.read(COMMITTED, BEGIN_IMPORT, target(State.READY)))
         .isEqualTo(StepOutcome.NOTHING);
-    assertThat(MoveSteps.read(ABORTED, ACTIVATE, target(State.SERVING))).isEqualTo(StepOutcome.NOTHING);
+    assertThat(MoveSteps.read(ABORTED, ACTIVATE, target(State.SERVING)))
+        .isEqualTo(StepOutcome.NOTHING);
     assertThat(MoveSteps.readReport(ABORTED, target(State.READY))).isEqualTo(StepOutcome.NOTHING);
   }
 

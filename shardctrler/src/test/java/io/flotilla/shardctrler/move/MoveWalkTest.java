@@ -31,7 +31,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random walks over the controller and groups. Any request or response may arrive at any time and any number of times. After each step at most one group serves a shard, at an epoch from the controller and with all accepted writes. Then delivery becomes reliable, and every move must finish.
+ * Random walks over the controller and groups. Any request or response may arrive at any time and
+ * any number of times. After each step at most one group serves a shard, at an epoch from the
+ * controller and with all accepted writes. Then delivery becomes reliable, and every move must
+ * finish.
  */
 final class MoveWalkTest {
   private static final int SHARDS = 2;
@@ -152,9 +155,7 @@ final class MoveWalkTest {
       }
     }
 
-    /**
- * Usually picks a recent item, sometimes an old one.
- */
+    /** Usually picks a recent item, sometimes an old one. */
     private int recent(int size) {
       int back = random.nextInt(4) == 0 ? random.nextInt(size) : random.nextInt(Math.min(4, size));
       return size - 1 - back;
@@ -197,9 +198,7 @@ final class MoveWalkTest {
       return Optional.of(answer);
     }
 
-    /**
- * Proposals are applied later, in any order, or never.
- */
+    /** Proposals are applied later, in any order, or never. */
     private void commit(int count) {
       for (int i = 0; i < count; i++) {
         apply(proposed.remove(random.nextInt(proposed.size())));

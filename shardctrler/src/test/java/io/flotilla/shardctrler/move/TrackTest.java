@@ -9,9 +9,7 @@ import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
 import org.junit.jupiter.api.Test;
 
-/**
- * The driver's state of a move between a response and its log entry.
- */
+/** The driver's state of a move between a response and its log entry. */
 final class TrackTest {
   private static final Move COMMITTED =
       new Move(1, 0, 1, 1, 2, 1, 5, Move.Phase.COMMITTED, false, false, "", MoveTally.NONE);

@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/**
- * Groups of one replica each, most of which do not respond.
- */
+/** Groups of one replica each, most of which do not respond. */
 final class ReplacementDriverTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int GROUPS = 8;
@@ -102,9 +100,7 @@ final class ReplacementDriverTest {
         });
   }
 
-  /**
- * Sets the fixed response of the leader of {@code gid}.
- */
+  /** Sets the fixed response of the leader of {@code gid}. */
   private void says(int gid, GroupMembersResponse answer) {
     bind(gid, request -> answer);
   }

@@ -119,9 +119,7 @@ final class LoadRebalancerTest {
     assertThat(LoadRebalancer.targets(places, loads, groups, NONE, 1)).isEqualTo(gids(places));
   }
 
-  /**
- * The gain of the best possible step, by brute force.
- */
+  /** The gain of the best possible step, by brute force. */
   private static long bestStep(
       List<Integer> targets, List<Integer> free, List<Load> loads, SortedSet<Integer> groups) {
     long best = 0;
@@ -215,9 +213,7 @@ final class LoadRebalancerTest {
         .toList();
   }
 
-  /**
- * Includes shards of removed groups and shards that may not move.
- */
+  /** Includes shards of removed groups and shards that may not move. */
   private static List<Place> places(int count, Random random) {
     return IntStream.range(0, count)
         .mapToObj(
@@ -225,9 +221,7 @@ final class LoadRebalancerTest {
         .toList();
   }
 
-  /**
- * A skewed distribution: many light shards and few heavy ones.
- */
+  /** A skewed distribution: many light shards and few heavy ones. */
   private static List<Load> loads(int count, Random random) {
     return IntStream.range(0, count)
         .mapToObj(

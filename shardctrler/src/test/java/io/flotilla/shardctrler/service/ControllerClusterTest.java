@@ -92,9 +92,7 @@ final class ControllerClusterTest {
     assertThat(moves.getMovesList()).hasSize(24).allMatch(move -> move.getPhase().equals("DONE"));
   }
 
-  /**
- * A caller that waits for its moves must not see an empty list too early.
- */
+  /** A caller that waits for its moves must not see an empty list too early. */
   @Test
   void queuedMoveIsListed() throws InvalidProtocolBufferException {
     SimControllers cluster = new SimControllers(21);
@@ -148,9 +146,7 @@ final class ControllerClusterTest {
     assertThat(cluster.groups.serving(new GroupId(3, 1), SHARDS)).isEqualTo(SHARDS);
   }
 
-  /**
- * The shard could not move elsewhere until that group returned, even after an abort.
- */
+  /** The shard could not move elsewhere until that group returned, even after an abort. */
   @Test
   void noShardIsSentToADeadGroup() {
     SimControllers cluster = new SimControllers(20);
@@ -336,9 +332,7 @@ final class ControllerClusterTest {
     return cluster.servers.stream().filter(each -> each != node).map(SimServer::process).toList();
   }
 
-  /**
- * The address of {@code node} in the state of the controller's leader.
- */
+  /** The address of {@code node} in the state of the controller's leader. */
   private static Optional<NodeAddress> registered(SimControllers cluster, int node) {
     return cluster
         .leader()
@@ -507,8 +501,7 @@ final class ControllerClusterTest {
   }
 
   @Test
-  void expiryIsRepeatedUntilTheGroupHasFinished()
-      throws InvalidProtocolBufferException {
+  void expiryIsRepeatedUntilTheGroupHasFinished() throws InvalidProtocolBufferException {
     ControllerConfig config = new ControllerConfig(MoveLimits.DEFAULT, 60 * SECOND);
     SimControllers cluster = new SimControllers(13, config, RaftConfig.DEFAULT);
     cluster.join(1);

@@ -25,26 +25,21 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Fake data groups. Each is one model that never fails, served by the node that the test names as its leader.
+ * Fake data groups. Each is one model that never fails, served by the node that the test names as
+ * its leader.
  */
 final class FakeGroups {
   private static final long COPY_NANOS = 20_000_000L;
 
   final TreeMap<GroupId, GroupModel> models = new TreeMap<>();
 
-  /**
- * The leader of each gid; 0 for none.
- */
+  /** The leader of each gid; 0 for none. */
   final TreeMap<Integer, Integer> leaders = new TreeMap<>();
 
-  /**
- * The shard loads that every node reports.
- */
+  /** The shard loads that every node reports. */
   final List<ShardLoad> loads = new ArrayList<>();
 
-  /**
- * How many expiry commands a group needs to finish.
- */
+  /** How many expiry commands a group needs to finish. */
   int sweeps = 1;
 
   boolean isReporting = true;
@@ -151,9 +146,7 @@ final class FakeGroups {
     }
   }
 
-  /**
- * The number of shards that this incarnation of the group serves.
- */
+  /** The number of shards that this incarnation of the group serves. */
   long serving(GroupId id, int shards) {
     long count = 0;
     for (int shard = 0; shard < shards; shard++) {

@@ -12,9 +12,7 @@ import io.flotilla.v1.JoinRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * During a rolling upgrade, the cluster uses the level that all its replicas support.
- */
+/** During a rolling upgrade, the cluster uses the level that all its replicas support. */
 final class FeatureLevelTest {
   private final SimControllers cluster =
       new SimControllers(33, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, FeatureLevel.FIRST);

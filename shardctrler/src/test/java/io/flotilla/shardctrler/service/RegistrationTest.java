@@ -13,9 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * A node retries and repeats its registration.
- */
+/** A node retries and repeats its registration. */
 final class RegistrationTest {
   private final SimControllers cluster = new SimControllers(41);
   private final SimServer server = cluster.servers.get(3);

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Controller seats move between nodes, and only a node with a seat holds a replica.
- */
+/** Controller seats move between nodes, and only a node with a seat holds a replica. */
 final class SeatsTest {
   private static final String SEATS = "flotilla.internal.v1.Node/Seats";
 

@@ -32,9 +32,7 @@ final class SimControllers {
   static final long SECOND = 1_000_000_000L;
   static final int SHARDS = 16;
 
-  /**
- * The outcome of a call: a response or a failure.
- */
+  /** The outcome of a call: a response or a failure. */
   record Outcome(Optional<ByteString> answer, Optional<RpcFailure> failure) {}
 
   final Simulation simulation;
@@ -60,9 +58,7 @@ final class SimControllers {
     this(seed, ControllerConfig.DEFAULT, RaftConfig.DEFAULT);
   }
 
-  /**
- * Calls one node and waits for the outcome.
- */
+  /** Calls one node and waits for the outcome. */
   Outcome ask(int node, String method, MessageLite request, long timeoutNanos) {
     List<Outcome> outcomes = new ArrayList<>();
     rpc.ask(

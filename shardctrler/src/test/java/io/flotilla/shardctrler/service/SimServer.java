@@ -68,9 +68,7 @@ final class SimServer {
     return process.isAlive() ? controller : Optional.empty();
   }
 
-  /**
- * The reason for each refused registration.
- */
+  /** The reason for each refused registration. */
   List<String> refusals() {
     return refusals;
   }

@@ -20,9 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Long polls on a non-leader share one poll at the leader.
- */
+/** Long polls on a non-leader share one poll at the leader. */
 final class WatchRelayTest {
   private static final long SECOND = 1_000_000_000L;
 
@@ -34,9 +32,7 @@ final class WatchRelayTest {
   private final List<ByteString> answers = new ArrayList<>();
   private final List<Code> failures = new ArrayList<>();
 
-  /**
- * Records its requests.
- */
+  /** Records its requests. */
   private static final class Leader implements Rpc {
     final List<RpcReply> asked = new ArrayList<>();
 

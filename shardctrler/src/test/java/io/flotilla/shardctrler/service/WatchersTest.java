@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * The cost of a new map with many waiting polls.
- */
+/** The cost of a new map with many waiting polls. */
 final class WatchersTest {
   private static final long SECOND = 1_000_000_000L;
 

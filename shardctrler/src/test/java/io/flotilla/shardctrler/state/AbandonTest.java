@@ -10,9 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * An abandoned group blocks nothing, and its old messages have no effect.
- */
+/** An abandoned group blocks nothing, and its old messages have no effect. */
 final class AbandonTest {
   private final Controller controller = new Controller();
 

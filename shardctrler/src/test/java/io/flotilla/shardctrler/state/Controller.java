@@ -13,9 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * A controller without a log, with helpers for tests. Every command is encoded and decoded.
- */
+/** A controller without a log, with helpers for tests. Every command is encoded and decoded. */
 final class Controller {
   static final int SHARDS = 16;
   static final int NODES = 9;
@@ -69,9 +67,7 @@ final class Controller {
     return changed(new CtrlCommand.Leave(List.of(gids), false, false));
   }
 
-  /**
- * Starts all due moves and completes every live move.
- */
+  /** Starts all due moves and completes every live move. */
   void settle() {
     for (int round = 0; round < 3; round++) {
       List<Integer> all = new ArrayList<>();

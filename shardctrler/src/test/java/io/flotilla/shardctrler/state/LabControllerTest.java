@@ -12,9 +12,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/**
- * The controller tests of the MIT lab. They check targets, which change immediately.
- */
+/** The controller tests of the MIT lab. They check targets, which change immediately. */
 final class LabControllerTest {
   private final Controller controller = new Controller();
 

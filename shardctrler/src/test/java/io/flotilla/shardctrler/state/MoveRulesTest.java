@@ -270,9 +270,7 @@ final class MoveRulesTest {
     assertThat(controller.state().expireBefore()).isZero();
   }
 
-  /**
- * Starts a move of shard 0 between two groups.
- */
+  /** Starts a move of shard 0 between two groups. */
   private Move moving() {
     controller.join(1, 2);
     controller.settle();

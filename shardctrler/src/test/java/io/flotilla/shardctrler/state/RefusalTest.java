@@ -13,9 +13,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * An invalid command is refused in one line and changes nothing.
- */
+/** An invalid command is refused in one line and changes nothing. */
 final class RefusalTest {
   private final Controller controller = new Controller();
 

@@ -17,9 +17,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Replicas are replaced one at a time, and the group decides when a replacement is complete.
- */
+/** Replicas are replaced one at a time, and the group decides when a replacement is complete. */
 final class ReplicaRulesTest {
   private final Controller controller = new Controller();
 
@@ -236,9 +234,7 @@ final class ReplicaRulesTest {
     settleAsWanted(gid);
   }
 
-  /**
- * Reports the requested voters as committed.
- */
+  /** Reports the requested voters as committed. */
   private void settleAsWanted(int gid) {
     Replacement live = live(gid);
     List<Integer> voters =

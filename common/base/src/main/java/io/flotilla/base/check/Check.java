@@ -6,7 +6,8 @@ import java.util.Locale;
 /**
  * Always-on assertions.
  *
- * <p>A failed check is a broken invariant, never an operating error. The node stops, because it could otherwise acknowledge a wrong state. Stateless, any thread.
+ * <p>A failed check is a broken invariant, never an operating error. The node stops, because it
+ * could otherwise acknowledge a wrong state. Stateless, any thread.
  */
 public final class Check {
   private Check() {}
@@ -18,9 +19,7 @@ public final class Check {
     }
   }
 
-  /**
- * Like {@link #that(boolean, String, Object...)}, without allocation.
- */
+  /** Like {@link #that(boolean, String, Object...)}, without allocation. */
   @FormatMethod
   public static void that(boolean condition, String format, long argument) {
     if (!condition) {
@@ -28,9 +27,7 @@ public final class Check {
     }
   }
 
-  /**
- * Like {@link #that(boolean, String, Object...)}, without allocation.
- */
+  /** Like {@link #that(boolean, String, Object...)}, without allocation. */
   @FormatMethod
   public static void that(boolean condition, String format, long first, long second) {
     if (!condition) {

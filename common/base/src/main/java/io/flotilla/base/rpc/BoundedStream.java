@@ -6,19 +6,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The logic common to both sides of a gRPC stream: closing by the owner or by the network, and a bound on the bytes queued for a receiver that stops reading.
+ * The logic common to both sides of a gRPC stream: closing by the owner or by the network, and a
+ * bound on the bytes queued for a receiver that stops reading.
  *
- * <p>gRPC calls are not thread-safe for senders, so this lock serialises them. Listeners are called without it.
+ * <p>gRPC calls are not thread-safe for senders, so this lock serialises them. Listeners are called
+ * without it.
  */
 abstract class BoundedStream implements RpcStream {
-  /**
- * Frames that may be delivered before the listener has consumed the first.
- */
+  /** Frames that may be delivered before the listener has consumed the first. */
   static final int WINDOW = 4;
 
-  /**
- * Frames consumed before more are requested. Each request is a hop to the network thread.
- */
+  /** Frames consumed before more are requested. Each request is a hop to the network thread. */
   private static final int TAKEN_BATCH = WINDOW / 2;
 
   private final RpcLimits limits;
@@ -35,9 +33,7 @@ abstract class BoundedStream implements RpcStream {
   /** Whether the call would send a frame at once. */
   abstract boolean callIsReady();
 
-  /**
- * Requests this many more frames from the network. Any thread.
- */
+  /** Requests this many more frames from the network. Any thread. */
   abstract void request(int frames);
 
   /** Gives the call a frame. */
@@ -46,9 +42,7 @@ abstract class BoundedStream implements RpcStream {
   /** Ends the call after the frames already given to it. */
   abstract void finish();
 
-  /**
- * Ends the call and drops its queued frames. The network then reports the end.
- */
+  /** Ends the call and drops its queued frames. The network then reports the end. */
   abstract void abort();
 
   @Override
@@ -84,8 +78,9 @@ abstract class BoundedStream implements RpcStream {
   }
 
   /**
- * Delivers a frame. Without a listener it is consumed anyway, because a call ends only after its last frame.
- */
+   * Delivers a frame. Without a listener it is consumed anyway, because a call ends only after its
+   * last frame.
+   */
   final void arrived(ByteString frame, Listener listener) {
     if (listening) {
       listener.onFrame(frame, this::taken);
@@ -94,16 +89,12 @@ abstract class BoundedStream implements RpcStream {
     }
   }
 
-  /**
- * Whether the owner still wants callbacks.
- */
+  /** Whether the owner still wants callbacks. */
   final boolean isListening() {
     return listening;
   }
 
-  /**
- * The peer or the network ended the stream. Returns the failure to report, if any.
- */
+  /** The peer or the network ended the stream. Returns the failure to report, if any. */
   final synchronized Optional<RpcFailure> ended(RpcFailure reason) {
     end();
     if (!listening) {

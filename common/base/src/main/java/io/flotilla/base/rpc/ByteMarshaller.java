@@ -16,9 +16,7 @@ import java.nio.ByteBuffer;
 final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
   static final ByteMarshaller INSTANCE = new ByteMarshaller();
 
-  /**
- * A sentinel, compared by identity. Serialising it fails, which resets the stream.
- */
+  /** A sentinel, compared by identity. Serialising it fails, which resets the stream. */
   static final ByteString RESET = ByteString.copyFrom(new byte[1]);
 
   private ByteMarshaller() {}
@@ -49,9 +47,7 @@ final class ByteMarshaller implements MethodDescriptor.Marshaller<ByteString> {
     }
   }
 
-  /**
- * Avoids the defensive copy that a ByteString makes for an OutputStream. gRPC only reads.
- */
+  /** Avoids the defensive copy that a ByteString makes for an OutputStream. gRPC only reads. */
   private static final class Uncopied extends ByteOutput {
     private final OutputStream target;
 

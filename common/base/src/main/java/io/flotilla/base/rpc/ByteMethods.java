@@ -6,13 +6,9 @@ import io.grpc.MethodDescriptor.MethodType;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Caches gRPC method descriptors whose messages are bytes. Any thread.
- */
+/** Caches gRPC method descriptors whose messages are bytes. Any thread. */
 final class ByteMethods {
-  /**
- * Our method names are constants; the bound guards against a caller that generates names.
- */
+  /** Our method names are constants; the bound guards against a caller that generates names. */
   private static final int CACHED_MAX = 512;
 
   private final Map<String, MethodDescriptor<ByteString, ByteString>> unary =

@@ -83,9 +83,7 @@ final class ByteServices {
         .findFirst();
   }
 
-  /**
- * A gRPC method descriptor and its handler.
- */
+  /** A gRPC method descriptor and its handler. */
   private record BoundMethod(
       MethodDescriptor<ByteString, ByteString> descriptor,
       ServerCallHandler<ByteString, ByteString> handler) {}

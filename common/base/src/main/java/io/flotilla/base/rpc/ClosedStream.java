@@ -2,9 +2,7 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 
-/**
- * A stream that failed to open. Any thread.
- */
+/** A stream that failed to open. Any thread. */
 final class ClosedStream implements RpcStream {
   static final ClosedStream INSTANCE = new ClosedStream();
 

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
  * How long connecting may take.
  *
  * @param waitNanos how long a call waits for the connection before it fails as unsent
- *
  * @param waits how many waits may time out before the connection is replaced
  */
 record ConnectTimeouts(long waitNanos, int waits) {
@@ -19,9 +18,7 @@ record ConnectTimeouts(long waitNanos, int waits) {
     Check.that(waitNanos > 0 && waits > 0, "connect timeouts");
   }
 
-  /**
- * The timeouts for a replacement connection. They grow so that a very slow connect succeeds.
- */
+  /** The timeouts for a replacement connection. They grow so that a very slow connect succeeds. */
   ConnectTimeouts longer() {
     return new ConnectTimeouts(waitNanos, Math.min(2 * waits, WAITS_MAX));
   }

@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The channel to one address. Calls wait briefly for it to connect and then fail as unsent, so that callers can try another node: a frozen process accepts connections but never responds.
+ * The channel to one address. Calls wait briefly for it to connect and then fail as unsent, so that
+ * callers can try another node: a frozen process accepts connections but never responds.
  *
- * <p>The channel keeps connecting meanwhile. On a starved processor, connecting and class loading take many seconds, so a restart after each wait would never succeed. The channel is replaced only after several waits have timed out, because the peer may have vanished.
+ * <p>The channel keeps connecting meanwhile. On a starved processor, connecting and class loading
+ * take many seconds, so a restart after each wait would never succeed. The channel is replaced only
+ * after several waits have timed out, because the peer may have vanished.
  *
  * <p>Any thread; no lock is held during channel operations.
  */
@@ -23,9 +26,7 @@ final class Connection extends Channel {
   private final ConnectTimeouts timeouts;
   private volatile int waits;
 
-  /**
- * The shared context of the waiting calls. Its timer starts with the first.
- */
+  /** The shared context of the waiting calls. Its timer starts with the first. */
   private Optional<Context.CancellableContext> waiting = Optional.empty();
 
   Connection(ManagedChannel channel, ConnectTimeouts timeouts) {
@@ -50,9 +51,7 @@ final class Connection extends Channel {
     return channel.authority();
   }
 
-  /**
- * Whether so many waits have timed out that the channel should be replaced.
- */
+  /** Whether so many waits have timed out that the channel should be replaced. */
   boolean isStalled() {
     return waits >= timeouts.waits();
   }
@@ -62,9 +61,7 @@ final class Connection extends Channel {
     channel.shutdown();
   }
 
-  /**
- * Cancels all calls in flight.
- */
+  /** Cancels all calls in flight. */
   void shutdownNow() {
     channel.shutdownNow();
   }

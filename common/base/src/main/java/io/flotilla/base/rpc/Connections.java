@@ -12,17 +12,18 @@ import java.util.concurrent.TimeUnit;
 /**
  * The client's connections: one per address, opened on first use.
  *
- * <p>A failed connection is discarded, because gRPC's own backoff grows to two minutes. The first request after {@link #PAUSE_NANOS} then finds a restarted server. A connection that is only slow is kept ({@link Connection}). Any thread; no lock is held during channel operations.
+ * <p>A failed connection is discarded, because gRPC's own backoff grows to two minutes. The first
+ * request after {@link #PAUSE_NANOS} then finds a restarted server. A connection that is only slow
+ * is kept ({@link Connection}). Any thread; no lock is held during channel operations.
  */
 final class Connections {
-  /**
- * The backoff after a refused connection. Requests fail immediately during it.
- */
+  /** The backoff after a refused connection. Requests fail immediately during it. */
   static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
- * The TCP connect timeout. The peer's kernel accepts without the server process, and Netty handles I/O before timers, so processor starvation on either side cannot trigger it.
- */
+   * The TCP connect timeout. The peer's kernel accepts without the server process, and Netty
+   * handles I/O before timers, so processor starvation on either side cannot trigger it.
+   */
   private static final int ACCEPT_MILLIS_MAX = 2_000;
 
   private static final String CLOSED = "the connection was closed";
@@ -40,8 +41,9 @@ final class Connections {
   }
 
   /**
- * The connection to {@code address}; empty if the address is invalid or in backoff, or after close.
- */
+   * The connection to {@code address}; empty if the address is invalid or in backoff, or after
+   * close.
+   */
   Optional<Connection> to(String address) {
     Slot slot = slots.get(address);
     if (slot == null) {
@@ -51,9 +53,7 @@ final class Connections {
     return slot.connection(address);
   }
 
-  /**
- * Records that connecting failed with {@code status}.
- */
+  /** Records that connecting failed with {@code status}. */
   void failed(String address, Connection connection, Status status) {
     Slot slot = slots.get(address);
     if (slot != null) {
@@ -177,9 +177,7 @@ final class Connections {
       failed.shutdown();
     }
 
-    /**
- * Removes the connection. The caller shuts it down outside this lock.
- */
+    /** Removes the connection. The caller shuts it down outside this lock. */
     synchronized Optional<Connection> take() {
       Optional<Connection> taken = connection;
       connection = Optional.empty();

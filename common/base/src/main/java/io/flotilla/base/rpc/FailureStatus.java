@@ -10,7 +10,10 @@ import java.util.Locale;
 /**
  * Converts failures to gRPC statuses and back.
  *
- * <p>A status code may come from the server or from the library on either side, with opposite meanings: {@code UNAVAILABLE} is both "nothing was done" and "the connection broke". So the server marks its own failures with the trailer {@code flotilla-code}. An unmarked failure proves nothing, unless the request never reached a connection. Stateless, any thread.
+ * <p>A status code may come from the server or from the library on either side, with opposite
+ * meanings: {@code UNAVAILABLE} is both "nothing was done" and "the connection broke". So the
+ * server marks its own failures with the trailer {@code flotilla-code}. An unmarked failure proves
+ * nothing, unless the request never reached a connection. Stateless, any thread.
  */
 final class FailureStatus {
   static final String STILL_CONNECTING = "still connecting";
@@ -18,9 +21,7 @@ final class FailureStatus {
   private static final Metadata.Key<String> CODE =
       Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
-  /**
- * Messages are truncated so that they fit the receiver's header limit.
- */
+  /** Messages are truncated so that they fit the receiver's header limit. */
   private static final int MESSAGE_CHARS_MAX = 512;
 
   private FailureStatus() {}
@@ -52,9 +53,7 @@ final class FailureStatus {
         .toLowerCase(Locale.ROOT);
   }
 
-  /**
- * Classifies the failure of a call that reached a connection.
- */
+  /** Classifies the failure of a call that reached a connection. */
   static RpcFailure failure(Status status, Metadata trailers) {
     String signed = trailers.get(CODE);
     if (signed != null) {
@@ -67,9 +66,7 @@ final class FailureStatus {
     return unsigned(status.getCode());
   }
 
-  /**
- * Users read these messages, so they replace gRPC's internal descriptions.
- */
+  /** Users read these messages, so they replace gRPC's internal descriptions. */
   private static RpcFailure unsigned(Status.Code code) {
     return switch (code) {
       // Without the trailer, this comes only from a gRPC server that lacks the method.
@@ -81,9 +78,7 @@ final class FailureStatus {
     };
   }
 
-  /**
- * A request that the server could not forward is UNAVAILABLE to its caller.
- */
+  /** A request that the server could not forward is UNAVAILABLE to its caller. */
   private static Code sendable(Code code) {
     return code == Code.UNSENT ? Code.UNAVAILABLE : code;
   }

@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Finds the leader of a group and calls it. Tries the last known leader, then the hinted one, then the other members, each once. Only for idempotent requests: a member that did not respond may still have acted. Owned by the loop.
+ * Finds the leader of a group and calls it. Tries the last known leader, then the hinted one, then
+ * the other members, each once. Only for idempotent requests: a member that did not respond may
+ * still have acted. Owned by the loop.
  */
 public final class GroupCalls {
   /** A slow leader gets at most this many timeouts for one answer. */
@@ -36,45 +38,34 @@ public final class GroupCalls {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /**
- * Parses a member's response.
- */
+  /** Parses a member's response. */
   public interface Reader<T> {
-    /**
- * Interprets {@code answer}.
- */
+    /** Interprets {@code answer}. */
     Heard<T> read(ByteString answer) throws InvalidProtocolBufferException;
 
-    /**
- * Called when the request to member {@code node} fails.
- */
+    /** Called when the request to member {@code node} fails. */
     default void failed(int node, RpcFailure failure) {}
   }
 
   /**
- * A member's response.
- *
- * @param answer the leader's result; empty if the member is not the leader
- *
- * @param leader the member's leader hint; 0 if it has none
- */
+   * A member's response.
+   *
+   * @param answer the leader's result; empty if the member is not the leader
+   * @param leader the member's leader hint; 0 if it has none
+   */
   public record Heard<T>(Optional<T> answer, int leader) {
     /** The leader has answered. */
     public static <T> Heard<T> answer(T answer) {
       return new Heard<>(Optional.of(answer), 0);
     }
 
-    /**
- * A redirect to {@code leader}; 0 if the leader is unknown.
- */
+    /** A redirect to {@code leader}; 0 if the leader is unknown. */
     public static <T> Heard<T> notLeader(int leader) {
       return new Heard<>(Optional.empty(), leader);
     }
   }
 
-  /**
- * Calls {@code then} on the loop with the leader's response; empty if no leader responded.
- */
+  /** Calls {@code then} on the loop with the leader's response; empty if no leader responded. */
   public <T> void ask(
       GroupMembers group,
       String method,
@@ -84,9 +75,7 @@ public final class GroupCalls {
     new Attempt<>(group, method, request, reader, then).next();
   }
 
-  /**
- * One request, tried on the members in turn.
- */
+  /** One request, tried on the members in turn. */
   private final class Attempt<T> {
     private final GroupMembers group;
     private final String method;
@@ -126,10 +115,13 @@ public final class GroupCalls {
       }
       asked = member.node();
       askedNanos = loop.nanoTime();
-      rpc.ask(member.client(), method, request, allowedNanos, Replies.onLoop(loop, this::answered, this::failed));
+      rpc.ask(
+          member.client(),
+          method,
+          request,
+          allowedNanos,
+          Replies.onLoop(loop, this::answered, this::failed));
     }
-
-    
 
     private void failed(RpcFailure failure) {
       reader.failed(asked, failure);

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The calling side of {@link Rpc} over gRPC, with one shared connection per address.
  *
- * <p>Any thread. Callbacks run on gRPC's network threads, or on the caller's thread if a request is refused before it is sent. Neither this class nor the library retries. Bounds: {@link RpcLimits}.
+ * <p>Any thread. Callbacks run on gRPC's network threads, or on the caller's thread if a request is
+ * refused before it is sent. Neither this class nor the library retries. Bounds: {@link RpcLimits}.
  */
 public final class GrpcRpc implements Rpc, AutoCloseable {
   private final RpcLimits limits;
@@ -24,9 +25,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     this(limits, Optional.empty());
   }
 
-  /**
- * A client whose connections and callbacks run on the thread of {@code loop}.
- */
+  /** A client whose connections and callbacks run on the thread of {@code loop}. */
   public GrpcRpc(RpcLimits limits, NetworkLoop loop) {
     this(limits, Optional.of(loop));
   }
@@ -80,12 +79,16 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
         method,
         request,
         timeoutNanos,
-        Replies.of(reply::answer, failure -> {long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
-            if (leftNanos > 0 && failure.equals(stillConnecting(address))) {
-              askWhenConnected(address, method, request, leftNanos, reply);
-            } else {
-              reply.fail(failure);
-            }}));
+        Replies.of(
+            reply::answer,
+            failure -> {
+              long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+              if (leftNanos > 0 && failure.equals(stillConnecting(address))) {
+                askWhenConnected(address, method, request, leftNanos, reply);
+              } else {
+                reply.fail(failure);
+              }
+            }));
   }
 
   @Override
@@ -107,9 +110,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     return stream;
   }
 
-  /**
- * Cancels all calls in flight and closes the connections.
- */
+  /** Cancels all calls in flight and closes the connections. */
   @Override
   public void close() {
     connections.close();
@@ -145,9 +146,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     return new RpcFailure(Code.UNSENT, "no connection to " + address + " (" + reason + ")");
   }
 
-  /**
- * Collects the response to one request. Network thread, one call at a time.
- */
+  /** Collects the response to one request. Network thread, one call at a time. */
   private final class Answer extends ClientCall.Listener<ByteString> {
     private final String address;
     private final Connection connection;

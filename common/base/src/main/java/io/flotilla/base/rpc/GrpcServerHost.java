@@ -27,7 +27,9 @@ import java.util.function.Predicate;
 /**
  * One listening port with its bound methods and gRPC's standard health service.
  *
- * <p>Bind, {@link #open} and {@link #close} from one thread. Handlers run on the network threads. A client that exceeds the {@link RpcLimits} gets an error or is disconnected; other clients are unaffected.
+ * <p>Bind, {@link #open} and {@link #close} from one thread. Handlers run on the network threads. A
+ * client that exceeds the {@link RpcLimits} gets an error or is disconnected; other clients are
+ * unaffected.
  */
 public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private static final long RESET_WINDOW_SECONDS = 30;
@@ -77,8 +79,9 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   }
 
   /**
- * Registers the service declarations in {@code file}. A method declared as server-streaming then stays open when its caller half-closes after the request.
- */
+   * Registers the service declarations in {@code file}. A method declared as server-streaming then
+   * stays open when its caller half-closes after the request.
+   */
   public void describe(FileDescriptor file) {
     files.add(file);
   }
@@ -130,9 +133,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     services.forEach(service -> report(service, serving && isOffered.test(service)));
   }
 
-  /**
- * Stops accepting, waits briefly for calls in flight, then cancels them.
- */
+  /** Stops accepting, waits briefly for calls in flight, then cancels them. */
   @Override
   public void close() {
     server.ifPresent(
@@ -145,9 +146,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
         });
   }
 
-  /**
- * Drops all calls and connections immediately, as a process exit would.
- */
+  /** Drops all calls and connections immediately, as a process exit would. */
   public void kill() {
     server.ifPresent(
         running -> {
@@ -219,9 +218,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     return "cannot listen on " + host + ":" + port + ": " + message;
   }
 
-  /**
- * Records the remote address once per connection.
- */
+  /** Records the remote address once per connection. */
   private static final class CallerNames extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes attributes) {

@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 /**
  * A {@link Wire} over gRPC, with its own peer port and one stream to each peer.
  *
- * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: a separate thread opens connections, and frames are queued up to {@link WireLimits#queueBytesMax}. Queued frames are lost when a connection breaks.
+ * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: a
+ * separate thread opens connections, and frames are queued up to {@link WireLimits#queueBytesMax}.
+ * Queued frames are lost when a connection breaks.
  */
 public final class GrpcWire implements Wire, AutoCloseable {
-  /**
- * The peer port's only method. The sender streams frames; the receiver sends none.
- */
+  /** The peer port's only method. The sender streams frames; the receiver sends none. */
   static final String FRAMES = "flotilla.internal.v1.Peer/Frames";
 
   /** How long the peer port waits for a sender's handshake, or its answer to a keepalive. */
@@ -51,14 +51,12 @@ public final class GrpcWire implements Wire, AutoCloseable {
   }
 
   /**
- * Opens the peer port {@code host:port}; port 0 takes any free one.
- *
- * @param loop the thread that sends and receives frames
- *
- * @param onFatal receives internal errors, after which no more connections are opened
- *
- * @throws IOException with one line for the operator if the port cannot be opened
- */
+   * Opens the peer port {@code host:port}; port 0 takes any free one.
+   *
+   * @param loop the thread that sends and receives frames
+   * @param onFatal receives internal errors, after which no more connections are opened
+   * @throws IOException with one line for the operator if the port cannot be opened
+   */
   public static GrpcWire open(
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal)
       throws IOException {
@@ -150,9 +148,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
     @Override
     public void onReady() {}
 
-    /**
- * Nothing to do: the sender reconnects for its next frame.
- */
+    /** Nothing to do: the sender reconnects for its next frame. */
     @Override
     public void onClosed(RpcFailure reason) {}
   }

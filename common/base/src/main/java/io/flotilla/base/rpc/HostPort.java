@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * A server address. All user-supplied addresses are parsed here.
  *
  * @param host a name, an IPv4 address, or an IPv6 address in brackets
- *
  * @param port from 1 to 65535
  */
 public record HostPort(String host, int port) {
@@ -18,9 +17,7 @@ public record HostPort(String host, int port) {
   private static final Pattern FORM =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[\\p{L}\\p{N}_.-]+):([0-9]{1,5})");
 
-  /**
- * A numeric host is not a name. The system accepts one to four numbers of one byte each.
- */
+  /** A numeric host is not a name. The system accepts one to four numbers of one byte each. */
   private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
 
   private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
@@ -49,17 +46,13 @@ public record HostPort(String host, int port) {
     return read;
   }
 
-  /**
- * Whether the address is reachable only from this machine.
- */
+  /** Whether the address is reachable only from this machine. */
   public boolean isLoopback() {
     return host.equalsIgnoreCase("localhost")
         || literal().map(InetAddress::isLoopbackAddress).orElse(false);
   }
 
-  /**
- * Whether this is the wildcard address, which cannot be advertised.
- */
+  /** Whether this is the wildcard address, which cannot be advertised. */
   public boolean isEveryAddress() {
     return literal().map(InetAddress::isAnyLocalAddress).orElse(false);
   }
@@ -84,9 +77,7 @@ public record HostPort(String host, int port) {
     return host.startsWith("[") || NUMBERS.matcher(host).matches();
   }
 
-  /**
- * The host as an IP literal; empty for a name.
- */
+  /** The host as an IP literal; empty for a name. */
   private Optional<InetAddress> literal() {
     boolean isIpv6 = host.startsWith("[");
     if (!isIpv6 && !IPV4.matcher(host).matches()) {

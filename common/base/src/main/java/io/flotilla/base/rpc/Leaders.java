@@ -5,7 +5,8 @@ import io.flotilla.base.shard.NodeAddress;
 import java.util.TreeMap;
 
 /**
- * Chooses which member of another group to call: the last known leader, or after a failure the next member, so that a dead one is not retried forever. Owned by the loop.
+ * Chooses which member of another group to call: the last known leader, or after a failure the next
+ * member, so that a dead one is not retried forever. Owned by the loop.
  */
 public final class Leaders {
   private final TreeMap<Integer, Integer> turns = new TreeMap<>();
@@ -16,9 +17,7 @@ public final class Leaders {
     return group.nodes().get(Math.floorMod(turn, group.nodes().size()));
   }
 
-  /**
- * Records {@code leader} as the group's leader. Ignores a node that is not a member.
- */
+  /** Records {@code leader} as the group's leader. Ignores a node that is not a member. */
   public void led(GroupMembers group, int leader) {
     for (int i = 0; i < group.nodes().size(); i++) {
       if (group.nodes().get(i).node() == leader) {
@@ -29,8 +28,9 @@ public final class Leaders {
   }
 
   /**
- * Moves on to the next member if {@code asked} is still the current one. Calls to a dead leader time out one by one, and the late failures must not move the choice away from the new leader.
- */
+   * Moves on to the next member if {@code asked} is still the current one. Calls to a dead leader
+   * time out one by one, and the late failures must not move the choice away from the new leader.
+   */
   public void failed(GroupMembers group, int asked) {
     if (guess(group).node() == asked) {
       turns.merge(group.gid(), 1, Integer::sum);

@@ -3,9 +3,7 @@ package io.flotilla.base.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.EventLoop;
 
-/**
- * Serves calls on a loop, and rejects malformed requests on behalf of all services.
- */
+/** Serves calls on a loop, and rejects malformed requests on behalf of all services. */
 public final class LoopServer {
   private final EventLoop loop;
   private final RpcServer server;
@@ -21,9 +19,7 @@ public final class LoopServer {
     void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException;
   }
 
-  /**
- * Binds a unary method.
- */
+  /** Binds a unary method. */
   public void bind(String name, Method method) {
     server.bind(name, (call, reply) -> loop.execute(() -> serve(method, call, reply)));
   }

@@ -68,9 +68,7 @@ final class NameLookup extends NameResolver.Factory {
     }
   }
 
-  /**
- * The resolver of one channel. Owned by that channel's synchronization context.
- */
+  /** The resolver of one channel. Owned by that channel's synchronization context. */
   private final class Resolver extends NameResolver {
     private final Args args;
     private Optional<Listener2> listener = Optional.empty();

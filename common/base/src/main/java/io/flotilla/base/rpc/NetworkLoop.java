@@ -21,17 +21,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * An {@link EventLoop} whose thread also does socket I/O. Messages are received, handled and sent without waking another thread, which would cost more than reading a message.
+ * An {@link EventLoop} whose thread also does socket I/O. Messages are received, handled and sent
+ * without waking another thread, which would cost more than reading a message.
  *
- * <p>The first task that throws is reported to the fatal handler on this thread, and no task runs afterwards. Connections stay open, so that callers learn that the node is not serving. Any thread may call any method. The thread starts with the first task or connection.
+ * <p>The first task that throws is reported to the fatal handler on this thread, and no task runs
+ * afterwards. Connections stay open, so that callers learn that the node is not serving. Any thread
+ * may call any method. The thread starts with the first task or connection.
  */
 public final class NetworkLoop implements EventLoop, AutoCloseable {
   /** How long tasks may keep the network waiting. */
   private static final long TASKS_MILLIS_MAX = 2;
 
   /**
- * How long the thread outlives its last task when it closes itself. A connection that was opening at that time is then dropped quietly; a rejected one would log a stack trace.
- */
+   * How long the thread outlives its last task when it closes itself. A connection that was opening
+   * at that time is then dropped quietly; a rejected one would log a stack trace.
+   */
   private static final long QUIET_MILLIS = 1_000;
 
   private static final long CLOSE_MILLIS_MAX = 10_000;
@@ -42,8 +46,8 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
   private volatile boolean isOver;
 
   /**
- * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
- */
+   * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
+   */
   public NetworkLoop(String name, Consumer<Throwable> onFatal) {
     this.onFatal = onFatal;
     this.loop =
@@ -105,9 +109,7 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
     }
   }
 
-  /**
- * Serves the builder's accepted connections on this thread.
- */
+  /** Serves the builder's accepted connections on this thread. */
   void carry(NettyServerBuilder builder) {
     builder
         .channelType(
@@ -116,9 +118,7 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
         .workerEventLoopGroup(loop);
   }
 
-  /**
- * Serves the builder's outgoing connection on this thread.
- */
+  /** Serves the builder's outgoing connection on this thread. */
   void carry(NettyChannelBuilder builder) {
     builder
         .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)

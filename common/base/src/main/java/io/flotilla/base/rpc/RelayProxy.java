@@ -5,7 +5,9 @@ import io.grpc.ProxyDetector;
 import java.net.InetSocketAddress;
 
 /**
- * Routes outgoing connections. They ignore the machine's proxy settings and are direct, unless the system property {@code flotilla.relay} names a relay as {@code host:port}. Drills use the relay to intercept traffic between their servers. Any thread.
+ * Routes outgoing connections. They ignore the machine's proxy settings and are direct, unless the
+ * system property {@code flotilla.relay} names a relay as {@code host:port}. Drills use the relay
+ * to intercept traffic between their servers. Any thread.
  */
 final class RelayProxy {
   static final ProxyDetector CONFIGURED = by(System.getProperty("flotilla.relay", ""));

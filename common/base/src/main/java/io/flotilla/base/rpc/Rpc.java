@@ -5,7 +5,10 @@ import com.google.protobuf.ByteString;
 /**
  * Calls to other processes: unary, or a bidirectional stream of frames.
  *
- * <p>Addresses are {@code host:port}. Methods are full gRPC names such as {@code flotilla.v1.Kv/Get}. Only bytes cross this seam, so the simulator covers the codecs too. Callbacks run on a transport thread and should hop to their loop at once. A request is sent at most once, because only the caller knows whether a retry is safe.
+ * <p>Addresses are {@code host:port}. Methods are full gRPC names such as {@code
+ * flotilla.v1.Kv/Get}. Only bytes cross this seam, so the simulator covers the codecs too.
+ * Callbacks run on a transport thread and should hop to their loop at once. A request is sent at
+ * most once, because only the caller knows whether a retry is safe.
  */
 public interface Rpc {
   /** Sends {@code request}; {@code reply} is called exactly once. Any thread. */

@@ -4,13 +4,10 @@ package io.flotilla.base.rpc;
  * Why a request failed.
  *
  * @param code what the caller may conclude
- *
  * @param message one human-readable line
  */
 public record RpcFailure(Code code, String message) {
-  /**
- * What a failure proves about the request.
- */
+  /** What a failure proves about the request. */
   public enum Code {
     /** It never left this process, so it cannot have had an effect. */
     UNSENT,
@@ -30,9 +27,7 @@ public record RpcFailure(Code code, String message) {
     UNKNOWN_OUTCOME
   }
 
-  /**
- * Whether this failure proves that the request had, and will have, no effect.
- */
+  /** Whether this failure proves that the request had, and will have, no effect. */
   public boolean isDefinite() {
     return code != Code.NO_ANSWER && code != Code.UNKNOWN_OUTCOME;
   }

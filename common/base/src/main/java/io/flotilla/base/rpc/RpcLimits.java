@@ -7,25 +7,17 @@ import java.util.concurrent.TimeUnit;
  * The limits of gRPC calls and streams, for both sides.
  *
  * @param messageBytesMax largest message received or sent
- *
  * @param metadataBytesMax largest set of headers accepted
- *
  * @param callsPerConnectionMax concurrent calls and streams on one connection
- *
- * @param resetsMax streams a peer may reset within 30 s before its connection is closed. Every cancelled or timed-out call is a reset, so the default allows all calls of a connection to time out 30 times a second
- *
+ * @param resetsMax streams a peer may reset within 30 s before its connection is closed. Every
+ *     cancelled or timed-out call is a reset, so the default allows all calls of a connection to
+ *     time out 30 times a second
  * @param handshakeNanos timeout of the HTTP/2 handshake
- *
  * @param keepAliveNanos idle time before a keepalive ping; gRPC's minimum is 10 s
- *
  * @param keepAliveTimeoutNanos timeout of that ping
- *
  * @param idleNanos how long a connection without calls is kept
- *
  * @param streamQueueBytesMax bytes a stream may queue for a receiver that does not read
- *
  * @param deadlineNanosMax cap on the deadline of a call
- *
  * @param addressesMax connections a client keeps; above it the least recently used is closed
  */
 public record RpcLimits(
@@ -40,9 +32,7 @@ public record RpcLimits(
     int streamQueueBytesMax,
     long deadlineNanosMax,
     int addressesMax) {
-  /**
- * Allows a frame of 4 MiB plus its envelope.
- */
+  /** Allows a frame of 4 MiB plus its envelope. */
   public static final RpcLimits DEFAULT =
       new RpcLimits(
           (4 << 20) + (64 << 10),

@@ -2,9 +2,7 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 
-/**
- * Receives the response or the failure of one {@link Call}, exactly once.
- */
+/** Receives the response or the failure of one {@link Call}, exactly once. */
 public interface RpcReply {
   /** The answer. */
   void answer(ByteString response);
@@ -13,7 +11,9 @@ public interface RpcReply {
   void fail(RpcFailure failure);
 
   /**
- * Runs {@code action} on a transport thread if the caller disconnects, cancels or exceeds its deadline. The work may then be abandoned, but this reply must still be completed. Called at most once.
- */
+   * Runs {@code action} on a transport thread if the caller disconnects, cancels or exceeds its
+   * deadline. The work may then be abandoned, but this reply must still be completed. Called at
+   * most once.
+   */
   default void onCancelled(Runnable action) {}
 }

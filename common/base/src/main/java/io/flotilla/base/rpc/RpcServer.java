@@ -6,9 +6,7 @@ package io.flotilla.base.rpc;
  * <p>An unbound method fails with {@code UNIMPLEMENTED}. Not thread-safe until opened.
  */
 public interface RpcServer {
-  /**
- * Binds a unary method.
- */
+  /** Binds a unary method. */
   void bind(String method, RpcHandler handler);
 
   /** Binds a streaming method. */

@@ -7,7 +7,8 @@ import io.grpc.Metadata;
 /**
  * Records whether a call ever reached a live connection.
  *
- * <p>gRPC creates the stream only on a ready transport, so a call that failed earlier never left the process. Any other call may have been received, however it failed.
+ * <p>gRPC creates the stream only on a ready transport, so a call that failed earlier never left
+ * the process. Any other call may have been received, however it failed.
  */
 final class SentMark extends ClientStreamTracer.Factory {
   private volatile boolean sent;

@@ -19,10 +19,11 @@ final class ServerStream extends BoundedStream {
   }
 
   /**
- * Serves one streaming method.
- *
- * @param asksOnce whether callers send one frame, half-close and keep listening, as generated clients of a server-streaming method do
- */
+   * Serves one streaming method.
+   *
+   * @param asksOnce whether callers send one frame, half-close and keep listening, as generated
+   *     clients of a server-streaming method do
+   */
   static ServerCallHandler<ByteString, ByteString> method(
       StreamHandler handler, RpcLimits limits, boolean asksOnce) {
     return (call, headers) -> {
@@ -55,9 +56,7 @@ final class ServerStream extends BoundedStream {
     call.sendMessage(frame);
   }
 
-  /**
- * A call that gRPC has cancelled, for example for an oversized frame, must not end with OK.
- */
+  /** A call that gRPC has cancelled, for example for an oversized frame, must not end with OK. */
   @Override
   void finish() {
     if (!isCancelled) {
@@ -68,8 +67,9 @@ final class ServerStream extends BoundedStream {
   }
 
   /**
- * A normal close would queue behind the unread bytes. The only way to reset a server call is to send a message that cannot be serialised.
- */
+   * A normal close would queue behind the unread bytes. The only way to reset a server call is to
+   * send a message that cannot be serialised.
+   */
   @Override
   void abort() {
     call.sendMessage(ByteMarshaller.RESET);

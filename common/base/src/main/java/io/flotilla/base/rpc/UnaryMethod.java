@@ -16,13 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Serves one unary method on the network thread. The response may come from any thread.
- */
+/** Serves one unary method on the network thread. The response may come from any thread. */
 final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
-  /**
- * The remote address, set once per connection.
- */
+  /** The remote address, set once per connection. */
   static final Attributes.Key<String> CALLER = Attributes.Key.create("flotilla-caller");
 
   private static final Logger log = LoggerFactory.getLogger(UnaryMethod.class);
@@ -98,9 +94,7 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
     }
   }
 
-  /**
- * Sends the response. It is dropped if the call has already ended.
- */
+  /** Sends the response. It is dropped if the call has already ended. */
   private static final class Reply implements RpcReply {
     private final ServerCall<ByteString, ByteString> call;
     private final AtomicBoolean done = new AtomicBoolean();

@@ -5,7 +5,8 @@ import com.google.protobuf.ByteString;
 /**
  * One-way frames between nodes: ordered per pair, delivered at most once, possibly lost.
  *
- * <p>This seam knows only addresses; the layer above checks the sender in each frame's header. Queues are bounded: a slow peer loses frames and never blocks the sender.
+ * <p>This seam knows only addresses; the layer above checks the sender in each frame's header.
+ * Queues are bounded: a slow peer loses frames and never blocks the sender.
  */
 public interface Wire {
   /** Sets the one receiver of frames; before that frames are dropped. */
@@ -25,9 +26,7 @@ public interface Wire {
    */
   default void reconnect(String address) {}
 
-  /**
- * Receives frames. Called on a transport thread: hop to the owning loop at once.
- */
+  /** Receives frames. Called on a transport thread: hop to the owning loop at once. */
   interface Listener {
     /**
      * A frame from some peer. Until {@code taken} is run, once and on any thread, it fills that

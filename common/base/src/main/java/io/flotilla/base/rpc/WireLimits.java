@@ -7,13 +7,9 @@ import java.util.concurrent.TimeUnit;
  * The limits of the frames between nodes.
  *
  * @param frameBytesMax largest frame received or sent
- *
  * @param queueBytesMax bytes queued for one peer; further frames are refused
- *
  * @param peersMax open links; at the limit, links that are down are evicted
- *
  * @param backoffNanosMin first backoff after a failed connection
- *
  * @param backoffNanosMax largest backoff; it doubles with each failure
  */
 public record WireLimits(
@@ -22,9 +18,7 @@ public record WireLimits(
     int peersMax,
     long backoffNanosMin,
     long backoffNanosMax) {
-  /**
- * Allows a frame of 4 MiB with its headers, and a second of traffic in the queue.
- */
+  /** Allows a frame of 4 MiB with its headers, and a second of traffic in the queue. */
   public static final WireLimits DEFAULT =
       new WireLimits(
           (4 << 20) + (256 << 10),

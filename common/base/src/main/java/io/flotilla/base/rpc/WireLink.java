@@ -9,7 +9,9 @@ import java.util.function.Supplier;
 /**
  * The frames for one peer: a bounded queue in front of one stream.
  *
- * <p>There is no timer. The first send after the backoff reconnects, so an idle link does nothing. Senders and network threads share this lock and hold it for one frame at a time. Listeners are called without it.
+ * <p>There is no timer. The first send after the backoff reconnects, so an idle link does nothing.
+ * Senders and network threads share this lock and hold it for one frame at a time. Listeners are
+ * called without it.
  */
 final class WireLink {
   private final String address;
@@ -27,9 +29,7 @@ final class WireLink {
   /** Holds the connection of this link only. It outlives the attempts that wait for it. */
   private volatile GrpcRpc rpc;
 
-  /**
- * The current attempt. Any other attempt has ended.
- */
+  /** The current attempt. Any other attempt has ended. */
   private Attempt current;
 
   WireLink(
@@ -66,9 +66,7 @@ final class WireLink {
     return true;
   }
 
-  /**
- * Closes the link permanently if it is down. Returns whether it is closed.
- */
+  /** Closes the link permanently if it is down. Returns whether it is closed. */
   synchronized boolean retire() {
     if (current.over && !retired) {
       retired = true;
@@ -102,9 +100,7 @@ final class WireLink {
     return true;
   }
 
-  /**
- * Sends queued frames one at a time while the stream is ready.
- */
+  /** Sends queued frames one at a time while the stream is ready. */
   private void drain(Attempt attempt) {
     while (sendFirst(attempt)) {
       // The lock is free between two frames: a sender never waits for a whole queue.
@@ -153,9 +149,7 @@ final class WireLink {
     private boolean connected;
     private boolean over;
 
-    /**
- * Runs on the connector's thread, because connecting is too slow for a sender's.
- */
+    /** Runs on the connector's thread, because connecting is too slow for a sender's. */
     void connect() {
       RpcStream opened = rpc.open(address, GrpcWire.FRAMES, this);
       synchronized (WireLink.this) {

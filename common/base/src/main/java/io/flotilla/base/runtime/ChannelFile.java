@@ -49,8 +49,9 @@ final class ChannelFile implements DiskFile {
   }
 
   /**
- * The system reports a full disk or quota only as localised text. But a disk that can still truncate and sync is not broken, so it must be full.
- */
+   * The system reports a full disk or quota only as localised text. But a disk that can still
+   * truncate and sync is not broken, so it must be full.
+   */
   private DiskException.Full refused(long size, long length, IOException cause)
       throws DiskException {
     truncate(size);

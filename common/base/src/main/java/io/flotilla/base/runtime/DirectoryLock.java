@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The lock of a directory: a locked file that names the process which holds it. Any thread. */
 final class DirectoryLock implements Disk.Lock {
   /**
- * The locks of this process. File locks are per process: closing a second channel on a locked file silently releases the lock, so none may be opened.
- */
+   * The locks of this process. File locks are per process: closing a second channel on a locked
+   * file silently releases the lock, so none may be opened.
+   */
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path path;

@@ -41,9 +41,7 @@ public interface Disk {
   /** Makes the names in a directory durable. */
   void dirSync(String directory) throws DiskException;
 
-  /**
- * Bytes that can still be allocated.
- */
+  /** Bytes that can still be allocated. */
   long freeSpace() throws DiskException;
 
   /**

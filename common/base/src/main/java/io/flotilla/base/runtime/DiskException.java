@@ -2,9 +2,7 @@ package io.flotilla.base.runtime;
 
 import java.io.IOException;
 
-/**
- * Why a disk call failed. The two kinds are handled differently, so each has a type.
- */
+/** Why a disk call failed. The two kinds are handled differently, so each has a type. */
 public abstract sealed class DiskException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -10,14 +10,13 @@ public interface DiskFile extends AutoCloseable {
   /** Current length, preallocated bytes included. */
   long size() throws DiskException;
 
-  /**
- * Allocates zero-filled space up to {@code length}.
- */
+  /** Allocates zero-filled space up to {@code length}. */
   void preallocate(long length) throws DiskException;
 
   /**
- * Writes all remaining bytes of {@code source} at {@code position}. May throw Full even within preallocated space: a copy-on-write file system needs new blocks for every write.
- */
+   * Writes all remaining bytes of {@code source} at {@code position}. May throw Full even within
+   * preallocated space: a copy-on-write file system needs new blocks for every write.
+   */
   void write(long position, ByteBuffer source) throws DiskException;
 
   /** Fills {@code target} from {@code position}; returns the bytes read, less only at the end. */

@@ -169,8 +169,10 @@ public final class FileDisk implements Disk {
   }
 
   /**
- * Java reports no errno, only a localised message. So a failure also counts as Full if the volume lacks free space for the {@code bytes} of the call. A false Full is safe: the call is retried, and only a sync guarantees anything.
- */
+   * Java reports no errno, only a localised message. So a failure also counts as Full if the volume
+   * lacks free space for the {@code bytes} of the call. A false Full is safe: the call is retried,
+   * and only a sync guarantees anything.
+   */
   DiskException fullOrBroken(String what, String path, long bytes, Exception cause) {
     // Subclasses name other causes: a missing file, a closed channel, denied access.
     boolean isUnnamed =
@@ -193,9 +195,7 @@ public final class FileDisk implements Disk {
     return usable == 0 && root.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : usable;
   }
 
-  /**
- * Includes the exception type, because the message is often only the file name.
- */
+  /** Includes the exception type, because the message is often only the file name. */
   private static String reason(Exception e) {
     return e.getClass().getSimpleName() + " " + e.getMessage();
   }
@@ -214,8 +214,8 @@ public final class FileDisk implements Disk {
   }
 
   /**
- * Resolves a relative path. Names come from files and configuration and must not escape the root.
- */
+   * Resolves a relative path. Names come from files and configuration and must not escape the root.
+   */
   private Path resolve(String path) throws DiskException {
     if (path.isEmpty()) {
       return root;

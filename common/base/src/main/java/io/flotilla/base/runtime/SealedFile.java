@@ -5,7 +5,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small, checksummed file that is replaced atomically. It holds a CRC32C (4 bytes), then the payload. Used on a file loop.
+ * A small, checksummed file that is replaced atomically. It holds a CRC32C (4 bytes), then the
+ * payload. Used on a file loop.
  */
 public final class SealedFile {
   private static final String NEXT = ".next";
@@ -23,9 +24,7 @@ public final class SealedFile {
     this.path = directory.isEmpty() ? name : directory + "/" + name;
   }
 
-  /**
- * Durably replaces the content with {@code message}.
- */
+  /** Durably replaces the content with {@code message}. */
   public void write(byte[] message) throws DiskException {
     ByteBuffer bytes = ByteBuffer.allocate(CRC_BYTES + message.length);
     bytes.putInt(crc32c(message)).put(message).flip();
@@ -38,16 +37,12 @@ public final class SealedFile {
     disk.dirSync(directory);
   }
 
-  /**
- * Whether the file exists, even if it is corrupt.
- */
+  /** Whether the file exists, even if it is corrupt. */
   public boolean exists() throws DiskException {
     return disk.exists(path);
   }
 
-  /**
- * The content; empty if the file is missing or corrupt.
- */
+  /** The content; empty if the file is missing or corrupt. */
   public Optional<byte[]> read() throws DiskException {
     if (!exists()) {
       return Optional.empty();

@@ -13,12 +13,14 @@ import java.util.function.Consumer;
 /**
  * An {@link EventLoop} on its own daemon thread.
  *
- * <p>The first task that throws is reported to the fatal handler on this thread, and nothing runs afterwards: a node with a broken invariant must not acknowledge anything. The thread is never interrupted, because that would close its file channels. Submitting costs one queue node, and a wake-up only if the thread is parked. The queue is unbounded; code that submits external requests bounds them itself. Any thread may call any method.
+ * <p>The first task that throws is reported to the fatal handler on this thread, and nothing runs
+ * afterwards: a node with a broken invariant must not acknowledge anything. The thread is never
+ * interrupted, because that would close its file channels. Submitting costs one queue node, and a
+ * wake-up only if the thread is parked. The queue is unbounded; code that submits external requests
+ * bounds them itself. Any thread may call any method.
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
-  /**
- * Tasks run between two timer checks, so that a flood of tasks cannot starve the timers.
- */
+  /** Tasks run between two timer checks, so that a flood of tasks cannot starve the timers. */
   private static final int TASKS_PER_ROUND = 256;
 
   /** Cancelled timers are swept once they are this many and more than half of the heap. */
@@ -36,9 +38,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private long timersScheduled;
   private volatile boolean closed;
 
-  /**
- * Starts the thread {@code name}. {@code onFatal} receives the first exception of a task.
- */
+  /** Starts the thread {@code name}. {@code onFatal} receives the first exception of a task. */
   public ThreadEventLoop(String name, Consumer<Throwable> onFatal) {
     this.onFatal = onFatal;
     this.thread = new Thread(this::run, name);
@@ -190,9 +190,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       this.task = task;
     }
 
-    /**
- * Returns false if the timer was cancelled first.
- */
+    /** Returns false if the timer was cancelled first. */
     boolean start() {
       return compareAndSet(false, true);
     }

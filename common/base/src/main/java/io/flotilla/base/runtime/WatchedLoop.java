@@ -66,9 +66,7 @@ public final class WatchedLoop implements EventLoop, AutoCloseable {
     return future;
   }
 
-  /**
- * Stops the watchdog. The underlying loop stays open.
- */
+  /** Stops the watchdog. The underlying loop stays open. */
   @Override
   public void close() {
     isClosed = true;

@@ -27,9 +27,7 @@ public record GroupMembers(
     founders = List.copyOf(founders);
   }
 
-  /**
- * A new group, with all of {@code nodes} as its first voters.
- */
+  /** A new group, with all of {@code nodes} as its first voters. */
   public GroupMembers(int gid, long incarnation, List<NodeAddress> nodes) {
     this(gid, incarnation, nodes, idsOf(nodes), idsOf(nodes));
   }
@@ -39,9 +37,7 @@ public record GroupMembers(
     return new GroupMembers(gid, incarnation, newNodes, newReplicas, founders);
   }
 
-  /**
- * The nodes of its replicas. A node whose disk is being replaced appears once.
- */
+  /** The nodes of its replicas. A node whose disk is being replaced appears once. */
   public List<Integer> nodeIds() {
     return idsOf(nodes).stream().distinct().toList();
   }

@@ -8,8 +8,6 @@ package io.flotilla.base.shard;
  * @param epoch ownership epoch; grows with every change of ownership and every aborted move
  */
 public record ShardEntry(int target, int owner, long epoch) {
-  /**
- * A shard without an owner.
- */
+  /** A shard without an owner. */
   public static final ShardEntry NONE = new ShardEntry(0, 0, 0);
 }

@@ -22,9 +22,7 @@ public record ShardMap(
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
   }
 
-  /**
- * The map of a new cluster: no groups and no owners.
- */
+  /** The map of a new cluster: no groups and no owners. */
   public static ShardMap empty(int shardCount) {
     return new ShardMap(0, Collections.nCopies(shardCount, ShardEntry.NONE), new TreeMap<>());
   }

@@ -24,9 +24,7 @@ public final class JsonMistake {
           rule("character escape", "an unknown escape; write a backslash as \\\\"),
           rule("nesting depth", "nested too deeply"));
 
-  /**
- * The start of Jackson's advice about its own settings.
- */
+  /** The start of Jackson's advice about its own settings. */
   private static final Pattern INTERNALS = Pattern.compile(": enable `| \\(for |[(,][^(,]*`|\\R");
 
   private JsonMistake() {}

@@ -17,9 +17,7 @@ import java.util.Optional;
  * be data. Memory is bounded by {@link #LINE_BYTES_MAX}. One thread; the caller closes the stream.
  */
 public final class TextLines {
-  /**
- * Fits two values of 1 MiB in which every byte is escaped.
- */
+  /** Fits two values of 1 MiB in which every byte is escaped. */
   public static final int LINE_BYTES_MAX = 16 << 20;
 
   private static final byte[] MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);

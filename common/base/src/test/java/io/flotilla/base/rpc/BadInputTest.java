@@ -28,9 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Bad input on the port does not affect other clients and holds no resources for long.
- */
+/** Bad input on the port does not affect other clients and holds no resources for long. */
 final class BadInputTest {
   private static final String ECHO = "flotilla.test.Echo/Ask";
   private static final String TALK = "flotilla.test.Echo/Talk";
@@ -117,9 +115,7 @@ final class BadInputTest {
     }
   }
 
-  /**
- * gRPC sends keepalives at most every 10 s, so both cases share one wait.
- */
+  /** gRPC sends keepalives at most every 10 s, so both cases share one wait. */
   @Test
   void stalledAndTricklingConnectionsAreClosed() throws Exception {
     ScheduledExecutorService slowly = Executors.newSingleThreadScheduledExecutor();
@@ -245,9 +241,7 @@ final class BadInputTest {
     }
   }
 
-  /**
- * Consumes frames and sends none.
- */
+  /** Consumes frames and sends none. */
   private static final class Silent implements RpcStream.Listener {
     @Override
     public void onFrame(ByteString frame, Runnable taken) {

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Connections that take longer to open than calls wait for them.
- */
+/** Connections that take longer to open than calls wait for them. */
 final class ConnectionsTest {
   private static final String METHOD = "flotilla.test.Echo/Ask";
   private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -29,9 +27,7 @@ final class ConnectionsTest {
   private final GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
   private GrpcRpc rpc = rpc(Integer.MAX_VALUE);
 
-  /**
- * Accepts connections but stays silent until the test relays them to the server.
- */
+  /** Accepts connections but stays silent until the test relays them to the server. */
   private ServerSocket slow;
 
   @BeforeEach

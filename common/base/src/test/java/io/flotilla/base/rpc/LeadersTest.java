@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * The choice of the next member to call in a remote group.
- */
+/** The choice of the next member to call in a remote group. */
 class LeadersTest {
   private static final GroupMembers GROUP =
       new GroupMembers(

@@ -11,9 +11,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A file distinguishes a full disk from a broken one in every system language.
- */
+/** A file distinguishes a full disk from a broken one in every system language. */
 final class ChannelFileTest {
   private static final int ROOM = 300_000;
 

@@ -8,9 +8,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/**
- * A file that fails with a given message when it would exceed 300,000 bytes.
- */
+/** A file that fails with a given message when it would exceed 300,000 bytes. */
 final class NarrowChannel extends FileChannel {
   private static final int ROOM = 300_000;
 
