@@ -9,6 +9,8 @@ import java.util.concurrent.Semaphore;
 
 /** Sends requests to a {@link WiredServer}, one at a time. */
 final class WiredClient implements Wire.Listener, AutoCloseable {
+  private static final int MESSAGE_BYTES = 256;
+
   private final NetworkLoop loop = new NetworkLoop("wired-client", Scratch.BROKEN);
   private final GrpcWire wire =
       Scratch.made(() -> GrpcWire.open("127.0.0.1", 0, WireLimits.DEFAULT, loop, Scratch.BROKEN));
@@ -58,6 +60,6 @@ final class WiredClient implements Wire.Listener, AutoCloseable {
   }
 
   private void next() {
-    wire.send(server, WiredServer.frameOf(++asked, BareServer.MESSAGE_BYTES));
+    wire.send(server, WiredServer.frameOf(++asked, MESSAGE_BYTES));
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
  * syncs it, and responds when one follower has done so too. One thread.
  */
 final class WiredServer implements Wire.Listener, AutoCloseable {
+  private static final int FILE_BYTES = 16 << 20;
   private static final int NUMBER_BYTES = Long.BYTES;
 
   private final NetworkLoop loop;
@@ -32,7 +33,15 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
     loop = new NetworkLoop("wired-" + name, Scratch.BROKEN);
     wire =
         Scratch.made(() -> GrpcWire.open("127.0.0.1", 0, WireLimits.DEFAULT, loop, Scratch.BROKEN));
-    file = Scratch.made(() -> BareServer.claim(disk, name));
+    file = Scratch.made(() -> preallocate(disk, name));
+  }
+
+  /** Allocates the file in advance, so that a sync has only the message to write. */
+  private static DiskFile preallocate(Disk disk, String name) throws DiskException {
+    DiskFile file = disk.create(name);
+    file.preallocate(FILE_BYTES);
+    file.datasync();
+    return file;
   }
 
   String address() {
@@ -90,7 +99,7 @@ final class WiredServer implements Wire.Listener, AutoCloseable {
       Scratch.BROKEN.accept(failure);
       return;
     }
-    position = (position + message.size()) % BareServer.FILE_BYTES;
+    position = (position + message.size()) % FILE_BYTES;
     written = numberOf(message);
     answer();
   }

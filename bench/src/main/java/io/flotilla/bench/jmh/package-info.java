@@ -19,9 +19,7 @@
  * ClusterBenchmark                       puts and gets from call to answer
  * ├ RealCluster, RealNode                three nodes in this process
  * └ Doors, FirstVoters, Unharmed         their handlers, bootstrap and failure listener
- * ExchangeBenchmark                      only the messages and syncs of a put
- * └ BareServer, BareQuorum               its leader and followers, on sockets
- * WiredExchangeBenchmark                 the same over gRPC
+ * WiredExchangeBenchmark                 only the messages and syncs of a put
  * └ WiredServer, WiredClient             its servers and client
  * (shared)
  * ├ InlineLoop, PolledLoop               loops on the benchmark's thread
