@@ -7,25 +7,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The table of the tests that last killed each mutant. It stands at the end of a Markdown page.
- */
+/** The table of the tests that last killed each mutant. It stands at the end of a Markdown page. */
 final class KillerTable {
   private final Path page;
   private final List<String> head = new ArrayList<>();
   private final TreeMap<String, Row> rows = new TreeMap<>();
 
   /**
- * The test that killed a mutant.
- *
- * @param way how the marked statement was broken
- *
- * @param with another rule that has to be broken too, because it covers this one; or empty
- *
- * @param seed the failing seed, or empty
- *
- * @param test {@code Class#method}, or a class
- */
+   * The test that killed a mutant.
+   *
+   * @param way how the marked statement was broken
+   * @param with another rule that has to be broken too, because it covers this one; or empty
+   * @param seed the failing seed, or empty
+   * @param test {@code Class#method}, or a class
+   */
   record Row(String rule, String way, String with, String seed, String test) {
     private static Row of(String line) {
       String[] cells = line.split("(?<!\\\\)\\|", -1);

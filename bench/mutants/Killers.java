@@ -1,7 +1,7 @@
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.flotilla.bench.cluster.SeedRunner;
+import io.flotilla.bench.simulation.cluster.SeedRunner;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -18,7 +18,8 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs the given test classes and whole-cluster seeds ({@code 1-20}) until one fails, and prints that failure in one line.
+ * Runs the given test classes and whole-cluster seeds ({@code 1-20}) until one fails, and prints
+ * that failure in one line.
  */
 final class Killers implements TestExecutionListener {
   private static final Pattern SEEDS = Pattern.compile("(\\d+)-(\\d+)");
@@ -79,9 +80,7 @@ final class Killers implements TestExecutionListener {
     }
   }
 
-  /**
- * Prints one line: CPU seconds so far, the test, its seed and its message.
- */
+  /** Prints one line: CPU seconds so far, the test, its seed and its message. */
   private static synchronized void red(String name, String seed, String text) {
     double seconds =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / 1e9;

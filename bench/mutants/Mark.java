@@ -47,9 +47,7 @@ record Mark(String rule, String module, Path file, int line) {
     return marks;
   }
 
-  /**
- * The mutated sources of the file, by kind of mutation. Not all of them compile.
- */
+  /** The mutated sources of the file, by kind of mutation. Not all of them compile. */
   Map<String, String> mutants(List<String> lines) {
     int from = line + 1;
     while (lines.get(from).strip().startsWith("//")) {
@@ -68,8 +66,8 @@ record Mark(String rule, String module, Path file, int line) {
   }
 
   /**
- * @param isGuard whether {@code statement} is a condition whose block exits early
- */
+   * @param isGuard whether {@code statement} is a condition whose block exits early
+   */
   private static Map<String, String> broken(String statement, boolean isGuard) {
     Map<String, String> broken = new LinkedHashMap<>();
     if (statement.contains("sendAfterPersist(")) {
@@ -94,8 +92,9 @@ record Mark(String rule, String module, Path file, int line) {
   }
 
   /**
- * Removes each operand of a condition in turn. A condition that is not a guard is also replaced by {@code false}.
- */
+   * Removes each operand of a condition in turn. A condition that is not a guard is also replaced
+   * by {@code false}.
+   */
   private static void weaken(
       String statement, int from, int to, boolean isGuard, Map<String, String> broken) {
     List<int[]> parts = parts(statement, from, to, isGuard ? "||" : "&&");
@@ -109,17 +108,16 @@ record Mark(String rule, String module, Path file, int line) {
     }
   }
 
-  /**
- * Preserves line numbers, because other marks in the file depend on them.
- */
+  /** Preserves line numbers, because other marks in the file depend on them. */
   private static String replace(String text, int from, int to, String by) {
     String lines = text.substring(from, to).replaceAll("[^\n]", "");
     return text.substring(0, from) + " " + by + lines + " " + text.substring(to);
   }
 
   /**
- * The ranges of the operands of {@code operator}; a single range if another operator has lower precedence.
- */
+   * The ranges of the operands of {@code operator}; a single range if another operator has lower
+   * precedence.
+   */
   private static List<int[]> parts(String text, int from, int to, String operator) {
     List<int[]> parts = new ArrayList<>();
     int depth = 0;
@@ -139,8 +137,8 @@ record Mark(String rule, String module, Path file, int line) {
   }
 
   /**
- * Whether the block that starts at {@code line} exits early, which makes its condition a guard.
- */
+   * Whether the block that starts at {@code line} exits early, which makes its condition a guard.
+   */
   private static boolean leaves(List<String> lines, int line) {
     int indent = indent(lines.get(line));
     String last = "";

@@ -23,15 +23,16 @@ import javax.tools.ToolProvider;
 /**
  * Mutates one marked statement at a time and searches for a test that kills the mutant.
  *
- * <p>The mutated file is compiled into its own directory, which comes first on the class path of a test process. That process stops at the first failure. It runs the last known killer, the tests of the statement's class and package, a few cluster seeds, the other tests of the module, and more seeds. A new killer must then pass on the unchanged code.
+ * <p>The mutated file is compiled into its own directory, which comes first on the class path of a
+ * test process. That process stops at the first failure. It runs the last known killer, the tests
+ * of the statement's class and package, a few cluster seeds, the other tests of the module, and
+ * more seeds. A new killer must then pass on the unchanged code.
  */
 final class Marks {
   private static final String SEEDS_FIRST = "1-8";
   private static final String SEEDS = "9-400";
 
-  /**
- * The wall-clock limit of a process, as a multiple of its CPU time limit.
- */
+  /** The wall-clock limit of a process, as a multiple of its CPU time limit. */
   private static final int WAITING = 5;
 
   private final Path root;
@@ -44,9 +45,7 @@ final class Marks {
   /** Test classes and their modules. */
   private final TreeMap<String, String> tests = new TreeMap<>();
 
-  /**
- * New killers, by the module in whose directory they run.
- */
+  /** New killers, by the module in whose directory they run. */
   private final TreeMap<String, TreeSet<String>> news = new TreeMap<>();
 
   private int mutants;
@@ -54,9 +53,7 @@ final class Marks {
   private int pairs;
   private int errors;
 
-  /**
- * A failure: CPU time used, the test, its seed if any, and its message.
- */
+  /** A failure: CPU time used, the test, its seed if any, and its message. */
   private record Red(double seconds, String test, String seed, String text) {
     static Red of(String line) {
       String[] parts = line.split("\\|", 5);
@@ -185,12 +182,10 @@ final class Marks {
     return ToolProvider.getSystemJavaCompiler().run(null, nowhere, nowhere, arguments) == 0;
   }
 
-  /**
- * The candidate killers, the likeliest first.
- */
+  /** The candidate killers, the likeliest first. */
   private List<String> killersOf(Mark mark, Optional<KillerTable.Row> known) {
-    String room = mark.file().getParent().toString().replace(File.separatorChar, '.');
-    Predicate<String> isNear = test -> test.substring(0, test.lastIndexOf('.')).equals(room);
+    String packageName = mark.file().getParent().toString().replace(File.separatorChar, '.');
+    Predicate<String> isNear = test -> test.substring(0, test.lastIndexOf('.')).equals(packageName);
     LinkedHashSet<String> killers = new LinkedHashSet<>();
     known.map(row -> again(row.test(), row.seed())).ifPresent(killers::add);
     String own = mark.file().toString().replace(".java", "Test").replace(File.separatorChar, '.');
@@ -207,9 +202,7 @@ final class Marks {
     return tests.keySet().stream().filter(test -> tests.get(test).equals(module));
   }
 
-  /**
- * The argument that reruns a failed test or seed.
- */
+  /** The argument that reruns a failed test or seed. */
   private String again(String test, String seed) {
     String type = "." + test.replaceFirst("#.*", "");
     return type.equals(".SeedsTest")

@@ -121,7 +121,7 @@ public final class DrillRun {
       progress.accept("reading and exporting all keys");
       long ended = load.stop();
       load.finish();
-      LastLook last = new LastLook(stage, operator);
+      FinalChecks last = new FinalChecks(stage, operator);
       long exportNanos = System.nanoTime();
       load.exported(last.export(prefix), exportNanos);
       if (!site.nodes().isEmpty()) {
@@ -176,16 +176,16 @@ public final class DrillRun {
 
   private DrillReport judge(Stage stage, RecordedLoad load, long ended) throws IOException {
     Judgement judgement = load.judge();
-    Analysis.Watch watch = new Analysis.Watch(ended, stage.map().shardCount());
-    WriteAudit.Books books = new WriteAudit.Books();
-    HistoryCheck.read(load.history(), watch.andThen(books));
+    Analysis.Collector watch = new Analysis.Collector(ended, stage.map().shardCount());
+    WriteAudit.Collector writes = new WriteAudit.Collector();
+    HistoryCheck.read(load.history(), watch.andThen(writes));
     return new DrillReport(
         drill.word(),
         plan.seed(),
         CLIENTS,
         judgement,
         watch.analysis(),
-        books.audit(),
+        writes.audit(),
         stage.moves(),
         load.refusals(),
         stage.problems());

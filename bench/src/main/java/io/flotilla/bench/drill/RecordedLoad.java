@@ -59,7 +59,7 @@ public final class RecordedLoad implements AutoCloseable {
   private final CompletableFuture<Void> died = new CompletableFuture<>();
   private final Book book = new Book();
   private StepMeter meter = new StepMeter(System.nanoTime());
-  private Optional<LastReads> lastReads = Optional.empty();
+  private Optional<FinalReads> finalReads = Optional.empty();
   private boolean isStopping;
   private int running;
   private int names;
@@ -188,7 +188,7 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** How many keys could not be read at the end. Call after {@link #finish}. */
   public int unread() {
-    return onLoop(() -> lastReads.map(LastReads::unread).orElse(0));
+    return onLoop(() -> finalReads.map(FinalReads::unread).orElse(0));
   }
 
   /**
@@ -224,8 +224,8 @@ public final class RecordedLoad implements AutoCloseable {
 
   /** Chooses a client's next action after its operation has ended. */
   private void proceed(RecordedClient user) {
-    if (lastReads.isPresent()) {
-      Optional<String> key = lastReads.get().next(loop.nanoTime());
+    if (finalReads.isPresent()) {
+      Optional<String> key = finalReads.get().next(loop.nanoTime());
       if (key.isPresent()) {
         user.get(key.get());
         return;
@@ -251,7 +251,7 @@ public final class RecordedLoad implements AutoCloseable {
     if (running > 0) {
       return;
     }
-    if (lastReads.isPresent()) {
+    if (finalReads.isPresent()) {
       drained.complete(null);
     } else {
       readAll();
@@ -266,7 +266,7 @@ public final class RecordedLoad implements AutoCloseable {
   }
 
   private void readAll() {
-    lastReads = Optional.of(new LastReads(allKeys(), loop.nanoTime()));
+    finalReads = Optional.of(new FinalReads(allKeys(), loop.nanoTime()));
     List<RecordedClient> readers = new ArrayList<>();
     for (int i = 0; i < FINAL_READERS; i++) {
       readers.add(user(false));
@@ -344,7 +344,7 @@ public final class RecordedLoad implements AutoCloseable {
         meter.unknown();
         user.rename();
       }
-      lastReads.ifPresent(reads -> reads.ended(operation, loop.nanoTime()));
+      finalReads.ifPresent(reads -> reads.ended(operation, loop.nanoTime()));
       proceed(user);
     }
   }

@@ -26,7 +26,7 @@ final class Stage {
 
   private final DrillSite site;
   private final AdminClient admin;
-  private final PatientOperator operator;
+  private final RetryingAdmin operator;
   private final RandomGenerator random;
   private final RecordedLoad load;
   private final long endNanos;
@@ -38,7 +38,7 @@ final class Stage {
       DrillSite site, AdminClient admin, RandomGenerator random, RecordedLoad load, long endNanos) {
     this.site = site;
     this.admin = admin;
-    this.operator = new PatientOperator(admin);
+    this.operator = new RetryingAdmin(admin);
     this.random = random;
     this.load = load;
     this.endNanos = endNanos;
@@ -102,9 +102,9 @@ final class Stage {
   }
 
   /** Waits for a condition, and records a problem if the cluster stalls first. */
-  void until(String what, BooleanSupplier isSo) {
+  void until(String what, BooleanSupplier condition) {
     operator
-        .until(isSo)
+        .until(condition)
         .ifPresent(left -> problem("stalled while waiting until " + what + ": " + left));
   }
 
@@ -124,14 +124,14 @@ final class Stage {
   }
 
   /** Calls the controller with retries. The call must be idempotent. */
-  <T> T ask(Supplier<CompletableFuture<T>> question) {
-    return operator.ask(asked -> question.get());
+  <T> T ask(Supplier<CompletableFuture<T>> call) {
+    return operator.ask(asked -> call.get());
   }
 
   /** Calls once, and ignores a refusal or timeout. */
-  void attempt(Supplier<CompletableFuture<?>> question) {
+  void attempt(Supplier<CompletableFuture<?>> call) {
     try {
-      question.get().join();
+      call.get().join();
     } catch (CompletionException failure) {
       if (!(failure.getCause() instanceof FlotillaException)) {
         throw failure;

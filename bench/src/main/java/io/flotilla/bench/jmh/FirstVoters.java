@@ -1,7 +1,7 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.bench.cluster.Founding;
+import io.flotilla.bench.simulation.cluster.ClusterInit;
 import io.flotilla.internal.v1.InitRequest;
 import java.util.List;
 
@@ -16,7 +16,7 @@ final class FirstVoters {
   static ByteString init(List<ByteString> hellos, int shards) {
     InitRequest.Builder init =
         InitRequest.newBuilder().setCluster("bench").setShards(shards).setReplicas(hellos.size());
-    hellos.forEach(hello -> init.addControllers(Founding.voter(hello)));
+    hellos.forEach(hello -> init.addControllers(ClusterInit.voter(hello)));
     return init.build().toByteString();
   }
 }

@@ -33,7 +33,7 @@ public class FootprintBenchmark {
   }
 
   @Benchmark
-  public Object sleepingReplica(Footprint footprint) {
+  public Object quiescentReplica(Footprint footprint) {
     IdleNodes first = new IdleNodes(1); // loads classes and other one-time state
     long empty = used();
     IdleNodes few = new IdleNodes(1);

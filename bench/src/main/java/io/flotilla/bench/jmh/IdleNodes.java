@@ -1,7 +1,7 @@
 package io.flotilla.bench.jmh;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.bench.cluster.Founding;
+import io.flotilla.bench.simulation.cluster.ClusterInit;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
@@ -30,8 +30,9 @@ final class IdleNodes {
     nodes.forEach(Node::start);
     InitRequest terms = InitRequest.newBuilder().setCluster("idle").setShards(16).build();
     List<String> addresses = IntStream.rangeClosed(1, NODES).mapToObj(IdleNodes::client).toList();
-    new Founding(simulation).found(addresses, NODES, terms);
-    Check.that(simulation.runUntil(() -> sleep(groups), 60 * SECOND), "not all are quiescent");
+    new ClusterInit(simulation).initialize(addresses, NODES, terms);
+    Check.that(
+        simulation.runUntil(() -> areQuiescent(groups), 60 * SECOND), "not all are quiescent");
   }
 
   /** Lets time pass on all nodes. */
@@ -39,7 +40,7 @@ final class IdleNodes {
     simulation.runFor(nanos);
   }
 
-  private boolean sleep(int groups) {
+  private boolean areQuiescent(int groups) {
     return nodes.stream()
         .allMatch(node -> node.host().filter(host -> host.asleep() == groups).isPresent());
   }
@@ -47,12 +48,12 @@ final class IdleNodes {
   private Node node(int id, int groups) {
     SimNode process = simulation.node("node" + id);
     Seams seams =
-        Founding.seams(
+        ClusterInit.seams(
             simulation, process, client(id), simulation.network().wire(process, "peer" + id));
     NodeConfig config =
         new NodeConfig(
             id, client(id), "peer" + id, List.of(), true, RaftConfig.DEFAULT, WalConfig.SMALL);
-    return new Node(seams, config, List.of(new IdleGroups(groups)), new Unharmed());
+    return new Node(seams, config, List.of(new IdleGroups(groups)), new FailFastListener());
   }
 
   private static String client(int id) {

@@ -28,14 +28,14 @@ final class MemoryGroup {
   private long applied;
 
   MemoryGroup() {
-    SnapshotHeader birth = new SnapshotHeader(LogPosition.ZERO, Membership.of(List.of(1, 2, 3)));
+    SnapshotHeader initial = new SnapshotHeader(LogPosition.ZERO, Membership.of(List.of(1, 2, 3)));
     for (int node = 1; node <= SIZE; node++) {
       cores.add(
           new RaftCore(
               config,
               node,
               new SplittableRandom(node),
-              new CoreStart(new HardState(0, 0, 0), birth, List.of())));
+              new CoreStart(new HardState(0, 0, 0), initial, List.of())));
     }
     elect();
   }

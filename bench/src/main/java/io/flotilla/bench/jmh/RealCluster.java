@@ -34,7 +34,7 @@ final class RealCluster implements AutoCloseable {
       hellos.add(node.hello());
     }
     for (RealNode node : nodes) {
-      node.beBorn(FirstVoters.init(hellos, SHARDS));
+      node.bootstrap(FirstVoters.init(hellos, SHARDS));
     }
     client =
         FlotillaClient.connect(
@@ -80,10 +80,10 @@ final class RealCluster implements AutoCloseable {
         .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 
-  private static void until(Callable<Boolean> isSo) throws Exception {
+  private static void until(Callable<Boolean> condition) throws Exception {
     for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
       try {
-        if (isSo.call()) {
+        if (condition.call()) {
           return;
         }
       } catch (CompletionException notYet) {

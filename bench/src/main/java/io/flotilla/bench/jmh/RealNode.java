@@ -33,7 +33,7 @@ final class RealNode implements AutoCloseable {
 
   private final CountDownLatch waiting = new CountDownLatch(1);
   private final CountDownLatch started = new CountDownLatch(1);
-  private final Doors doors = new Doors();
+  private final RpcHandlers handlers = new RpcHandlers();
   private final NetworkLoop loop;
   private final List<ThreadEventLoop> diskLoops;
   private final GrpcRpc rpc;
@@ -61,7 +61,7 @@ final class RealNode implements AutoCloseable {
             diskLoops.get(2),
             FileDisk.open(Files.createDirectories(directory)),
             rpc,
-            doors,
+            handlers,
             wire,
             new SplittableRandom(id),
             Meter.NONE);
@@ -79,20 +79,20 @@ final class RealNode implements AutoCloseable {
             seams,
             config,
             List.of(new ControllerRole(ControllerConfig.DEFAULT), new DataRole(TABLE_BYTES)),
-            new Ears());
+            new StartListener());
     node.start();
     await(waiting);
   }
 
   ByteString hello() throws Exception {
-    return doors.ask(FirstVoters.HELLO, ByteString.EMPTY);
+    return handlers.ask(FirstVoters.HELLO, ByteString.EMPTY);
   }
 
   /** Initializes the node and opens its client port. */
-  void beBorn(ByteString init) throws Exception {
-    doors.ask(FirstVoters.INIT, init);
+  void bootstrap(ByteString init) throws Exception {
+    handlers.ask(FirstVoters.INIT, init);
     await(started);
-    doors.connect(port);
+    handlers.connect(port);
     port.open();
   }
 
@@ -122,7 +122,7 @@ final class RealNode implements AutoCloseable {
     }
   }
 
-  private final class Ears extends Unharmed {
+  private final class StartListener extends FailFastListener {
     @Override
     public void waiting() {
       waiting.countDown();

@@ -142,7 +142,7 @@ final class ModelDecisions {
       if (view(world).owner() == gid) {
         return world;
       }
-      return bornAgain(edited(world, blob -> nextLife(blob, gid)), gid);
+      return recreated(edited(world, blob -> nextLife(blob, gid)), gid);
     }
     int[] after = apply(world, new CtrlCommand.Leave(List.of(gid), false, false));
     if (config.mutant() == Mutant.LEAVE_WITHOUT_WAITING && view(after).live().isPresent()) {
@@ -156,11 +156,11 @@ final class ModelDecisions {
 
   private int[] join(int[] world, int gid) {
     CtrlCommand join = new CtrlCommand.Join(List.of(ModelController.group(gid)), false);
-    return bornAgain(apply(world, join), gid);
+    return recreated(apply(world, join), gid);
   }
 
   /** Replaces the group by an empty one of its current incarnation. */
-  private int[] bornAgain(int[] world, int gid) {
+  private int[] recreated(int[] world, int gid) {
     long life = view(world).map().groups().get(gid).incarnation();
     return with(world, gid - 1, groups.images.number(GroupImage.empty(new GroupId(gid, life))));
   }

@@ -4,12 +4,13 @@ package io.flotilla.sim;
 class Event {
   final long timeNanos;
   final long sequence;
-  final Life life;
+  final ProcessRun life;
   final String label;
   final long digest;
   private final Runnable action;
 
-  Event(long timeNanos, long sequence, Life life, String label, long digest, Runnable action) {
+  Event(
+      long timeNanos, long sequence, ProcessRun life, String label, long digest, Runnable action) {
     this.timeNanos = timeNanos;
     this.sequence = sequence;
     this.life = life;

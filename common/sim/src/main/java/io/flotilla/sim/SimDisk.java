@@ -23,7 +23,7 @@ public final class SimDisk implements Disk {
   private final RandomGenerator random;
   private final DiskCalls calls;
   private final SimNames names = new SimNames();
-  private final Map<String, Life> locks = new TreeMap<>();
+  private final Map<String, ProcessRun> locks = new TreeMap<>();
   private long capacity = 1L << 40;
   private long used;
   private boolean isCopyOnWrite;
@@ -149,7 +149,7 @@ public final class SimDisk implements Disk {
       requireNew(name);
       names.add(name, new SimInode(false));
     }
-    Life life = node.life();
+    ProcessRun life = node.life();
     locks.put(name, life);
     return () -> locks.remove(name, life);
   }

@@ -19,7 +19,7 @@ public final class SimEventLoop implements EventLoop {
 
   private final Simulation simulation;
   private final SimNode node;
-  private final Life life;
+  private final ProcessRun life;
   private final String label;
   private final String timerLabel;
   private final Queue<Runnable> queue = new ArrayDeque<>();
@@ -29,7 +29,7 @@ public final class SimEventLoop implements EventLoop {
   private long sliceEndNanos;
 
   /** A submitted task, held back until the submitting task ends. */
-  record LeadershipTransfer(SimEventLoop target, Runnable task) {}
+  record StagedTask(SimEventLoop target, Runnable task) {}
 
   /** A delayed task. {@code cancelled} is checked again just before it runs. */
   private final class Timer extends Event implements Timeout {
@@ -64,7 +64,7 @@ public final class SimEventLoop implements EventLoop {
     }
   }
 
-  SimEventLoop(Simulation simulation, SimNode node, Life life, String name) {
+  SimEventLoop(Simulation simulation, SimNode node, ProcessRun life, String name) {
     this.simulation = simulation;
     this.node = node;
     this.life = life;
@@ -85,7 +85,7 @@ public final class SimEventLoop implements EventLoop {
     if (simulation.isIdle()) {
       enqueue(task);
     } else {
-      simulation.stage(new LeadershipTransfer(this, task));
+      simulation.stage(new StagedTask(this, task));
     }
   }
 
@@ -164,26 +164,26 @@ public final class SimEventLoop implements EventLoop {
       simulation.leave();
       simulation.threw(node, thrown);
     }
-    List<LeadershipTransfer> changes = simulation.staged();
+    List<StagedTask> staged = simulation.staged();
     if (!life.isAlive()) {
       queue.clear();
       return;
     }
     busyUntilNanos = simulation.now() + chargedNanos + simulation.jitterNanos();
     if (chargedNanos == 0) {
-      deliver(changes);
-    } else if (!changes.isEmpty()) {
+      deliver(staged);
+    } else if (!staged.isEmpty()) {
       long end = simulation.now() + chargedNanos;
-      simulation.schedule(end, life, label, 0, () -> deliver(changes));
+      simulation.schedule(end, life, label, 0, () -> deliver(staged));
     }
     if (!queue.isEmpty()) {
       scheduleWake(busyUntilNanos);
     }
   }
 
-  private static void deliver(List<LeadershipTransfer> changes) {
-    for (LeadershipTransfer transfer : changes) {
-      transfer.target.enqueue(transfer.task);
+  private static void deliver(List<StagedTask> staged) {
+    for (StagedTask each : staged) {
+      each.target.enqueue(each.task);
     }
   }
 }

@@ -8,12 +8,12 @@ import java.util.zip.CRC32C;
 /** An open file of a simulated process. */
 final class SimFile implements DiskFile {
   private final SimDisk disk;
-  private final Life life;
+  private final ProcessRun life;
   private final SimInode inode;
   private final String name;
   private boolean closed;
 
-  SimFile(SimDisk disk, Life life, SimInode inode, String name) {
+  SimFile(SimDisk disk, ProcessRun life, SimInode inode, String name) {
     this.disk = disk;
     this.life = life;
     this.inode = inode;

@@ -83,7 +83,7 @@ public final class SimNetwork {
     simulation.meter().count("flotilla_sim_cuts_total", 1);
     links.cut(from.ordinal(), to.ordinal());
     for (SimNode end : List.of(from, to)) {
-      for (Life.Connection connection : end.life().connections()) {
+      for (ProcessRun.Connection connection : end.life().connections()) {
         connection.cut(from.ordinal(), to.ordinal());
       }
     }
@@ -193,7 +193,7 @@ public final class SimNetwork {
   }
 
   /** Lets {@code arrival} happen at {@code timeNanos}, unless the sender was dead at departure. */
-  void carry(Life from, long timeNanos, String label, ByteString bytes, Runnable arrival) {
+  void carry(ProcessRun from, long timeNanos, String label, ByteString bytes, Runnable arrival) {
     long departure = simulation.now();
     simulation.schedule(
         timeNanos,

@@ -16,7 +16,7 @@ public final class SimNode {
   private final int ordinal;
   private final SimDisk disk;
   private final SimClock clock;
-  private Life life;
+  private ProcessRun life;
   private SimEventLoop transport;
   private int lives = 1;
   private long tasks;
@@ -35,7 +35,7 @@ public final class SimNode {
     if (ppmMax > 0) {
       clock.rate(simulation.now(), random.nextLong(-ppmMax, ppmMax + 1));
     }
-    this.life = new Life(name, ordinal);
+    this.life = new ProcessRun(name, ordinal);
     this.transport = new SimEventLoop(simulation, this, life, "transport");
     this.disk = new SimDisk(simulation, this);
   }
@@ -109,7 +109,7 @@ public final class SimNode {
     Check.that(!isAlive(), "%s is still alive", name);
     lives++;
     simulation.note(this, "started", lives);
-    life = new Life(name, ordinal);
+    life = new ProcessRun(name, ordinal);
     transport = new SimEventLoop(simulation, this, life, "transport");
     boot.run();
   }
@@ -182,7 +182,7 @@ public final class SimNode {
     return clock;
   }
 
-  Life life() {
+  ProcessRun life() {
     return life;
   }
 

@@ -9,7 +9,7 @@ import io.flotilla.base.rpc.RpcStream;
 final class SimRpc implements Rpc {
   private final SimNetwork network;
   private final SimNode node;
-  private final Life life;
+  private final ProcessRun life;
 
   SimRpc(SimNetwork network, SimNode node) {
     this.network = network;
@@ -21,7 +21,7 @@ final class SimRpc implements Rpc {
   public void ask(
       String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
     if (life.isAlive()) {
-      new SimQuestion(network, node, address, method, request, timeoutNanos, reply).send();
+      new SimCall(network, node, address, method, request, timeoutNanos, reply).send();
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** The RPC server of a simulated process at one address. */
 public final class SimRpcServer implements RpcServer {
   private final SimNode node;
-  private final Life life;
+  private final ProcessRun life;
   private final String address;
   private final Map<String, RpcHandler> handlers = new TreeMap<>();
   private final Map<String, StreamHandler> streams = new TreeMap<>();
@@ -35,7 +35,7 @@ public final class SimRpcServer implements RpcServer {
   /** Stops listening: new calls are refused, and open streams break. */
   public void close() {
     closed = true;
-    for (Life.Connection connection : life.connections()) {
+    for (ProcessRun.Connection connection : life.connections()) {
       if (connection instanceof SimStream.End end && end.isAt(address)) {
         end.close();
       }
@@ -55,7 +55,7 @@ public final class SimRpcServer implements RpcServer {
     return node;
   }
 
-  Life life() {
+  ProcessRun life() {
     return life;
   }
 

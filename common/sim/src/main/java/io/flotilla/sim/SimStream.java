@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.RpcStream;
 final class SimStream {
   private static final int WINDOW_BYTES = 256 << 10;
   private static final int FRAME_OVERHEAD_BYTES = 64;
-  private static final RpcStream.Listener NOBODY =
+  private static final RpcStream.Listener NONE =
       new RpcStream.Listener() {
         @Override
         public void onFrame(ByteString frame, Runnable taken) {
@@ -30,9 +30,9 @@ final class SimStream {
   private boolean suspected;
 
   /** One side of the stream. */
-  final class End implements RpcStream, Life.Connection {
+  final class End implements RpcStream, ProcessRun.Connection {
     private final SimNode node;
-    private final Life life;
+    private final ProcessRun life;
     private final SimEventLoop transport;
     private RpcStream.Listener listener;
     private End peer = this;
@@ -91,7 +91,7 @@ final class SimStream {
     }
 
     @Override
-    public void ended(Life dead, boolean silently) {
+    public void ended(ProcessRun dead, boolean silently) {
       End survivor = dead == life ? peer : this;
       long wait = silently ? network.keepaliveNanos() : network.delayNanos(0);
       simulation.schedule(
@@ -219,7 +219,7 @@ final class SimStream {
   }
 
   private void accept(SimRpcServer server, String method) {
-    End accepted = new End(server.node(), NOBODY);
+    End accepted = new End(server.node(), NONE);
     accepted.peer = client;
     accepted.ready = true;
     client.peer = accepted;

@@ -18,7 +18,7 @@ final class SimWire implements Wire {
   private final SimNetwork network;
   private final Simulation simulation;
   private final SimNode node;
-  private final Life life;
+  private final ProcessRun life;
   private final Map<String, Link> outgoing = new TreeMap<>();
   private Optional<Listener> listener = Optional.empty();
   private int untaken;
@@ -32,7 +32,7 @@ final class SimWire implements Wire {
   }
 
   /** The connection to one address. */
-  private final class Link implements Life.Connection {
+  private final class Link implements ProcessRun.Connection {
     private final String address;
     private long lastArrivalNanos;
     private long downUntilNanos;
@@ -101,7 +101,7 @@ final class SimWire implements Wire {
 
     /** The process at the other end ended; a machine that lost power cannot say so. */
     @Override
-    public void ended(Life dead, boolean silently) {
+    public void ended(ProcessRun dead, boolean silently) {
       if (silently) {
         suspect();
       } else {
@@ -204,7 +204,7 @@ final class SimWire implements Wire {
     }
   }
 
-  Life life() {
+  ProcessRun life() {
     return life;
   }
 

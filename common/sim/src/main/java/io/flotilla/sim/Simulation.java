@@ -20,13 +20,13 @@ import java.util.random.RandomGenerator.SplittableGenerator;
  * SimulationFailure} that carries the seed. One thread; nothing here may be called from another.
  */
 public final class Simulation {
-  private static final Object NOBODY = new Object();
+  private static final Object NONE = new Object();
 
   private final long seed;
   private final EventQueue future = new EventQueue();
   private final Trace trace = new Trace();
   private final SimMeter meter = new SimMeter();
-  private final Life world = new Life("world", 0);
+  private final ProcessRun world = new ProcessRun("world", 0);
   private final Map<String, SplittableGenerator> randoms = new TreeMap<>();
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
   private final List<Runnable> invariants = new ArrayList<>();
@@ -35,8 +35,8 @@ public final class Simulation {
   private BiPredicate<SimNode, Throwable> tolerated = (node, thrown) -> false;
   private Optional<SimulationFailure> failure = Optional.empty();
   private FaultPlan faults;
-  private Object running = NOBODY;
-  private List<SimEventLoop.LeadershipTransfer> staged = List.of();
+  private Object running = NONE;
+  private List<SimEventLoop.StagedTask> staged = List.of();
   private long chargedNanos;
   private long nowNanos;
   private long sequence;
@@ -159,7 +159,7 @@ public final class Simulation {
         failed -> {
           throw failed;
         });
-    Check.that(running == NOBODY, "a task of the simulation may not step it");
+    Check.that(running == NONE, "a task of the simulation may not step it");
     while (!future.isEmpty()) {
       Event event = future.poll();
       if (!event.isOff()) {
@@ -188,7 +188,7 @@ public final class Simulation {
     runUntil(() -> false, nanos);
   }
 
-  void schedule(long timeNanos, Life life, String label, long digest, Runnable action) {
+  void schedule(long timeNanos, ProcessRun life, String label, long digest, Runnable action) {
     schedule(new Event(timeNanos, nextSequence(), life, label, digest, action));
   }
 
@@ -211,30 +211,30 @@ public final class Simulation {
   }
 
   void enter(Object loop) {
-    Check.that(running == NOBODY, "tasks do not nest");
+    Check.that(running == NONE, "tasks do not nest");
     running = loop;
     chargedNanos = 0;
   }
 
   /** Ends the running task and returns the disk time it spent. */
   long leave() {
-    running = NOBODY;
+    running = NONE;
     long charged = chargedNanos;
     chargedNanos = 0;
     return charged;
   }
 
   /** Holds back a submitted task until the running task has ended. */
-  void stage(SimEventLoop.LeadershipTransfer transfer) {
+  void stage(SimEventLoop.StagedTask task) {
     if (staged.isEmpty()) {
       staged = new ArrayList<>(4);
     }
-    staged.add(transfer);
+    staged.add(task);
   }
 
   /** Takes what the task that just ended has staged. */
-  List<SimEventLoop.LeadershipTransfer> staged() {
-    List<SimEventLoop.LeadershipTransfer> taken = staged;
+  List<SimEventLoop.StagedTask> staged() {
+    List<SimEventLoop.StagedTask> taken = staged;
     staged = List.of();
     return taken;
   }
@@ -244,12 +244,12 @@ public final class Simulation {
   }
 
   boolean isIdle() {
-    return running == NOBODY;
+    return running == NONE;
   }
 
   /** Spends disk time in the running task; outside of tasks it is free. */
   void charge(long nanos) {
-    if (running != NOBODY) {
+    if (running != NONE) {
       chargedNanos += nanos;
     }
   }

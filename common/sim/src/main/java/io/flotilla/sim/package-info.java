@@ -20,7 +20,7 @@
  * ├ FaultPlan                          rates of random faults
  * ├ Trace, SimulationFailure           hash and last events; a failure with its seed
  * ├ SimNode                            a machine with one process
- * │ ├ Life, SimCrash                   one run of the process; its death within a task
+ * │ ├ ProcessRun, SimCrash             one run of the process; its death within a task
  * │ ├ SimClock, SimEventLoop           its clock and loops
  * │ └ SimDisk, DiskImage               its disk; a copy of all files
  * │   ├ SimNames, SimFile, SimInode    names, open files, synced and unsynced bytes
@@ -29,7 +29,7 @@
  *   ├ SimLinks, NetworkTiming          partitions and delays
  *   ├ SimWire                          frames between nodes
  *   └ SimRpc, SimRpcServer             the calling and the listening side
- *     └ SimQuestion, SimStream         one call; one stream
+ *     └ SimCall, SimStream             one call; one stream
  * SimMeter                             metrics for assertions
  * </pre>
  */

@@ -24,7 +24,7 @@ final class SimNetworkTest {
   private final SimNode b = simulation.node("b");
 
   /** Records callbacks of every kind. */
-  private static final class Ear implements RpcReply, Wire.Listener, RpcStream.Listener {
+  private static final class Recorder implements RpcReply, Wire.Listener, RpcStream.Listener {
     final List<String> heard = new ArrayList<>();
     final List<Runnable> untaken = new ArrayList<>();
     boolean isBehind;
@@ -67,10 +67,10 @@ final class SimNetworkTest {
     }
   }
 
-  private Ear ask() {
-    Ear ear = new Ear();
-    network.rpc(a).ask("b:1", METHOD, text("hi"), SECOND, ear);
-    return ear;
+  private Recorder ask() {
+    Recorder recorder = new Recorder();
+    network.rpc(a).ask("b:1", METHOD, text("hi"), SECOND, recorder);
+    return recorder;
   }
 
   private void serveEcho() {
@@ -81,11 +81,11 @@ final class SimNetworkTest {
   void aPartitionSilencesBothWaysUntilHealed() {
     serveEcho();
     network.partition(List.of(a), List.of(b));
-    Ear cut = ask();
+    Recorder cut = ask();
     simulation.runFor(2 * SECOND);
     assertThat(cut.heard).containsExactly("NO_ANSWER");
     network.heal();
-    Ear whole = ask();
+    Recorder whole = ask();
     simulation.runFor(2 * SECOND);
     assertThat(whole.heard).containsExactly("hi");
   }
@@ -102,22 +102,22 @@ final class SimNetworkTest {
               reply.answer(call.request());
             });
     network.oneWay(b, a);
-    Ear ear = ask();
+    Recorder recorder = ask();
     simulation.runFor(2 * SECOND);
     assertThat(executed).containsExactly("hi");
-    assertThat(ear.heard).containsExactly("NO_ANSWER");
+    assertThat(recorder.heard).containsExactly("NO_ANSWER");
   }
 
   @Test
   void aPowerLossIsSilentAndAKillIsRefused() {
     serveEcho();
     b.crash(true);
-    Ear silent = ask();
+    Recorder silent = ask();
     simulation.runFor(2 * SECOND);
     assertThat(silent.heard).containsExactly("NO_ANSWER");
     b.restart(this::serveEcho);
     b.crash(false);
-    Ear refused = ask();
+    Recorder refused = ask();
     simulation.runFor(2 * SECOND);
     assertThat(refused.heard).containsExactly("UNSENT");
   }
@@ -125,57 +125,59 @@ final class SimNetworkTest {
   @Test
   void crashedCallerGetsNoReplies() {
     serveEcho();
-    Ear ear = ask();
+    Recorder recorder = ask();
     a.crash(false);
     a.restart(() -> {});
     simulation.runFor(2 * SECOND);
-    assertThat(ear.heard).isEmpty();
+    assertThat(recorder.heard).isEmpty();
   }
 
   @Test
   void faultPlanLosesRequestsAndResponses() {
     serveEcho();
     simulation.faults(new FaultPlan(new FaultPlan.Net(0.3, 0, 0, 0, 0), NO_IO, 2_000, 0));
-    List<Ear> ears = new ArrayList<>();
+    List<Recorder> recorders = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      ears.add(ask());
+      recorders.add(ask());
     }
     simulation.runFor(2 * SECOND);
-    assertThat(ears).allMatch(ear -> ear.heard.size() == 1);
-    assertThat(ears).filteredOn(ear -> ear.heard.contains("hi")).hasSizeBetween(20, 80);
+    assertThat(recorders).allMatch(recorder -> recorder.heard.size() == 1);
+    assertThat(recorders)
+        .filteredOn(recorder -> recorder.heard.contains("hi"))
+        .hasSizeBetween(20, 80);
   }
 
   @Test
   void aFaultPlanDoublesAndReordersWireFrames() {
     simulation.faults(new FaultPlan(new FaultPlan.Net(0, 0.3, 0.3, 0, 0), NO_IO, 2_000, 0));
-    Ear ear = new Ear();
-    network.wire(b, "b:2").listen(ear);
+    Recorder recorder = new Recorder();
+    network.wire(b, "b:2").listen(recorder);
     Wire wire = network.wire(a, "a:2");
     for (int i = 100; i < 200; i++) {
       wire.send("b:2", text("" + i));
     }
     simulation.runFor(SECOND);
-    assertThat(ear.heard.size()).isGreaterThan(100);
-    assertThat(ear.heard).isNotEqualTo(ear.heard.stream().sorted().toList());
+    assertThat(recorder.heard.size()).isGreaterThan(100);
+    assertThat(recorder.heard).isNotEqualTo(recorder.heard.stream().sorted().toList());
   }
 
   @Test
   void aWireAcrossALastingCutIsReportedDown() {
-    Ear ear = new Ear();
-    network.wire(b, "b:2").listen(new Ear());
+    Recorder recorder = new Recorder();
+    network.wire(b, "b:2").listen(new Recorder());
     Wire wire = network.wire(a, "a:2");
-    wire.listen(ear);
+    wire.listen(recorder);
     wire.send("b:2", text("1"));
     simulation.runFor(SECOND);
     network.partition(List.of(a), List.of(b));
     simulation.runFor(5 * SECOND);
-    assertThat(ear.heard).containsExactly("down b:2");
+    assertThat(recorder.heard).containsExactly("down b:2");
   }
 
   @Test
   void aStreamBreaksAcrossALastingCutOnBothSides() {
-    Ear client = new Ear();
-    Ear server = new Ear();
+    Recorder client = new Recorder();
+    Recorder server = new Recorder();
     openStream(client, server);
     simulation.runFor(SECOND);
     network.oneWay(a, b);
@@ -186,8 +188,8 @@ final class SimNetworkTest {
 
   @Test
   void aStreamSurvivesABriefCutWithNothingUnderWay() {
-    Ear client = new Ear();
-    Ear server = new Ear();
+    Recorder client = new Recorder();
+    Recorder server = new Recorder();
     RpcStream stream = openStream(client, server);
     simulation.runFor(SECOND);
     network.partition(List.of(a), List.of(b));
@@ -202,8 +204,8 @@ final class SimNetworkTest {
 
   @Test
   void aStreamToANodeThatLostPowerIsClosedAfterAKeepalive() {
-    Ear client = new Ear();
-    openStream(client, new Ear());
+    Recorder client = new Recorder();
+    openStream(client, new Recorder());
     simulation.runFor(SECOND);
     b.crash(true);
     simulation.runFor(SECOND / 2);
@@ -214,7 +216,7 @@ final class SimNetworkTest {
 
   @Test
   void aStreamIsNotReadyWhileItsWindowIsFull() {
-    RpcStream stream = openStream(new Ear(), new Ear());
+    RpcStream stream = openStream(new Recorder(), new Recorder());
     simulation.runFor(SECOND);
     assertThat(stream.isReady()).isTrue();
     stream.send(ByteString.copyFrom(new byte[1 << 20]));
@@ -227,14 +229,14 @@ final class SimNetworkTest {
   void aPausedServerAnswersLate() {
     serveEcho();
     b.pause(SECOND / 2);
-    Ear ear = ask();
+    Recorder recorder = ask();
     simulation.runFor(SECOND / 4);
-    assertThat(ear.heard).isEmpty();
+    assertThat(recorder.heard).isEmpty();
     simulation.runFor(SECOND / 2);
-    assertThat(ear.heard).containsExactly("hi");
+    assertThat(recorder.heard).containsExactly("hi");
   }
 
-  private RpcStream openStream(Ear client, Ear server) {
+  private RpcStream openStream(Recorder client, Recorder server) {
     network.server(b, "b:1").bindStream(METHOD, stream -> server);
     RpcStream stream = network.rpc(a).open("b:1", METHOD, client);
     stream.send(text("hello"));
@@ -247,10 +249,10 @@ final class SimNetworkTest {
 
   @Test
   void aStreamIsReadyAgainOnlyWhenItsFrameWasTaken() {
-    Ear server = new Ear();
+    Recorder server = new Recorder();
     server.isBehind = true;
     network.server(b, "b:1").bindStream(METHOD, stream -> server);
-    RpcStream stream = network.rpc(a).open("b:1", METHOD, new Ear());
+    RpcStream stream = network.rpc(a).open("b:1", METHOD, new Recorder());
     simulation.runFor(SECOND);
     stream.send(ByteString.copyFrom(new byte[256 << 10]));
     simulation.runFor(SECOND);
@@ -263,7 +265,7 @@ final class SimNetworkTest {
 
   @Test
   void aReceiverThatFallsBehindLosesFrames() {
-    Ear behind = new Ear();
+    Recorder behind = new Recorder();
     behind.isBehind = true;
     network.wire(b, "b:2").listen(behind);
     Wire wire = network.wire(a, "a:2");

@@ -1,10 +1,10 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.bench.lab.Lab;
-import io.flotilla.bench.lab.LabOptions;
-import io.flotilla.bench.lab.Policy;
-import io.flotilla.bench.lab.Scenario;
-import io.flotilla.bench.lab.Story;
+import io.flotilla.bench.simulation.lab.Lab;
+import io.flotilla.bench.simulation.lab.LabOptions;
+import io.flotilla.bench.simulation.lab.Policy;
+import io.flotilla.bench.simulation.lab.Scenario;
+import io.flotilla.bench.simulation.lab.Story;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;

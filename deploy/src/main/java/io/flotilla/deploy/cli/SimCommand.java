@@ -1,9 +1,9 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.bench.cluster.Drops;
-import io.flotilla.bench.cluster.Scenario;
-import io.flotilla.bench.cluster.SeedRunner;
-import io.flotilla.bench.scenario.Scenarios;
+import io.flotilla.bench.simulation.cluster.Exclusions;
+import io.flotilla.bench.simulation.cluster.Scenario;
+import io.flotilla.bench.simulation.cluster.SeedRunner;
+import io.flotilla.bench.simulation.scenario.Scenarios;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
@@ -91,25 +91,25 @@ final class SimCommand extends FlotillaCommand {
   @Override
   public Integer call() {
     check();
-    Drops drops = drops();
+    Exclusions exclusions = exclusions();
     ExecutorService threads =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     try {
-      return call(new SeedRunner(shell().out(), threads), drops);
+      return call(new SeedRunner(shell().out(), threads), exclusions);
     } finally {
       threads.shutdownNow();
     }
   }
 
-  private int call(SeedRunner runner, Drops drops) {
+  private int call(SeedRunner runner, Exclusions exclusions) {
     if (scenario.isPresent()) {
       play(runner, scenarioOf(scenario.get()));
     } else if (isTraced) {
-      runner.trace(seed.orElseThrow(), drops);
+      runner.trace(seed.orElseThrow(), exclusions);
     } else if (isShrunk) {
-      runner.shrink(seed.orElseThrow(), drops);
+      runner.shrink(seed.orElseThrow(), exclusions);
     } else {
-      run(runner, drops);
+      run(runner, exclusions);
       runner.printCoverage();
     }
     runner.printTotals();
@@ -133,31 +133,31 @@ final class SimCommand extends FlotillaCommand {
     }
   }
 
-  private Drops drops() {
-    Drops drops = Drops.NONE;
+  private Exclusions exclusions() {
+    Exclusions exclusions = Exclusions.NONE;
     if (without.isPresent()) {
-      drops =
-          drops
+      exclusions =
+          exclusions
               .without(without.get())
               .orElseThrow(
-                  () -> CommandFailure.usage("--without takes some of: %s", Drops.names()));
+                  () -> CommandFailure.usage("--without takes some of: %s", Exclusions.names()));
     }
     if (clients.isPresent()) {
       if (clients.get() < 1) {
         throw CommandFailure.usage("--clients is at least 1");
       }
-      drops = drops.clients(clients.get());
+      exclusions = exclusions.clients(clients.get());
     }
     if (strikes.isPresent()) {
       Range range = range("--strikes", strikes.get());
-      drops = drops.strikes(range.from(), range.to());
+      exclusions = exclusions.strikes(range.from(), range.to());
     }
-    return drops;
+    return exclusions;
   }
 
-  private void run(SeedRunner runner, Drops drops) {
+  private void run(SeedRunner runner, Exclusions exclusions) {
     if (seed.isPresent()) {
-      runner.run(seed.get(), drops);
+      runner.run(seed.get(), exclusions);
     } else {
       Range range = seedsOr(DEFAULT);
       runner.run(range.from(), range.to(), enough());
@@ -220,7 +220,7 @@ final class SimCommand extends FlotillaCommand {
   static final class FaultNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return List.of(Drops.names().split(", ", -1)).iterator();
+      return List.of(Exclusions.names().split(", ", -1)).iterator();
     }
   }
 }

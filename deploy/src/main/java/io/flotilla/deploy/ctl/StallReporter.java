@@ -1,6 +1,6 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.bench.drill.Standstill;
+import io.flotilla.bench.drill.StallDetector;
 import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.Shell;
@@ -12,7 +12,7 @@ final class StallReporter {
 
   private final Shell shell;
   private final AdminClient admin;
-  private Standstill standstill = new Standstill(System.nanoTime());
+  private StallDetector standstill = new StallDetector(System.nanoTime());
 
   StallReporter(Shell shell, AdminClient admin) {
     this.shell = shell;
@@ -25,7 +25,7 @@ final class StallReporter {
     long now = System.nanoTime();
     if (standstill.nanos(now) >= TELL_NANOS) {
       shell.say("still waiting: %s", standstill.text());
-      standstill = new Standstill(now);
+      standstill = new StallDetector(now);
     }
   }
 }

@@ -3,8 +3,8 @@ package io.flotilla.deploy.playground;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.drill.Judgement;
-import io.flotilla.bench.drill.PatientOperator;
 import io.flotilla.bench.drill.RecordedLoad;
+import io.flotilla.bench.drill.RetryingAdmin;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -84,7 +84,7 @@ final class Demo {
                 new RecordedLoad.Habits(THINK_NANOS, new SecureRandom().nextLong(), "", false),
                 playground.layout().dir().resolve("demo-history.jsonl"))) {
       load(client, names);
-      PatientOperator operator = new PatientOperator(client.admin());
+      RetryingAdmin operator = new RetryingAdmin(client.admin());
       load.start(CLIENTS);
       report.head(CLIENTS);
       sleep(CALM_MILLIS);
@@ -115,7 +115,7 @@ final class Demo {
         names.size(), seconds, names.size() / seconds);
   }
 
-  private void addGroup(PatientOperator operator, RecordedLoad load) {
+  private void addGroup(RetryingAdmin operator, RecordedLoad load) {
     ShardMap map = operator.ask(admin -> admin.query(-1));
     int gid = map.groups().lastKey() + 1;
     JoinRequest join = JoinRequest.newBuilder().addGroups(playground.layout().group(gid)).build();
@@ -127,7 +127,7 @@ final class Demo {
     report.step("group " + gid + " joins, " + moved(operator, moves), load.step());
   }
 
-  private void moveShards(PatientOperator operator, RecordedLoad load) {
+  private void moveShards(RetryingAdmin operator, RecordedLoad load) {
     ShardMap map = operator.ask(admin -> admin.query(-1));
     int from = map.groups().firstKey();
     int to = map.groups().lastKey();
@@ -146,7 +146,7 @@ final class Demo {
     report.step("moves by hand, " + moved(operator, moves), load.step());
   }
 
-  private void killLeader(PatientOperator operator, RecordedLoad load) throws IOException {
+  private void killLeader(RetryingAdmin operator, RecordedLoad load) throws IOException {
     List<GroupStatusMessage> led = new ArrayList<>();
     until(operator, "a group has a leader", () -> led.addAll(ledGroups(operator)));
     GroupStatusMessage group =
@@ -164,7 +164,7 @@ final class Demo {
     report.step("node " + node + " is started again", load.step());
   }
 
-  private static List<GroupStatusMessage> ledGroups(PatientOperator operator) {
+  private static List<GroupStatusMessage> ledGroups(RetryingAdmin operator) {
     return operator.ask(admin -> admin.status()).getGroupsList().stream()
         .filter(each -> each.getLeader() != 0)
         .toList();
@@ -180,7 +180,7 @@ final class Demo {
     }
   }
 
-  private int judge(PatientOperator operator, RecordedLoad load) throws IOException {
+  private int judge(RetryingAdmin operator, RecordedLoad load) throws IOException {
     if (load.unread() > 0) {
       throw CommandFailure.of(Exit.NO, "%d keys could not be read at the end", load.unread());
     }
@@ -195,24 +195,24 @@ final class Demo {
     };
   }
 
-  private static void settle(PatientOperator operator) {
+  private static void settle(RetryingAdmin operator) {
     until(operator, "every shard has arrived", () -> isSettled(operator));
   }
 
-  private static boolean isSettled(PatientOperator operator) {
+  private static boolean isSettled(RetryingAdmin operator) {
     return operator.ask(admin -> admin.query(-1)).shards().stream()
         .allMatch(shard -> shard.owner() != 0 && shard.owner() == shard.target());
   }
 
   /** The highest move id so far. Higher ids belong to the next step. */
-  private static long moveCount(PatientOperator operator) {
+  private static long moveCount(RetryingAdmin operator) {
     return operator.ask(admin -> admin.moves(true)).getMovesList().stream()
         .mapToLong(MoveMessage::getId)
         .max()
         .orElse(0);
   }
 
-  private static String moved(PatientOperator operator, long before) {
+  private static String moved(RetryingAdmin operator, long before) {
     var moves =
         operator.ask(admin -> admin.moves(true)).getMovesList().stream()
             .filter(move -> move.getId() > before)
@@ -222,7 +222,7 @@ final class Demo {
         Locale.ROOT, "%d shards moved, longest pause %.0f ms", moves.size(), pause);
   }
 
-  private static void until(PatientOperator operator, String what, BooleanSupplier isSo) {
+  private static void until(RetryingAdmin operator, String what, BooleanSupplier isSo) {
     Optional<String> left = operator.until(isSo);
     if (left.isPresent()) {
       throw CommandFailure.of(Exit.NO, "timed out waiting until %s: %s", what, left.get());

@@ -55,10 +55,10 @@ public record Analysis(
   public record ShardWait(int shard, double unavailableMillis) {}
 
   /** Collects the lines of one history in any order and computes the analysis. One thread. */
-  public static final class Watch implements Consumer<HistoryLine> {
+  public static final class Collector implements Consumer<HistoryLine> {
     private final long end;
     private final int shardCount;
-    private final List<Sighting> operations = new ArrayList<>();
+    private final List<OperationTiming> operations = new ArrayList<>();
     private final List<FaultLine> faults = new ArrayList<>();
     private final Map<Integer, Long> longestWaits = new TreeMap<>();
 
@@ -66,7 +66,7 @@ public record Analysis(
      * @param endNanos when the load ended and the last reading began
      * @param shardCount of the cluster
      */
-    public Watch(long endNanos, int shardCount) {
+    public Collector(long endNanos, int shardCount) {
       this.end = endNanos;
       this.shardCount = shardCount;
     }
@@ -76,7 +76,7 @@ public record Analysis(
       if (line instanceof FaultLine fault) {
         faults.add(fault);
       } else if (line instanceof Operation operation && operation.call() < end) {
-        Sighting seen = Sighting.of(operation);
+        OperationTiming seen = OperationTiming.of(operation);
         operations.add(seen);
         if (seen.isAcknowledged()) {
           int shard = KeySlot.shard(ByteString.copyFromUtf8(operation.key()), shardCount);
@@ -87,7 +87,7 @@ public record Analysis(
 
     /** The analysis of the lines so far. */
     public Analysis analysis() {
-      operations.sort(Comparator.comparingLong(Sighting::call));
+      operations.sort(Comparator.comparingLong(OperationTiming::call));
       faults.sort(Comparator.comparingLong(FaultLine::call));
       long start = operations.isEmpty() ? end : operations.get(0).call();
       double seconds = Math.max(MOMENT_SECONDS_MIN, (end - start) / NANOS_A_SECOND);
@@ -101,14 +101,15 @@ public record Analysis(
     }
   }
 
-  private static List<Moment> moments(List<Sighting> operations, long start, double seconds) {
+  private static List<Moment> moments(
+      List<OperationTiming> operations, long start, double seconds) {
     double width = Math.max(MOMENT_SECONDS_MIN, seconds / MOMENTS_MAX);
     int count = (int) Math.ceil(seconds / width);
-    List<List<Sighting>> cut = new ArrayList<>();
+    List<List<OperationTiming>> cut = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       cut.add(new ArrayList<>());
     }
-    for (Sighting each : operations) {
+    for (OperationTiming each : operations) {
       double at = (each.last() - start) / NANOS_A_SECOND;
       cut.get(Math.min(count - 1, (int) (at / width))).add(each);
     }
@@ -122,13 +123,13 @@ public record Analysis(
   }
 
   private static List<FaultCost> faults(
-      List<Sighting> operations, List<FaultLine> faults, long start, long end) {
+      List<OperationTiming> operations, List<FaultLine> faults, long start, long end) {
     List<FaultCost> costs = new ArrayList<>();
     for (int i = 0; i < faults.size(); i++) {
       FaultLine fault = faults.get(i);
       long from = fault.call();
       long to = i + 1 < faults.size() ? faults.get(i + 1).call() : end;
-      List<Sighting> open =
+      List<OperationTiming> open =
           operations.stream().filter(each -> each.call() < to && each.returned() >= from).toList();
       costs.add(
           new FaultCost(

@@ -25,14 +25,14 @@ public record Cost(
     double withoutWriteMillis) {
   static final double NANOS_A_MILLI = 1e6;
 
-  static Cost of(List<Sighting> operations, long from, long to) {
+  static Cost of(List<OperationTiming> operations, long from, long to) {
     long[] latencies = new long[operations.size()];
     long[] writes = new long[operations.size()];
     int acknowledged = 0;
     int written = 0;
     long errors = 0;
     long unknown = 0;
-    for (Sighting each : operations) {
+    for (OperationTiming each : operations) {
       if (each.isAcknowledged()) {
         long returned = each.returned();
         latencies[acknowledged++] = returned - each.call();

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 public record WriteAudit(long lost, long duplicated, long unread) {
   /** Collects the lines of a history in any order and audits its keys. One thread. */
-  public static final class Books implements Consumer<HistoryLine> {
+  public static final class Collector implements Consumer<HistoryLine> {
     private final Map<String, Key> keys = new TreeMap<>();
 
     @Override

@@ -96,7 +96,7 @@ final class AnalysisTest {
   }
 
   private Analysis seen(long endNanos) {
-    Analysis.Watch watch = new Analysis.Watch(endNanos, 16);
+    Analysis.Collector watch = new Analysis.Collector(endNanos, 16);
     history.forEach(watch);
     return watch.analysis();
   }

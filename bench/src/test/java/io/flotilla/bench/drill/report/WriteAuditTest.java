@@ -100,8 +100,8 @@ final class WriteAuditTest {
   }
 
   private WriteAudit audit() {
-    WriteAudit.Books books = new WriteAudit.Books();
-    history.forEach(books);
-    return books.audit();
+    WriteAudit.Collector writes = new WriteAudit.Collector();
+    history.forEach(writes);
+    return writes.audit();
   }
 }

@@ -85,7 +85,7 @@ final class GrpcStreamTest extends RpcStreamContract {
 
   @Test
   void aClientThatDoesNotReadIsCutOffAtTheBound() throws Exception {
-    Ear server = new Ear();
+    Recorder server = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
     CompletableFuture<Status> end = new CompletableFuture<>();
@@ -100,7 +100,7 @@ final class GrpcStreamTest extends RpcStreamContract {
 
   @Test
   void aFrameBeyondTheBoundDoesNotLookLikeAGoodEnd() throws Exception {
-    Ear server = new Ear();
+    Recorder server = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
     CompletableFuture<Status> end = new CompletableFuture<>();
@@ -124,12 +124,12 @@ final class GrpcStreamTest extends RpcStreamContract {
                         TALK,
                         (call, headers) -> {
                           accepted.complete(call);
-                          return new CancelEar(cancelled);
+                          return new CancelListener(cancelled);
                         })
                     .build())
             .build()
             .start();
-    Ear client = new Ear();
+    Recorder client = new Recorder();
     RpcStream stream = world.rpc.open("127.0.0.1:" + server.getPort(), METHOD, client);
     await(stream::isReady);
     fill(stream, client.end);
@@ -142,20 +142,20 @@ final class GrpcStreamTest extends RpcStreamContract {
   @Test
   void stalledListenerReceivesAtMostOneWindow() {
     Queue<Runnable> untaken = new ConcurrentLinkedQueue<>();
-    Ear echo = new Ear();
+    Recorder echo = new Recorder();
     String address =
         serve(
             s -> {
-              s.bindStream(METHOD, stream -> new HeldEar(untaken));
+              s.bindStream(METHOD, stream -> new StalledListener(untaken));
               s.bindStream("flotilla.test.Echo/Other", echo::accept);
             });
-    RpcStream stream = rpc().open(address, METHOD, new Ear());
+    RpcStream stream = rpc().open(address, METHOD, new Recorder());
     for (int i = 0; i < 40; i++) {
       stream.send(ByteString.copyFrom(new byte[64 << 10]));
     }
     await(() -> untaken.size() >= 4);
     // The same connection brings another stream's frame behind a whole window of ours.
-    rpc().open(address, "flotilla.test.Echo/Other", new Ear()).send(ByteString.EMPTY);
+    rpc().open(address, "flotilla.test.Echo/Other", new Recorder()).send(ByteString.EMPTY);
     await(() -> echo.frames.get() == 1);
     assertThat(untaken).hasSize(4);
     AtomicInteger taken = new AtomicInteger();
@@ -171,13 +171,13 @@ final class GrpcStreamTest extends RpcStreamContract {
 
   @Test
   void serverStreamContinuesAfterCallerHalfCloses() throws Exception {
-    Ear server = new Ear();
+    Recorder server = new Recorder();
     GrpcServerHost host = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
     host.describe(watchService());
-    AtomicReference<Ear> asker = new AtomicReference<>(server);
+    AtomicReference<Recorder> asker = new AtomicReference<>(server);
     host.bindStream("flotilla.test.Watch/Follow", stream -> asker.get().accept(stream));
     host.open();
-    Ear client = new Ear();
+    Recorder client = new Recorder();
     RpcStream stream = world.rpc.open(host.address(), "flotilla.test.Watch/Follow", client);
     stream.send(ByteString.copyFromUtf8("what"));
     stream.close();
@@ -186,9 +186,9 @@ final class GrpcStreamTest extends RpcStreamContract {
     answers.send(ByteString.copyFromUtf8("this"));
     assertThat(server.end).isNotDone();
     answers.close();
-    Ear mute = new Ear();
+    Recorder mute = new Recorder();
     asker.set(mute);
-    world.rpc.open(host.address(), "flotilla.test.Watch/Follow", new Ear()).close();
+    world.rpc.open(host.address(), "flotilla.test.Watch/Follow", new Recorder()).close();
     assertThat(mute.end.get(10, TimeUnit.SECONDS).code()).isEqualTo(Code.NO_ANSWER);
     host.kill();
   }
@@ -237,7 +237,7 @@ final class GrpcStreamTest extends RpcStreamContract {
   }
 
   /** Records its callbacks. */
-  private static final class Ear implements RpcStream.Listener {
+  private static final class Recorder implements RpcStream.Listener {
     final CompletableFuture<RpcStream> stream = new CompletableFuture<>();
     final CompletableFuture<RpcFailure> end = new CompletableFuture<>();
     final AtomicInteger frames = new AtomicInteger();
@@ -263,7 +263,7 @@ final class GrpcStreamTest extends RpcStreamContract {
   }
 
   /** Withholds the acknowledgement that a frame was consumed. */
-  private record HeldEar(Queue<Runnable> untaken) implements RpcStream.Listener {
+  private record StalledListener(Queue<Runnable> untaken) implements RpcStream.Listener {
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
       untaken.add(taken);
@@ -277,10 +277,10 @@ final class GrpcStreamTest extends RpcStreamContract {
   }
 
   /** A server call that never asks for a frame. */
-  private static final class CancelEar extends ServerCall.Listener<ByteString> {
+  private static final class CancelListener extends ServerCall.Listener<ByteString> {
     private final CountDownLatch cancelled;
 
-    CancelEar(CountDownLatch cancelled) {
+    CancelListener(CountDownLatch cancelled) {
       this.cancelled = cancelled;
     }
 

@@ -50,7 +50,12 @@ final class NetworkLoopTest extends RealLoopContract {
       host.open();
       // Tasks without end may slow the network down, not stop it.
       loop.execute(() -> flood(isFlooding));
-      rpc.ask(host.address(), "test.Echo/Echo", ByteString.EMPTY, 10_000_000_000L, new Ear(inLoop));
+      rpc.ask(
+          host.address(),
+          "test.Echo/Echo",
+          ByteString.EMPTY,
+          10_000_000_000L,
+          new Recorder(inLoop));
       await(() -> inLoop.size() == 2);
       isFlooding.set(false);
     }
@@ -63,10 +68,10 @@ final class NetworkLoopTest extends RealLoopContract {
     }
   }
 
-  private final class Ear implements RpcReply {
+  private final class Recorder implements RpcReply {
     private final List<Boolean> inLoop;
 
-    Ear(List<Boolean> inLoop) {
+    Recorder(List<Boolean> inLoop) {
       this.inLoop = inLoop;
     }
 

@@ -36,8 +36,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void framesArriveInOrderInBothDirections() {
-    Ear server = new Ear();
-    Ear client = new Ear();
+    Recorder server = new Recorder();
+    Recorder client = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, client);
     for (int i = 0; i < 500; i++) {
@@ -58,7 +58,7 @@ public abstract class RpcStreamContract {
 
   @Test
   void serverMaySendFirst() {
-    Ear client = new Ear();
+    Recorder client = new Recorder();
     String address =
         serve(
             s ->
@@ -66,7 +66,7 @@ public abstract class RpcStreamContract {
                     METHOD,
                     stream -> {
                       stream.send(frame(7));
-                      return new Ear();
+                      return new Recorder();
                     }));
     rpc().open(address, METHOD, client);
     await(() -> client.frames.size() == 1);
@@ -75,8 +75,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void aNewStreamBecomesReady() {
-    Ear server = new Ear();
-    Ear client = new Ear();
+    Recorder server = new Recorder();
+    Recorder client = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, client);
     await(() -> stream.isReady());
@@ -86,8 +86,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void senderIsNotifiedWhenItMaySendAgain() {
-    Ear server = new Ear();
-    Ear client = new Ear();
+    Recorder server = new Recorder();
+    Recorder client = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, client);
     await(stream::isReady);
@@ -108,9 +108,9 @@ public abstract class RpcStreamContract {
 
   @Test
   void closeReachesThePeerAfterTheLastFrame() {
-    Ear server = new Ear();
+    Recorder server = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
-    RpcStream stream = rpc().open(address, METHOD, new Ear());
+    RpcStream stream = rpc().open(address, METHOD, new Recorder());
     for (int i = 0; i < 100; i++) {
       stream.send(frame(i));
     }
@@ -124,8 +124,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void serverCloseArrivesAfterItsLastFrame() {
-    Ear server = new Ear();
-    Ear client = new Ear();
+    Recorder server = new Recorder();
+    Recorder client = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, client);
     await(() -> server.streams.size() == 1);
@@ -143,7 +143,7 @@ public abstract class RpcStreamContract {
   @Test
   void aServerThatFailsAStreamGivesItsReasonAfterItsLastFrame() {
     RpcFailure reason = new RpcFailure(Code.UNAVAILABLE, "not now");
-    Ear client = new Ear();
+    Recorder client = new Recorder();
     String address =
         serve(
             s ->
@@ -152,7 +152,7 @@ public abstract class RpcStreamContract {
                     stream -> {
                       stream.send(frame(1));
                       stream.fail(reason);
-                      return new Ear();
+                      return new Recorder();
                     }));
     rpc().open(address, METHOD, client);
     await(() -> !client.closes.isEmpty());
@@ -162,7 +162,7 @@ public abstract class RpcStreamContract {
 
   @Test
   void streamToDeadAddressClosesUnsent() {
-    Ear client = new Ear();
+    Recorder client = new Recorder();
     RpcStream stream = rpc().open(deadAddress(), METHOD, client);
     stream.send(frame(1));
     await(() -> !client.closes.isEmpty());
@@ -171,8 +171,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void unboundStreamIsUnimplemented() {
-    Ear client = new Ear();
-    String address = serve(s -> s.bindStream(METHOD, new Ear()::accept));
+    Recorder client = new Recorder();
+    String address = serve(s -> s.bindStream(METHOD, new Recorder()::accept));
     rpc().open(address, "flotilla.test.Echo/Missing", client);
     await(() -> !client.closes.isEmpty());
     assertThat(client.closes.get(0).code()).isEqualTo(Code.UNIMPLEMENTED);
@@ -180,8 +180,8 @@ public abstract class RpcStreamContract {
 
   @Test
   void aServerThatDiesClosesItsStreams() {
-    Ear server = new Ear();
-    Ear client = new Ear();
+    Recorder server = new Recorder();
+    Recorder client = new Recorder();
     String address = serve(s -> s.bindStream(METHOD, server::accept));
     RpcStream stream = rpc().open(address, METHOD, client);
     stream.send(frame(1));
@@ -197,7 +197,7 @@ public abstract class RpcStreamContract {
   }
 
   /** Records the callbacks of one side. */
-  private static final class Ear implements RpcStream.Listener {
+  private static final class Recorder implements RpcStream.Listener {
     final List<RpcStream> streams = new CopyOnWriteArrayList<>();
     final List<ByteString> frames = new CopyOnWriteArrayList<>();
     final List<RpcFailure> closes = new CopyOnWriteArrayList<>();

@@ -33,13 +33,13 @@ public abstract class WireContract {
   void framesOfAPairArriveInOrderEachOnce() {
     End a = end();
     End b = end();
-    Ear ear = listen(b);
+    Recorder recorder = listen(b);
     for (int i = 0; i < 1_000; i++) {
       assertThat(a.wire().send(b.address(), frame(i))).isTrue();
     }
-    await(() -> ear.frames.size() == 1_000);
+    await(() -> recorder.frames.size() == 1_000);
     for (int i = 0; i < 1_000; i++) {
-      assertThat(ear.frames.get(i)).isEqualTo(frame(i));
+      assertThat(recorder.frames.get(i)).isEqualTo(frame(i));
     }
   }
 
@@ -47,33 +47,33 @@ public abstract class WireContract {
   void bothEndsMaySendAtOnce() {
     End a = end();
     End b = end();
-    Ear earOfA = listen(a);
-    Ear earOfB = listen(b);
+    Recorder atA = listen(a);
+    Recorder atB = listen(b);
     a.wire().send(b.address(), frame(1));
     b.wire().send(a.address(), frame(2));
-    await(() -> earOfA.frames.size() == 1 && earOfB.frames.size() == 1);
-    assertThat(earOfA.frames).containsExactly(frame(2));
-    assertThat(earOfB.frames).containsExactly(frame(1));
+    await(() -> atA.frames.size() == 1 && atB.frames.size() == 1);
+    assertThat(atA.frames).containsExactly(frame(2));
+    assertThat(atB.frames).containsExactly(frame(1));
   }
 
   @Test
   void endMaySendToItself() {
     End a = end();
-    Ear ear = listen(a);
+    Recorder recorder = listen(a);
     a.wire().send(a.address(), frame(1));
-    await(() -> ear.frames.size() == 1);
+    await(() -> recorder.frames.size() == 1);
   }
 
   @Test
   void largeFramesArriveWhole() {
     End a = end();
     End b = end();
-    Ear ear = listen(b);
+    Recorder recorder = listen(b);
     ByteString large = ByteString.copyFrom(new byte[3 << 20]).concat(frame(1));
     a.wire().send(b.address(), large);
     a.wire().send(b.address(), frame(2));
-    await(() -> ear.frames.size() == 2);
-    assertThat(ear.frames).containsExactly(large, frame(2));
+    await(() -> recorder.frames.size() == 2);
+    assertThat(recorder.frames).containsExactly(large, frame(2));
   }
 
   @Test
@@ -81,23 +81,23 @@ public abstract class WireContract {
     End a = end();
     End b = end();
     a.wire().send(b.address(), frame(1));
-    Ear ear = new Ear();
+    Recorder recorder = new Recorder();
     await(
         () -> {
           a.wire().send(b.address(), frame(1));
-          b.wire().listen(ear);
-          return !ear.frames.isEmpty();
+          b.wire().listen(recorder);
+          return !recorder.frames.isEmpty();
         });
-    assertThat(ear.frames).containsOnly(frame(1));
+    assertThat(recorder.frames).containsOnly(frame(1));
   }
 
   @Test
   void aPeerThatIsNotThereIsReportedDownAndRefused() {
     End a = end();
-    Ear ear = listen(a);
+    Recorder recorder = listen(a);
     String nobody = deadAddress();
     a.wire().send(nobody, frame(1));
-    await(() -> ear.downs.contains(nobody));
+    await(() -> recorder.downs.contains(nobody));
     await(() -> !a.wire().send(nobody, frame(2)));
   }
 
@@ -105,44 +105,44 @@ public abstract class WireContract {
   void aPeerThatDiesIsReportedAndOneThatComesBackIsFound() {
     End a = end();
     End b = end();
-    Ear earOfA = listen(a);
-    Ear earOfB = listen(b);
+    Recorder atA = listen(a);
+    Recorder atB = listen(b);
     a.wire().send(b.address(), frame(1));
-    await(() -> earOfB.frames.size() == 1);
+    await(() -> atB.frames.size() == 1);
     stop(b);
     await(
         () -> {
           a.wire().send(b.address(), frame(2));
-          return earOfA.downs.contains(b.address());
+          return atA.downs.contains(b.address());
         });
     End again = restart(b);
-    Ear earAgain = listen(again);
+    Recorder earAgain = listen(again);
     await(
         () -> {
           a.wire().send(again.address(), frame(3));
           return !earAgain.frames.isEmpty();
         });
-    assertThat(earOfB.frames).doesNotContain(frame(3));
+    assertThat(atB.frames).doesNotContain(frame(3));
   }
 
   @Test
   void framesArriveAfterAReconnectAndThePeerIsNotReportedDown() {
     End a = end();
     End b = end();
-    Ear earOfA = listen(a);
-    Ear earOfB = listen(b);
+    Recorder atA = listen(a);
+    Recorder atB = listen(b);
     a.wire().send(b.address(), frame(1));
-    await(() -> earOfB.frames.size() == 1);
+    await(() -> atB.frames.size() == 1);
     a.wire().reconnect(b.address());
     a.wire().send(b.address(), frame(2));
-    await(() -> earOfB.frames.size() == 2);
-    assertThat(earOfA.downs).isEmpty();
+    await(() -> atB.frames.size() == 2);
+    assertThat(atA.downs).isEmpty();
   }
 
-  private static Ear listen(End end) {
-    Ear ear = new Ear();
-    end.wire().listen(ear);
-    return ear;
+  private static Recorder listen(End end) {
+    Recorder recorder = new Recorder();
+    end.wire().listen(recorder);
+    return recorder;
   }
 
   private static ByteString frame(int number) {
@@ -150,7 +150,7 @@ public abstract class WireContract {
   }
 
   /** Records the callbacks of one end. */
-  private static final class Ear implements Wire.Listener {
+  private static final class Recorder implements Wire.Listener {
     final List<ByteString> frames = new CopyOnWriteArrayList<>();
     final List<String> downs = new CopyOnWriteArrayList<>();
 

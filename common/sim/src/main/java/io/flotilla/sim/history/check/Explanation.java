@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  */
 final class Explanation {
   /** The budget of each trial check. An undecided trial counts as no violation. */
-  private static final long STEPS_PER_QUESTION = 100_000;
+  private static final long STEPS_PER_TRIAL = 100_000;
 
-  private static final int QUESTIONS_MAX = 600;
+  private static final int TRIALS_MAX = 600;
   private static final int FAILED_TRIED_MAX = 64;
   private static final int BACKGROUND_MAX = 8;
 
@@ -28,13 +28,13 @@ final class Explanation {
   private final List<String> clients;
   private final KeyJudge judge;
   private Decision found;
-  private int questions;
+  private int trials;
 
   Explanation(KeyHistory history, List<String> clients, Decision found, CheckBudget budget) {
     this.history = history;
     this.clients = clients;
     this.found = found;
-    long steps = Math.min(budget.stepsPerKey(), STEPS_PER_QUESTION);
+    long steps = Math.min(budget.stepsPerKey(), STEPS_PER_TRIAL);
     this.judge = new KeyJudge(history, budget.withStepsPerKey(steps));
   }
 
@@ -59,7 +59,7 @@ final class Explanation {
   }
 
   private boolean isViolation(List<KeyOp> ops) {
-    questions++;
+    trials++;
     Decision decision = judge.decide(ops);
     if (decision.isViolation()) {
       found = decision;
@@ -106,7 +106,7 @@ final class Explanation {
     List<KeyOp> kept = new ArrayList<>(prefix.stream().filter(KeyOp::isCertain).toList());
     for (int chunk = (kept.size() + 1) / 2; chunk > 0; chunk = chunk == 1 ? 0 : (chunk + 1) / 2) {
       int start = 0;
-      while (start < kept.size() && questions < QUESTIONS_MAX) {
+      while (start < kept.size() && trials < TRIALS_MAX) {
         List<KeyOp> fewer = new ArrayList<>(kept.subList(0, start));
         fewer.addAll(kept.subList(Math.min(start + chunk, kept.size()), kept.size()));
         if (isViolation(withOnly(fewer, prefix))) {

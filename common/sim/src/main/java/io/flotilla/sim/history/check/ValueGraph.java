@@ -20,7 +20,7 @@ import java.util.Optional;
  * it never returns either.
  */
 final class ValueGraph {
-  private static final int NOBODY = -1;
+  private static final int NONE = -1;
 
   private final List<KeyOp> ops;
   private final int[] writer;
@@ -36,8 +36,8 @@ final class ValueGraph {
     this.absenceIsAValue = absenceIsAValue;
     writer = new int[valueCount];
     replacer = new int[valueCount];
-    Arrays.fill(writer, NOBODY);
-    Arrays.fill(replacer, NOBODY);
+    Arrays.fill(writer, NONE);
+    Arrays.fill(replacer, NONE);
     readers = new ArrayList<>(valueCount);
     for (int value = 0; value < valueCount; value++) {
       readers.add(List.of());
@@ -75,7 +75,7 @@ final class ValueGraph {
         return false;
       }
       if (op.mayWrite() && op.kind() != OpKind.DELETE) {
-        if (writer[op.value()] != NOBODY) {
+        if (writer[op.value()] != NONE) {
           return false;
         }
         writer[op.value()] = i;
@@ -101,7 +101,7 @@ final class ValueGraph {
     }
     while (!seen.isEmpty()) {
       int value = seen.remove();
-      if (value < 0 || (isValue(value) && writer[value] == NOBODY)) {
+      if (value < 0 || (isValue(value) && writer[value] == NONE)) {
         complain(
             value == Values.ABSENT
                 ? "the key was absent, though nothing deletes it"
@@ -129,7 +129,7 @@ final class ValueGraph {
     for (int i = 0; i < ops.size(); i++) {
       KeyOp op = ops.get(i);
       if (op.kind() == OpKind.CAS && sure[i] && isValue(op.expect())) {
-        if (replacer[op.expect()] != NOBODY) {
+        if (replacer[op.expect()] != NONE) {
           complain("two cas succeeded that expected the same value, which was written once");
         }
         replacer[op.expect()] = i;
@@ -164,7 +164,7 @@ final class ValueGraph {
   private List<Integer> chainFrom(int root) {
     List<Integer> chain = new ArrayList<>(1);
     chain.add(root);
-    for (int by = replacer[root]; by != NOBODY; by = replacer[ops.get(by).value()]) {
+    for (int by = replacer[root]; by != NONE; by = replacer[ops.get(by).value()]) {
       chain.add(ops.get(by).value());
     }
     return chain;
@@ -200,7 +200,7 @@ final class ValueGraph {
   }
 
   boolean isWritten(int value) {
-    return isValue(value) && writer[value] != NOBODY;
+    return isValue(value) && writer[value] != NONE;
   }
 
   KeyOp writer(int value) {
@@ -218,7 +218,7 @@ final class ValueGraph {
 
   /** Whether a cas surely replaced {@code value}. */
   boolean isReplaced(int value) {
-    return replacer[value] != NOBODY;
+    return replacer[value] != NONE;
   }
 
   /** The value a cas surely put in the place of {@code value}. */

@@ -1,0 +1,65 @@
+package io.flotilla.bench.drill;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.ReplicaDigest;
+import io.flotilla.client.ScanPage;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The checks after a drill's writes have stopped: an export of all keys, and a comparison of the
+ * replicas. One thread.
+ */
+final class FinalChecks {
+  private static final int PAGE_ROWS = 1_000;
+
+  private final Stage stage;
+  private final FlotillaClient client;
+
+  FinalChecks(Stage stage, FlotillaClient client) {
+    this.stage = stage;
+    this.client = client;
+  }
+
+  /** Every key that begins with {@code prefix}, with its value. */
+  SortedMap<String, String> export(String prefix) {
+    SortedMap<String, String> rows = new TreeMap<>();
+    Optional<ByteString> next = Optional.empty();
+    do {
+      Optional<ByteString> after = next;
+      ScanPage page =
+          stage.ask(() -> client.scan(ByteString.copyFromUtf8(prefix), PAGE_ROWS, after));
+      for (ScanPage.Row row : page.rows()) {
+        rows.put(row.key().toStringUtf8(), row.value().value().toStringUtf8());
+      }
+      next = page.next();
+    } while (next.isPresent());
+    return rows;
+  }
+
+  /**
+   * Compares all rows between the replicas of each group, and reports any difference as a problem.
+   */
+  void compareReplicas() {
+    for (GroupMembers group : stage.map().groups().values()) {
+      stage.until(
+          "every replica of group " + group.gid() + " could be compared", () -> isCompared(group));
+    }
+  }
+
+  private boolean isCompared(GroupMembers group) {
+    List<ReplicaDigest> replicas =
+        stage.ask(() -> client.replicas().verify(group, (rows, shard) -> {}));
+    List<ReplicaDigest> known = replicas.stream().filter(ReplicaDigest::isKnown).toList();
+    // Report at once: a diverged replica discards its state within seconds, so a retry would pass.
+    if (known.stream().map(ReplicaDigest::shards).distinct().count() > 1) {
+      stage.problem("replicas of group " + group.gid() + " differ");
+      return true;
+    }
+    return known.size() == replicas.size();
+  }
+}

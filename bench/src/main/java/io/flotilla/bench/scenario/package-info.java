@@ -1,2 +1,0 @@
-/** Scripted situations on a whole simulated cluster, each with its expectations. */
-package io.flotilla.bench.scenario;

@@ -1,0 +1,112 @@
+package io.flotilla.bench.simulation.cluster;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Wire;
+import io.flotilla.internal.v1.HelloResponse;
+import io.flotilla.internal.v1.InitRequest;
+import io.flotilla.internal.v1.Voter;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Creates the seams of simulated nodes and initializes their cluster. One thread. */
+public final class ClusterInit {
+  private static final String NODE = "flotilla.internal.v1.Node/";
+  private static final long SECOND = 1_000_000_000L;
+  private static final long HELLO_NANOS_MAX = 30 * SECOND;
+
+  private final Simulation simulation;
+  private final Rpc rpc;
+
+  /** Sends its requests from a separate operator machine. */
+  public ClusterInit(Simulation simulation) {
+    this.simulation = simulation;
+    this.rpc = simulation.network().rpc(simulation.node("operator"));
+  }
+
+  /** Everything a node needs of {@code process}, with its calls served at {@code client}. */
+  public static Seams seams(Simulation simulation, SimNode process, String client, Wire wire) {
+    return new Seams(
+        process.loop("main"),
+        process.loop("log"),
+        process.loop("file"),
+        process.loop("read"),
+        process.disk(),
+        simulation.network().rpc(process),
+        simulation.network().server(process, client),
+        wire,
+        process.random("node"),
+        simulation.meter());
+  }
+
+  /**
+   * Acts like {@code flotilla init}: fetches the identity of each of {@code nodes} (client
+   * addresses in id order) and makes the first {@code controllers} of them the controller's voters.
+   */
+  public void initialize(List<String> nodes, int controllers, InitRequest terms) {
+    TreeMap<Integer, Voter> voters = new TreeMap<>();
+    for (String node : nodes) {
+      ask(
+          node,
+          "Hello",
+          ByteString.EMPTY,
+          hello -> {
+            Voter voter = voter(hello);
+            voters.put(voter.getNode(), voter);
+          });
+    }
+    Check.that(
+        simulation.runUntil(() -> voters.size() == nodes.size(), HELLO_NANOS_MAX),
+        "bootstrap: not every node has answered");
+    ByteString init =
+        terms.toBuilder()
+            .addAllControllers(voters.headMap(controllers, true).values())
+            .build()
+            .toByteString();
+    for (String node : nodes.subList(0, controllers)) {
+      ask(node, "Init", init, answer -> {});
+    }
+  }
+
+  /** Converts a Hello response to an initial voter of the controller. */
+  public static Voter voter(ByteString answer) {
+    try {
+      HelloResponse hello = HelloResponse.parseFrom(answer);
+      return Voter.newBuilder()
+          .setNode(hello.getNode())
+          .setStore(hello.getStore())
+          .setClient(hello.getClient())
+          .setPeer(hello.getPeer())
+          .build();
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new IllegalStateException(malformed);
+    }
+  }
+
+  private void ask(String node, String method, ByteString request, Consumer<ByteString> then) {
+    rpc.ask(
+        node,
+        NODE + method,
+        request,
+        SECOND,
+        new RpcReply() {
+          @Override
+          public void answer(ByteString response) {
+            then.accept(response);
+          }
+
+          @Override
+          public void fail(RpcFailure failure) {
+            simulation.at(SECOND / 10, "birth again", () -> ask(node, method, request, then));
+          }
+        });
+  }
+}

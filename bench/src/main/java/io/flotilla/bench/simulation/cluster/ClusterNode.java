@@ -1,0 +1,246 @@
+package io.flotilla.bench.simulation.cluster;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.judge.ReplicaIdentity;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.host.Node;
+import io.flotilla.raft.host.NodeConfig;
+import io.flotilla.raft.host.NodeListener;
+import io.flotilla.raft.host.NodeRole;
+import io.flotilla.raft.host.RaftHost;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.sim.DiskImage;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** One server of a simulated cluster: the components of a server process over simulated seams. */
+final class ClusterNode {
+  private static final String IO_ERROR = "input/output error";
+  private static final String NO_SPACE = "no space";
+  private static final String OLDER_COPY = "older copy";
+
+  private final Simulation simulation;
+  private final SimNode process;
+  private final ClusterConfig config;
+  private final int id;
+  private final SimCluster.Tap tap;
+  private Optional<ControllerRole> controller = Optional.empty();
+  private Optional<DataRole> data = Optional.empty();
+  private Optional<Node> node = Optional.empty();
+  private Optional<Seams> running = Optional.empty();
+  private boolean isStarted;
+  private boolean isLatched;
+
+  /** Whether the node has ever started on its current disk. */
+  private boolean hasStartedOnDisk;
+
+  private int disks = 1;
+  private boolean isRestored;
+  private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
+  private final List<String> lines = new ArrayList<>();
+
+  ClusterNode(Simulation simulation, ClusterConfig config, int id, SimCluster.Tap tap) {
+    this.tap = tap;
+    this.simulation = simulation;
+    this.config = config;
+    this.id = id;
+    this.process = simulation.node("node" + id);
+    boot();
+  }
+
+  static String clientAddress(int id) {
+    return "node" + id + ":7100";
+  }
+
+  int id() {
+    return id;
+  }
+
+  /** The location of the given replica on this node. */
+  ReplicaIdentity home(int replica) {
+    return new ReplicaIdentity(replica, disks);
+  }
+
+  SimNode process() {
+    return process;
+  }
+
+  /** Whether it runs and has recovered. */
+  boolean isStarted() {
+    return process.isAlive() && isStarted;
+  }
+
+  /** Whether the disk has failed since the last start, so that the node needs a restart. */
+  boolean isLatched() {
+    return isLatched;
+  }
+
+  /** Its replicas, while it runs. */
+  Optional<RaftHost> host() {
+    return isStarted() ? node.flatMap(Node::host) : Optional.empty();
+  }
+
+  /** The data groups it holds, while it runs. */
+  Optional<Operations> operations() {
+    return isStarted()
+        ? data.flatMap(DataRole::node).map(found -> found.operations())
+        : Optional.empty();
+  }
+
+  /** The controller's state as applied here, while it runs. */
+  Optional<ControllerState> controllerState() {
+    return isStarted() ? controller.flatMap(ControllerRole::state) : Optional.empty();
+  }
+
+  /** The newest incarnation of the controller that it knows. */
+  GroupId controllerGroup() {
+    return controller.orElseThrow().group();
+  }
+
+  /** Runs {@code task} on its main loop, unless the process dies first. */
+  void execute(Runnable task) {
+    running.orElseThrow().loop().execute(task);
+  }
+
+  /** The time on its clock. */
+  long nanoTime() {
+    return running.orElseThrow().loop().nanoTime();
+  }
+
+  /** Makes checkpoints wait for {@code nanos}. */
+  void stallCheckpoints(long nanos) {
+    process.occupy(running.orElseThrow().fileLoop(), nanos);
+  }
+
+  /** Makes reads of rows from files wait for {@code nanos}. */
+  void stallReads(long nanos) {
+    process.occupy(running.orElseThrow().readLoop(), nanos);
+  }
+
+  /** Replaces the disk of the dead node by an empty one. */
+  void wipe() {
+    process.disk().wipe();
+    hasStartedOnDisk = false;
+    isRestored = false;
+    disks++;
+  }
+
+  /**
+   * Replaces the disk of the dead node by a copy. Only such a node may report a rollback at start.
+   */
+  void restore(DiskImage image) {
+    process.disk().restore(image);
+    isRestored = true;
+    disks++;
+  }
+
+  /** Changes its configuration from the next start on. */
+  void configure(UnaryOperator<NodeConfig> change) {
+    settings = change;
+  }
+
+  /** The messages that the node has logged since its last start. */
+  List<String> lines() {
+    return lines;
+  }
+
+  void restart() {
+    process.restart(this::boot);
+  }
+
+  private void boot() {
+    lines.clear();
+    isStarted = false;
+    isLatched = false;
+    String client = clientAddress(id);
+    String peer = "node" + id + ":7300";
+    boolean isController = id <= config.controllers();
+    List<NodeRole> roles = new ArrayList<>();
+    ControllerRole controllerRole = new ControllerRole(config.controller());
+    controller = Optional.of(controllerRole);
+    roles.add(controllerRole);
+    DataRole dataRole = new DataRole(config.moves(), config.store());
+    data = Optional.of(dataRole);
+    roles.add(dataRole);
+    List<String> controllers = new ArrayList<>();
+    for (int each = 1; each <= config.controllers(); each++) {
+      controllers.add(clientAddress(each));
+    }
+    Seams seams =
+        ClusterInit.seams(
+            simulation,
+            process,
+            client,
+            new TappedWire(simulation.network().wire(process, peer), item -> tap.sent(this, item)));
+    running = Optional.of(seams);
+    Node assembled =
+        new Node(
+            seams,
+            settings.apply(
+                new NodeConfig(
+                    id, client, peer, controllers, isController, config.raft(), config.wal())),
+            roles,
+            new Listener());
+    node = Optional.of(assembled);
+    assembled.start();
+  }
+
+  private boolean isOutOfBallast() {
+    return process.disk().isCopyOnWrite()
+        && process.disk().files().stream().noneMatch(file -> file.startsWith("ballast/"));
+  }
+
+  private final class Listener implements NodeListener {
+    @Override
+    public void waiting() {}
+
+    @Override
+    public void started() {
+      isStarted = true;
+      hasStartedOnDisk = true;
+    }
+
+    @Override
+    public void failed(String reason) {
+      // A start may fail on an I/O error, or on a full disk if the node is new or has no ballast.
+      boolean isDiskFault =
+          reason.contains(IO_ERROR)
+              || ((!hasStartedOnDisk || isOutOfBallast()) && reason.contains(NO_SPACE));
+      lines.add(reason);
+      Check.that(
+          isDiskFault || (isRestored && reason.contains(OLDER_COPY)),
+          "node %d cannot start: %s",
+          id,
+          reason);
+      isLatched = true;
+    }
+
+    @Override
+    public void damaged(String what) {
+      lines.add(what);
+    }
+
+    @Override
+    public void refused(String reason) {
+      lines.add(reason);
+    }
+
+    @Override
+    public void noticed(String line) {
+      lines.add(line);
+    }
+
+    @Override
+    public void latched(String reason) {
+      isLatched = true;
+    }
+  }
+}

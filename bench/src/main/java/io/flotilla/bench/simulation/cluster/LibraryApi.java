@@ -1,0 +1,87 @@
+package io.flotilla.bench.simulation.cluster;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.VersionedValue;
+import io.flotilla.sim.SimNode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Our client library in a process of its own, which may end in the middle of its calls. */
+final class LibraryApi implements ClientApi {
+  private final SimCluster cluster;
+  private final String machine;
+  private final Duration deadline;
+  private FlotillaClient client;
+
+  LibraryApi(SimCluster cluster, String machine, Duration deadline) {
+    this.cluster = cluster;
+    this.machine = machine;
+    this.deadline = deadline;
+    this.client = cluster.client(machine, deadline);
+  }
+
+  /** Closes the client, which ends its calls, and takes a new one. */
+  void reopen() {
+    client.close();
+    client = cluster.client(machine, deadline);
+  }
+
+  /** Kills the process, so that its calls never complete, and starts a new one. */
+  void die() {
+    SimNode process = cluster.simulation().node(machine);
+    process.crash(false);
+    process.restart(() -> client = cluster.client(machine, deadline));
+  }
+
+  @Override
+  public CompletableFuture<Optional<VersionedValue>> get(ByteString key) {
+    return client.getVersioned(key);
+  }
+
+  @Override
+  public CompletableFuture<Optional<VersionedValue>> getStale(ByteString key) {
+    return client
+        .get(key, ReadLevel.STALE)
+        .thenApply(found -> found.map(value -> new VersionedValue(value, NO_VERSION)));
+  }
+
+  @Override
+  public CompletableFuture<Written> put(ByteString key, ByteString value) {
+    return client.put(key, value).thenApply(done -> new Written(true, NO_VERSION));
+  }
+
+  @Override
+  public CompletableFuture<Written> append(ByteString key, ByteString value) {
+    return client.append(key, value).thenApply(done -> new Written(true, NO_VERSION));
+  }
+
+  @Override
+  public CompletableFuture<Written> delete(ByteString key) {
+    return client.delete(key).thenApply(existed -> new Written(existed, NO_VERSION));
+  }
+
+  @Override
+  public CompletableFuture<Written> compareAndSet(
+      ByteString key, Optional<ByteString> expected, ByteString value) {
+    return client
+        .compareAndSet(key, expected, value)
+        .thenApply(swapped -> new Written(swapped, NO_VERSION));
+  }
+
+  @Override
+  public CompletableFuture<Written> putIfVersion(ByteString key, ByteString value, long version) {
+    return client
+        .putIfVersion(key, value, version)
+        .thenApply(put -> new Written(put.stored(), put.version()));
+  }
+
+  @Override
+  public CompletableFuture<ScanPage> scan(
+      ByteString prefix, int limit, Optional<ByteString> token) {
+    return client.scan(prefix, limit, token);
+  }
+}

@@ -1,0 +1,176 @@
+package io.flotilla.bench.simulation.cluster;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.simulation.judge.ObservedReplica;
+import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.Membership;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.group.ShardState;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Checks that a cluster recovers in bounded virtual time after the faults end: every group has a
+ * leader, every shard is served, all moves finish, and only its owner holds a shard.
+ */
+final class Liveness {
+  private static final int LEADER_TIMEOUTS = 5;
+  private static final int SERVED_TIMEOUTS = 10;
+
+  private final SimCluster cluster;
+  private final ReplicaObserver watch;
+  private final Truth truth;
+  private final BitSet served = new BitSet();
+
+  Liveness(SimCluster cluster, ReplicaObserver watch, Truth truth) {
+    this.cluster = cluster;
+    this.watch = watch;
+    this.truth = truth;
+  }
+
+  /** Runs until every group has had a leader and every shard was served, each within its bound. */
+  void awaitService() {
+    long timeout = cluster.config().raft().electionMaxNanos();
+    within(LEADER_TIMEOUTS * timeout, () -> withoutLeader(true));
+    served.clear();
+    within((SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout, this::unserved);
+  }
+
+  /** Runs until the cluster has settled, at most for {@code nanosMax}. */
+  void await(long nanosMax) {
+    within(nanosMax, this::problem);
+  }
+
+  private void within(long nanosMax, Condition condition) {
+    boolean isWell = cluster.simulation().runUntil(() -> condition.ask().isEmpty(), nanosMax);
+    Check.that(
+        isWell,
+        "liveness: %s",
+        condition.ask().map(Problem::toString).orElse("settled only at the deadline"));
+  }
+
+  private interface Condition {
+    Optional<Problem> ask();
+  }
+
+  /**
+   * An unmet condition and its subject. It is computed after every event, so it is formatted
+   * lazily.
+   */
+  private record Problem(String what, Object with) {
+    static Optional<Problem> of(String what, Object with) {
+      return Optional.of(new Problem(what, with));
+    }
+
+    @Override
+    public String toString() {
+      return what + ": " + with;
+    }
+  }
+
+  /** The first reason why the cluster has not settled. */
+  private Optional<Problem> problem() {
+    if (truth.controller().isEmpty()) {
+      return withoutLeader(false);
+    }
+    ControllerState state = truth.controller().get();
+    if (!state.moves().isEmpty()) {
+      return Problem.of("moves are unfinished", state.moves());
+    }
+    if (!state.replacements().live().isEmpty()) {
+      return Problem.of("replacements are unfinished", state.replacements().live());
+    }
+    for (int shard = 0; shard < state.map().shardCount(); shard++) {
+      ShardEntry entry = state.map().shard(shard);
+      if (entry.owner() == 0 || entry.owner() != entry.target()) {
+        return Problem.of("shard " + shard + " has not reached its target", entry);
+      }
+    }
+    return withoutLeader(false).or(() -> wrongVoters(state)).or(() -> misplaced(state.map()));
+  }
+
+  /** A group whose voters are not those that the controller has decided. */
+  private Optional<Problem> wrongVoters(ControllerState state) {
+    TreeMap<GroupId, List<Integer>> wanted = new TreeMap<>();
+    wanted.put(
+        truth.controllerGroup(),
+        state.group(truth.controllerGroup().gid()).orElseThrow().replicas());
+    state.map().groups().values().forEach(group -> wanted.put(idOf(group), group.replicas()));
+    return wanted.entrySet().stream()
+        .filter(each -> !hasJust(each.getValue(), watch.leader(each.getKey()).orElseThrow()))
+        .findFirst()
+        .map(each -> new Problem("group " + each.getKey() + " has other voters", each.getValue()));
+  }
+
+  private static boolean hasJust(List<Integer> voters, ObservedReplica leader) {
+    Membership members = leader.status().membership();
+    return members.equals(Membership.of(voters).decidedBy(members.decision()));
+  }
+
+  private Optional<Problem> misplaced(ShardMap map) {
+    for (GroupMembers group : map.groups().values()) {
+      ObservedReplica leader = watch.leader(idOf(group)).orElseThrow();
+      List<ShardState> shards = leader.view.shards();
+      for (int shard = 0; shard < map.shardCount(); shard++) {
+        Phase phase = shard < shards.size() ? shards.get(shard).phase() : Phase.ABSENT;
+        boolean isOwner = group.gid() == map.shard(shard).owner();
+        if (phase != (isOwner ? Phase.SERVING : Phase.ABSENT)) {
+          return Problem.of("shard " + shard + " is " + phase, leader);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * @param livingOnly whether to skip new groups that never had a leader; their nodes may need
+   *     another poll of the map to learn of them
+   */
+  private Optional<Problem> withoutLeader(boolean livingOnly) {
+    if (truth.controller().isEmpty() || watch.leader(truth.controllerGroup()).isEmpty()) {
+      return Problem.of("group without a leader", truth.controllerGroup());
+    }
+    return truth.controller().get().map().groups().values().stream()
+        .map(Liveness::idOf)
+        .filter(id -> !livingOnly || truth.group(id).isAlive())
+        .filter(id -> watch.leader(id).isEmpty())
+        .findFirst()
+        .map(id -> new Problem("group without a leader", id));
+  }
+
+  /** Shards not served at any time during the wait. A short pause for a move is allowed. */
+  private Optional<Problem> unserved() {
+    for (GroupMembers group : truth.controller().orElseThrow().map().groups().values()) {
+      watch
+          .leader(idOf(group))
+          .ifPresent(
+              leader -> {
+                List<ShardState> shards = leader.view.shards();
+                for (int shard = 0; shard < shards.size(); shard++) {
+                  if (shards.get(shard).phase().serves()) {
+                    served.set(shard);
+                  }
+                }
+              });
+    }
+    List<Integer> missing = new ArrayList<>();
+    for (int shard = 0; shard < cluster.config().shards(); shard++) {
+      if (!served.get(shard)) {
+        missing.add(shard);
+      }
+    }
+    return missing.isEmpty() ? Optional.empty() : Problem.of("unserved shards", missing);
+  }
+
+  private static GroupId idOf(GroupMembers group) {
+    return new GroupId(group.gid(), group.incarnation());
+  }
+}

@@ -1,0 +1,41 @@
+package io.flotilla.bench.simulation.cluster;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The result of one seed.
+ *
+ * @param scenario its name; empty for a random run
+ * @param seed the seed
+ * @param exclusions the parts left out
+ * @param failure the violation, if any
+ * @param nanos the duration in virtual time
+ * @param faults the number of faults, by name
+ * @param strikes the number of the last nemesis fault
+ * @param operations the number of operations checked
+ * @param traceHash equal for equal runs
+ * @param coverage how often each rare state was reached
+ */
+record SeedResult(
+    Optional<String> scenario,
+    long seed,
+    Exclusions exclusions,
+    Optional<Failure> failure,
+    long nanos,
+    Map<String, Long> faults,
+    long strikes,
+    long operations,
+    long traceHash,
+    Map<Coverage.Place, Long> coverage) {
+  /** How many faults there were in all. */
+  long faultCount() {
+    return faults.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** The command that runs it again. */
+  String replay() {
+    String what = scenario.map(name -> " --scenario " + name).orElse("");
+    return "flotilla sim" + what + " --seed " + seed + exclusions.options() + " --trace";
+  }
+}

@@ -1,0 +1,188 @@
+package io.flotilla.bench.simulation.cluster;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.bench.simulation.judge.Judges;
+import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.client.ReplicaDigest;
+import io.flotilla.sim.Simulation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** One random run: bootstrap, load under faults and moves, repair, final reads, verdict. */
+final class SeedRun {
+  private static final long SECOND = 1_000_000_000L;
+  private static final int MACHINES = 8;
+  private static final int CLIENTS_EACH = 2;
+
+  /** The maximum number of outstanding operations. */
+  static final int CLIENTS = MACHINES * CLIENTS_EACH;
+
+  /** One in this many seeds ends with a {@link StarvedMajority}. */
+  private static final int STARVED_EVERY = 4;
+
+  private static final long OPERATIONS_MIN = 680;
+  private static final int COLD_KEYS_PER_STYLE = 14;
+  private static final long BOOTSTRAP_NANOS_MAX = 10 * SECOND;
+  private static final long LOAD_NANOS_MAX = 60 * SECOND;
+  private static final long HEAL_NANOS_MAX = 30 * SECOND;
+
+  private final Simulation simulation;
+  private final SimCluster cluster;
+  private final Truth truth = new Truth();
+  private final ReplicaObserver watch;
+  private final Coverage coverage;
+  private final Workload workload;
+  private final Nemesis nemesis;
+  private final Mover mover;
+  private final Exclusions exclusions;
+
+  private SeedRun(long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
+    this.simulation = new Simulation(seed);
+    this.exclusions = exclusions;
+    RandomGenerator random = simulation.random("cluster");
+    this.cluster = new SimCluster(simulation, ClusterConfig.drawn(random));
+    this.watch = new ReplicaObserver(cluster);
+    this.coverage = new Coverage(truth, simulation.meter());
+    Judges.of(truth, coverage::answeredAcrossAMove).forEach(watch::add);
+    watch.add(coverage);
+    Keys keys = new Keys(COLD_KEYS_PER_STYLE);
+    this.workload =
+        new Workload(
+            cluster,
+            keys,
+            new Workload.Size(
+                MACHINES, CLIENTS_EACH, exclusions.clients(), OPERATIONS_MIN, SECOND / 8));
+    cluster.tap(
+        new MoveTap(
+            shard -> workload.chase(keys.ofShard(shard, cluster.config().shards())),
+            new ReadsAtFreeze(cluster, keys)::freezing));
+    this.nemesis = new Nemesis(cluster, exclusions);
+    this.mover = new Mover(cluster, truth, workload.recorder());
+    simulation.afterEveryEvent(workload.recorder()::check);
+    lines.ifPresent(this::tell);
+  }
+
+  private void tell(Consumer<String> lines) {
+    Timeline timeline = new Timeline(simulation, lines);
+    watch.add(timeline);
+    truth.listen(timeline);
+    workload.recorder().tell(timeline);
+  }
+
+  /**
+   * Runs and judges {@code seed}.
+   *
+   * @param exclusions the parts to leave out
+   * @param lines receives every line of the timeline
+   */
+  static SeedResult of(long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
+    SeedRun run = new SeedRun(seed, exclusions, lines);
+    Optional<Failure> failure = Optional.empty();
+    try {
+      run.live();
+    } catch (AssertionError broken) {
+      Simulation simulation = run.simulation;
+      failure = Optional.of(Failure.of(seed, simulation.now(), simulation.trace(), broken));
+    }
+    return new SeedResult(
+        Optional.empty(),
+        seed,
+        exclusions,
+        failure,
+        run.simulation.now(),
+        run.faults(),
+        run.nemesis.strikes(),
+        run.workload.recorder().begun(),
+        run.simulation.trace().hash(),
+        run.coverage.counts());
+  }
+
+  private void live() {
+    cluster.bootstrap();
+    Liveness liveness = new Liveness(cluster, watch, truth);
+    liveness.await(BOOTSTRAP_NANOS_MAX);
+    long window = (6 + simulation.random("window").nextInt(10)) * SECOND;
+    workload.start(window);
+    nemesis.start(window);
+    if (exclusions.has(FaultKind.MOVES)) {
+      mover.start();
+    }
+    simulation.runFor(window);
+    nemesis.stop();
+    mover.stop();
+    workload.thinkFor(SECOND / 50);
+    liveness.awaitService();
+    liveness.await(HEAL_NANOS_MAX);
+    Check.that(
+        simulation.runUntil(workload::isDone, LOAD_NANOS_MAX), "liveness: some calls never ended");
+    workload.readAllKeys();
+    Check.that(
+        simulation.runUntil(workload::isRead, HEAL_NANOS_MAX),
+        "liveness: the final reads were not answered");
+    workload.recorder().judge();
+    compareReplicas();
+    if (simulation.seed() % STARVED_EVERY == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
+      // A delayed request may have begun another change, during which a group may need every node.
+      liveness.await(HEAL_NANOS_MAX);
+      nemesis.stopRestarting();
+      new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
+    }
+  }
+
+  /** Checks that the reachable replicas of each group hold the same rows. */
+  private void compareReplicas() {
+    ShardMap map = await(cluster.operator().admin().query(-1));
+    for (GroupMembers group : map.groups().values()) {
+      CompletableFuture<List<ReplicaDigest>> verified =
+          cluster.operator().replicas().verify(group, (rows, shard) -> {});
+      Check.that(
+          simulation.runUntil(() -> verified.isDone() || hasLeft(group), HEAL_NANOS_MAX),
+          "liveness: group %d cannot be compared",
+          group.gid());
+      if (!hasLeft(group)) {
+        compare(group, await(verified));
+      }
+    }
+  }
+
+  /** A leave request sent during the run may arrive after its end. */
+  private boolean hasLeft(GroupMembers group) {
+    return !truth.controller().orElseThrow().map().groups().containsKey(group.gid());
+  }
+
+  private static void compare(GroupMembers group, List<ReplicaDigest> verified) {
+    List<ReplicaDigest> known = verified.stream().filter(ReplicaDigest::isKnown).toList();
+    Check.that(known.size() > 1, "liveness: group %d could not be compared", group.gid());
+    Check.that(
+        known.stream().map(ReplicaDigest::shards).distinct().count() == 1,
+        "equal replicas: the replicas of group %d differ: %s",
+        group.gid(),
+        known);
+  }
+
+  private <T> T await(CompletableFuture<T> call) {
+    Check.that(
+        simulation.runUntil(call::isDone, HEAL_NANOS_MAX), "liveness: an admin call never ended");
+    Check.that(!call.isCompletedExceptionally(), "liveness: an admin call failed: %s", call);
+    return call.join();
+  }
+
+  /** The counts of background faults, nemesis faults and configuration changes. */
+  private Map<String, Long> faults() {
+    TreeMap<String, Long> faults = new TreeMap<>();
+    for (String each : List.of("lost", "duplicated", "long_delays", "slow_io")) {
+      faults.put(
+          each.replace('_', ' '), simulation.meter().counted("flotilla_sim_" + each + "_total"));
+    }
+    nemesis.counts().forEach((kind, count) -> faults.put(kind.label(), count));
+    faults.put(FaultKind.MOVES.label(), mover.changes());
+    return faults;
+  }
+}

@@ -1,0 +1,167 @@
+package io.flotilla.bench.simulation.cluster;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.internal.v1.InitRequest;
+import io.flotilla.raft.transport.Frame;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.JoinGroup;
+import io.flotilla.v1.JoinRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A simulated cluster, initialized and configured with the calls an operator would use. One thread.
+ */
+final class SimCluster {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long BOOTSTRAP_NANOS_MAX = 30 * SECOND;
+
+  private final Simulation simulation;
+  private final ClusterConfig config;
+  private final List<Tap> taps = new ArrayList<>();
+  private final List<ClusterNode> nodes = new ArrayList<>();
+  private final FlotillaClient operator;
+
+  SimCluster(Simulation simulation, ClusterConfig config) {
+    this.simulation = simulation;
+    this.config = config;
+    for (int id = 1; id <= config.nodes(); id++) {
+      nodes.add(new ClusterNode(simulation, config, id, this::sent));
+    }
+    this.operator = client("operator", Duration.ofSeconds(10));
+  }
+
+  /** Shows {@code tap} every message between nodes as it is sent. */
+  void tap(Tap tap) {
+    taps.add(tap);
+  }
+
+  Simulation simulation() {
+    return simulation;
+  }
+
+  ClusterConfig config() {
+    return config;
+  }
+
+  List<ClusterNode> nodes() {
+    return nodes;
+  }
+
+  /** The operator's client. */
+  FlotillaClient operator() {
+    return operator;
+  }
+
+  /** A client on a machine of its own. */
+  FlotillaClient client(String name, Duration deadline) {
+    SimNode machine = simulation.node(name);
+    return FlotillaClient.over(
+        new ClientSeams(
+            machine.loop("client"), simulation.network().rpc(machine), machine.random("client")),
+        ClientConfig.of(addresses()).withDeadline(deadline));
+  }
+
+  /** Unary calls of a machine without our library. */
+  ClientApi unaryApi(String name) {
+    SimNode machine = simulation.node(name);
+    return new PlainApi(
+        new UnaryTransport(
+            simulation.network().rpc(machine), nodes.size(), machine.random("node to ask")));
+  }
+
+  /** Batched calls of a machine without our library. */
+  ClientApi batchedApi(String name) {
+    SimNode machine = simulation.node(name);
+    return new PlainApi(
+        new StreamTransport(
+            machine.loop("client"),
+            simulation.network().rpc(machine),
+            this::knownMap,
+            machine.random("node to ask")));
+  }
+
+  /** The newest map on any running node. */
+  private Optional<ShardMap> knownMap() {
+    return nodes.stream()
+        .flatMap(node -> node.operations().stream())
+        .flatMap(operations -> operations.map().stream())
+        .max(Comparator.comparingLong(ShardMap::version));
+  }
+
+  /** The nodes that would hold group {@code gid}: neighbours on a ring. */
+  List<Integer> replicasOf(int gid) {
+    List<Integer> replicas = new ArrayList<>();
+    for (int at = 0; at < Math.min(config.replicas(), config.nodes()); at++) {
+      replicas.add((gid - 1 + at) % config.nodes() + 1);
+    }
+    return replicas;
+  }
+
+  /** Initializes the cluster and joins its first groups, if any. Inject faults only afterwards. */
+  void bootstrap() {
+    InitRequest terms =
+        InitRequest.newBuilder()
+            .setCluster("sim")
+            .setShards(config.shards())
+            .setReplicas(config.replicas())
+            .build();
+    new ClusterInit(simulation).initialize(addresses(), config.controllers(), terms);
+    await("all nodes started", () -> nodes.stream().allMatch(ClusterNode::isStarted));
+    await("all nodes registered", () -> registered() == nodes.size());
+    if (config.groups() > 0) {
+      joinFirstGroups();
+    }
+  }
+
+  private List<String> addresses() {
+    return nodes.stream().map(node -> ClusterNode.clientAddress(node.id())).toList();
+  }
+
+  private void joinFirstGroups() {
+    JoinRequest.Builder join = JoinRequest.newBuilder();
+    for (int gid = 1; gid <= config.groups(); gid++) {
+      join.addGroups(JoinGroup.newBuilder().setGid(gid).addAllNodes(replicasOf(gid)));
+    }
+    CompletableFuture<?> joined = operator.admin().join(join.build());
+    await("the first groups joined", joined::isDone);
+    Check.that(!joined.isCompletedExceptionally(), "join was refused: %s", joined);
+  }
+
+  private void sent(ClusterNode from, Frame.Item item) {
+    taps.forEach(tap -> tap.sent(from, item));
+  }
+
+  /** Runs until {@code condition} holds, which is an invariant of a cluster without faults. */
+  private void await(String what, BooleanSupplier condition) {
+    Check.that(
+        simulation.runUntil(condition, BOOTSTRAP_NANOS_MAX),
+        "bootstrap: timed out waiting for %s",
+        what);
+  }
+
+  private int registered() {
+    return nodes.stream()
+        .map(ClusterNode::controllerState)
+        .flatMap(Optional::stream)
+        .mapToInt(state -> state.nodes().size())
+        .max()
+        .orElse(0);
+  }
+
+  /** Observes messages between nodes. */
+  interface Tap {
+    /** A message leaves {@code from}. */
+    void sent(ClusterNode from, Frame.Item item);
+  }
+}

@@ -1,0 +1,31 @@
+package io.flotilla.bench.simulation.lab;
+
+import java.util.List;
+import java.util.Optional;
+
+/** All lab scenarios, in teaching order. */
+public final class Lab {
+  private static final List<Scenario> SCENARIOS =
+      List.of(
+          new Spof(),
+          new SplitBrain(),
+          new SplitVote(),
+          new LogsA(),
+          new LogsB(),
+          new Figure8(),
+          new MinorityLeader(),
+          new Duplicate(),
+          new Timeouts());
+
+  private Lab() {}
+
+  /** Every scenario. */
+  public static List<Scenario> scenarios() {
+    return SCENARIOS;
+  }
+
+  /** The scenario of this name, if there is one. */
+  public static Optional<Scenario> find(String name) {
+    return SCENARIOS.stream().filter(scenario -> scenario.name().equals(name)).findFirst();
+  }
+}

@@ -1,0 +1,34 @@
+package io.flotilla.bench.simulation.scenario;
+
+import io.flotilla.bench.simulation.cluster.Scenario;
+import io.flotilla.bench.simulation.cluster.Scene;
+
+/** Two starved nodes of three serve under load, also after their link was down for long. */
+final class Starvation implements Scenario {
+  @Override
+  public String name() {
+    return "starvation";
+  }
+
+  @Override
+  public String about() {
+    return "a link is down for long, then all nodes starve and the third one stops";
+  }
+
+  @Override
+  public int nodes() {
+    return 3;
+  }
+
+  @Override
+  public long seeds() {
+    return 8;
+  }
+
+  @Override
+  public void play(Scene scene) {
+    scene.load();
+    scene.pass(2_000_000_000L);
+    scene.starveMajority();
+  }
+}

@@ -1,0 +1,134 @@
+package io.flotilla.bench.simulation.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.RaftConfig;
+import io.flotilla.sim.Simulation;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Bounds the costs that can be counted instead of timed: fsyncs and frames of all three nodes, and
+ * bytes allocated by nodes, client and simulator. They do not depend on machine load, and their
+ * growth slows a real cluster.
+ *
+ * <p>Each bound is 25% above the count in a fresh JVM. Lower a bound when its count falls, and
+ * justify any increase.
+ */
+final class CountedCostTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final int OPERATIONS = 2_000;
+  private static final int KEYS = 1_000;
+  private static final ByteString VALUE = ByteString.copyFrom(new byte[128]);
+
+  private final Simulation simulation = new Simulation(1);
+
+  enum Kind {
+    PUT((client, key) -> client.put(key, VALUE)),
+    GET(FlotillaClient::get);
+
+    private final BiFunction<FlotillaClient, ByteString, CompletableFuture<?>> call;
+
+    Kind(BiFunction<FlotillaClient, ByteString, CompletableFuture<?>> call) {
+      this.call = call;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      useHeadersInDisplayName = true,
+      textBlock =
+          """
+          groups, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
+               1,          64,       PUT,            60,             83,        15000
+               1,          64,       GET,             0,             83,         4700
+               8,          64,       PUT,           260,            370,        21000
+               8,          64,       GET,             0,            360,         6400
+              64,         256,       PUT,            62,             90,        21200
+              64,         256,       GET,             0,             98,         6700
+          """)
+  void staysWithinItsBounds(
+      int groups, int outstanding, Kind operation, long syncs, long frames, long bytes) {
+    FlotillaClient client = serving(groups);
+    new Load(client, Kind.PUT).run(256);
+    long syncsBefore = simulation.meter().counted("flotilla_wal_batches_total");
+    long framesBefore = simulation.meter().counted("flotilla_raft_frames_sent_total");
+    long bytesBefore = allocated();
+    new Load(client, operation).run(outstanding);
+    long bytesAfter = allocated();
+    assertThat(simulation.meter().counted("flotilla_wal_batches_total") - syncsBefore)
+        .as("syncs")
+        .isLessThanOrEqualTo(syncs * OPERATIONS / 1_000);
+    assertThat(simulation.meter().counted("flotilla_raft_frames_sent_total") - framesBefore)
+        .as("frames")
+        .isLessThanOrEqualTo(frames * OPERATIONS / 1_000);
+    assertThat(bytesAfter - bytesBefore).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
+  }
+
+  private FlotillaClient serving(int groups) {
+    ClusterConfig small = ClusterConfig.smallest();
+    SimCluster cluster =
+        new SimCluster(
+            simulation,
+            new ClusterConfig(
+                3,
+                groups,
+                3,
+                64,
+                RaftConfig.DEFAULT,
+                small.wal(),
+                small.controller(),
+                small.moves(),
+                small.store()));
+    cluster.bootstrap();
+    return cluster.client("client", Duration.ofSeconds(10));
+  }
+
+  private static long allocated() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    return threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+  }
+
+  /** A closed loop. */
+  private final class Load {
+    private final FlotillaClient client;
+    private final Kind operation;
+    private int begun;
+    private int answered;
+
+    Load(FlotillaClient client, Kind operation) {
+      this.client = client;
+      this.operation = operation;
+    }
+
+    void run(int outstanding) {
+      for (int i = 0; i < outstanding; i++) {
+        next();
+      }
+      assertThat(simulation.runUntil(() -> answered == OPERATIONS, 600 * SECOND)).isTrue();
+    }
+
+    private void next() {
+      if (begun < OPERATIONS) {
+        begun++;
+        ByteString key = ByteString.copyFromUtf8("key-" + begun * 7 % KEYS);
+        operation
+            .call
+            .apply(client, key)
+            .whenComplete(
+                (answer, failure) -> {
+                  assertThat(failure).isNull();
+                  answered++;
+                  next();
+                });
+      }
+    }
+  }
+}

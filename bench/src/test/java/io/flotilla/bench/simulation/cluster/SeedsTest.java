@@ -1,0 +1,79 @@
+package io.flotilla.bench.simulation.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit.
+ * Together they must reach every rare state. {@code -Dflotilla.firstSeed} and {@code
+ * -Dflotilla.seeds} choose other or fewer seeds.
+ */
+final class SeedsTest {
+  private static final long SEEDS = 200;
+  private static final long SEEDS_OF_COMMIT = 20;
+
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+  private final SeedRunner runner = new SeedRunner(out, threads);
+
+  @Test
+  void seedsHoldAndReachEveryPlace() throws Exception {
+    Long first = Long.getLong("flotilla.firstSeed");
+    Long seeds = Long.getLong("flotilla.seeds");
+    if (first != null || seeds != null) {
+      run(first == null ? 1 : first, seeds == null ? SEEDS : seeds);
+      judge();
+      return;
+    }
+    run(1, SEEDS);
+    run(firstOfCommit(), SEEDS_OF_COMMIT);
+    judge();
+    assertThat(runner.coverage())
+        .hasSize(Coverage.Place.values().length)
+        .allSatisfy((place, count) -> assertThat(count).as(place.label()).isPositive());
+    for (FaultKind kind : FaultKind.values()) {
+      if (kind.isStruck()) {
+        assertThat(runner.faults())
+            .hasEntrySatisfying(kind.label(), n -> assertThat(n).isPositive());
+      }
+    }
+  }
+
+  private void run(long first, long seeds) {
+    out.println("seeds " + first + "-" + (first + seeds - 1));
+    runner.run(first, first + seeds - 1, () -> false);
+  }
+
+  private void judge() {
+    threads.shutdown();
+    runner.printCoverage();
+    runner.printTotals();
+    System.out.print(printed.toString(StandardCharsets.UTF_8));
+    assertThat(runner.failed()).as(printed.toString(StandardCharsets.UTF_8)).isZero();
+  }
+
+  /** Each commit tries new seeds. Sources without Git history use fixed ones. */
+  private static long firstOfCommit() throws IOException, InterruptedException {
+    Process git;
+    try {
+      git =
+          new ProcessBuilder("git", "rev-parse", "HEAD")
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+    } catch (IOException noGit) {
+      return SEEDS + 1;
+    }
+    String hash = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    boolean isKnown = git.waitFor() == 0 && hash.length() >= 8;
+    return isKnown ? 1_000 + Long.parseLong(hash.substring(0, 8), 16) : SEEDS + 1;
+  }
+}
