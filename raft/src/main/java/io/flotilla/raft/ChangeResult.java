@@ -5,28 +5,29 @@ import java.util.List;
 /** How a change of a group's membership ended. */
 public sealed interface ChangeResult {
   /**
-   * In force and committed; both halves of the joint membership between are left behind. Another
-   * one than was asked for if a later {@linkplain Membership#decision decision} has brought that
-   * about.
+   * The membership is committed and no longer joint. It differs from the requested one if a later
+   * {@linkplain Membership#decision decision} has superseded the request.
    */
   record Done(Membership membership) implements ChangeResult {}
 
   /**
-   * Never begun: this replica does not lead.
+   * Not started: this replica is not the leader.
    *
-   * @param leader node id of the leader as far as known, 0 if not
+   * @param leader node id of the leader, 0 if unknown
    */
   record NotLeader(int leader) implements ChangeResult {}
 
-  /** Never begun: another change or a transfer is under way, or the term has committed nothing. */
+  /**
+   * Not started: another change or a transfer is running, or the term has committed nothing yet.
+   */
   record Busy(String why) implements ChangeResult {}
 
-  /** Never begun: no group can have such a membership. */
+  /** Not started: the membership is invalid. */
   record Invalid(String why) implements ChangeResult {}
 
   /**
-   * Given up before any vote changed hands: these new voters did not catch up. They stay learners,
-   * so that the same change asked for again goes on where this one stopped.
+   * Aborted before the voters changed: these new voters did not catch up. They stay learners, so a
+   * retry continues where this change stopped.
    */
   record NotCaughtUp(List<Integer> nodes) implements ChangeResult {
     public NotCaughtUp {
@@ -35,8 +36,8 @@ public sealed interface ChangeResult {
   }
 
   /**
-   * Leadership was lost on the way. The change may stop at any of its steps; a joint membership is
-   * left by whoever leads next. Asking for the same membership again is always right.
+   * Leadership was lost. The change may stop at any step; the next leader completes a joint
+   * membership. It is always safe to request the same membership again.
    */
   record Unknown() implements ChangeResult {}
 }

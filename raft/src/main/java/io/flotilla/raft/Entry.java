@@ -8,15 +8,15 @@ import java.util.Optional;
  * One entry of a replicated log. Immutable.
  *
  * @param term term of the leader that created it
- * @param index its place in the log, from 1
- * @param kind who reads {@code data}
+ * @param index position in the log, from 1
+ * @param kind how {@code data} is interpreted
  * @param data command bytes, opaque to raft
  */
 public record Entry(long term, long index, Kind kind, ByteString data) {
   /** Bytes an entry costs on top of its data, for bounds on memory, messages and log space. */
   public static final int OVERHEAD_BYTES = 32;
 
-  /** Who reads an entry. */
+  /** The type of an entry. */
   public enum Kind {
     /** A new leader's first entry: commits what earlier terms left behind (5.4.2, 8). */
     NO_OP((byte) 1),
@@ -36,7 +36,7 @@ public record Entry(long term, long index, Kind kind, ByteString data) {
       return code;
     }
 
-    /** The kind that is written as {@code code}; empty for what this version does not know. */
+    /** The kind with this {@code code}; empty if this version does not know it. */
     public static Optional<Kind> of(byte code) {
       return switch (code) {
         case 1 -> Optional.of(NO_OP);
@@ -51,12 +51,12 @@ public record Entry(long term, long index, Kind kind, ByteString data) {
     Check.that(term >= 1 && index >= 1, "entry %d/%d", term, index);
   }
 
-  /** Where it stands. */
+  /** The entry's term and index. */
   public LogPosition position() {
     return new LogPosition(term, index);
   }
 
-  /** What it counts for in every bound that is given in bytes. */
+  /** The size that counts against byte limits. */
   public int sizeBytes() {
     return OVERHEAD_BYTES + data.size();
   }

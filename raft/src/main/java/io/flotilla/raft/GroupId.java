@@ -1,11 +1,11 @@
 package io.flotilla.raft;
 
 /**
- * A Raft group in one of its lives. A group that is removed and created again under the same gid is
- * another group: messages and log records of the old one mean nothing to it.
+ * One incarnation of a Raft group. A group that is removed and created again under the same gid
+ * ignores the messages and log records of the old incarnation.
  *
  * @param gid group number; 0 is the controller's group
- * @param incarnation grows with each life
+ * @param incarnation grows each time the group is created
  */
 public record GroupId(int gid, long incarnation) implements Comparable<GroupId> {
   @Override

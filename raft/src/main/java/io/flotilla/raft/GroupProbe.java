@@ -3,17 +3,17 @@ package io.flotilla.raft;
 import java.util.List;
 
 /**
- * A replica seen from inside, read-only: for invariants, for the step tables of the lectures and
- * for the status page. A copy; nothing in it changes afterwards.
+ * An immutable copy of a replica's internal state, for invariant checks, the lab's step tables and
+ * the status page.
  *
  * @param replica its number
  * @param status role, term, commit index, applied and last position, membership
- * @param votedFor replica voted for in the term, 0 for nobody
- * @param persisted last entry known durable here
+ * @param votedFor replica voted for in this term, 0 if none
+ * @param persisted last entry known to be durable here
  * @param snapshot last position covered by a durable checkpoint
  * @param windowBase the position right before {@code window}
- * @param window the part of the log that is in memory, contiguous up to the last entry
- * @param peers how far each peer is, as far as a leader knows; empty on others
+ * @param window the part of the log in memory, contiguous up to the last entry
+ * @param peers each peer's progress; empty unless this replica is the leader
  */
 public record GroupProbe(
     int replica,
@@ -47,11 +47,11 @@ public record GroupProbe(
       int inflightMessages,
       long inflightBytes) {}
 
-  /** How a leader feeds a peer. */
+  /** How a leader replicates to a peer. */
   public enum PeerState {
-    /** Where the logs match is not known: one message at a time. */
+    /** The match index is unknown: one message at a time. */
     PROBE,
-    /** Messages follow each other without waiting for answers. */
+    /** Messages are pipelined. */
     REPLICATE,
     /** Too far behind: a snapshot is on its way. */
     SNAPSHOT

@@ -19,7 +19,7 @@ public record GroupStatus(
     LogPosition applied,
     LogPosition last,
     Membership membership) {
-  /** What a replica is. */
+  /** The role of a replica. */
   public enum Role {
     FOLLOWER,
     PRE_CANDIDATE,

@@ -8,24 +8,24 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Who takes part in a group, by {@link ReplicaNumber}, ascending.
+ * The members of a group, by ascending {@link ReplicaNumber}.
  *
- * <p>An entry of kind {@link Entry.Kind#MEMBERSHIP} carries one as bytes; it is in force from the
- * moment it is appended, committed or not (section 6).
+ * <p>Stored in an entry of kind {@link Entry.Kind#MEMBERSHIP}. It takes effect when that entry is
+ * appended, committed or not (section 6).
  *
  * @param voters the voters; in a joint membership the incoming ones
- * @param outgoing the voters of the old half of a joint membership; empty otherwise. One that is a
- *     learner too is being demoted: it votes until the joint membership is left
- * @param learners receive the log and count for nothing
- * @param decision which decision of whoever decides for the group led here; they are numbered in
- *     their order, and one that is overtaken has no effect. 0 if nobody numbers them
+ * @param outgoing the old voters of a joint membership; empty otherwise. A replica that is also a
+ *     learner is being demoted: it votes until the joint membership ends
+ * @param learners receive the log but are not part of any quorum
+ * @param decision sequence number of the request that led to this membership; a superseded request
+ *     has no effect. 0 if requests are not numbered
  */
 public record Membership(
     List<Integer> voters, List<Integer> outgoing, List<Integer> learners, int decision) {
-  /** Most members of each kind; what comes from elsewhere must not make lists without end. */
+  /** Maximum members of each kind. Bounds the lists parsed from untrusted bytes. */
   public static final int MEMBERS_MAX = 1_024;
 
-  /** Nobody: a replica created for a later membership, which may not campaign. */
+  /** No members. A replica that joins later starts with this and cannot campaign. */
   public static final Membership NONE = new Membership(List.of(), List.of(), List.of());
 
   private static final int NUMBER_BYTES = 4;
@@ -40,7 +40,7 @@ public record Membership(
     Check.that(learners.stream().noneMatch(voters::contains), "learners that vote");
   }
 
-  /** A membership that nobody has numbered. */
+  /** A membership without a decision number. */
   public Membership(List<Integer> voters, List<Integer> outgoing, List<Integer> learners) {
     this(voters, outgoing, learners, 0);
   }
@@ -81,7 +81,7 @@ public record Membership(
         : Optional.empty();
   }
 
-  /** The data of an entry that brings this membership into force; a decision 0 is left out. */
+  /** The data of a membership entry. Decision 0 is omitted. */
   public ByteString toBytes() {
     int numbers = 3 + voters.size() + outgoing.size() + learners.size() + (decision == 0 ? 0 : 1);
     byte[] bytes = new byte[NUMBER_BYTES * numbers];
@@ -108,14 +108,14 @@ public record Membership(
     return voters.contains(node) || outgoing.contains(node);
   }
 
-  /** Everybody with a vote, ascending. */
+  /** All voters of both halves, ascending. */
   public List<Integer> electorate() {
     TreeSet<Integer> electorate = new TreeSet<>(voters);
     electorate.addAll(outgoing);
     return List.copyOf(electorate);
   }
 
-  /** Everybody who receives the log, ascending. */
+  /** All voters and learners, ascending. */
   public List<Integer> all() {
     TreeSet<Integer> all = new TreeSet<>(voters);
     all.addAll(outgoing);
@@ -123,12 +123,12 @@ public record Membership(
     return List.copyOf(all);
   }
 
-  /** What a joint membership leads to. */
+  /** The membership that follows this joint one. */
   public Membership withoutOutgoing() {
     return new Membership(voters, List.of(), learners, decision);
   }
 
-  /** The same members as decided by {@code number}. */
+  /** The same members with decision {@code number}. */
   public Membership decidedBy(int number) {
     return new Membership(voters, outgoing, learners, number);
   }

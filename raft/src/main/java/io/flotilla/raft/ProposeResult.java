@@ -1,22 +1,22 @@
 package io.flotilla.raft;
 
 /**
- * The fate of a proposal.
+ * The result of a proposal.
  *
- * @param <R> what the state machine answers
+ * @param <R> the state machine's result type
  */
 public sealed interface ProposeResult<R> {
   /** Committed and applied here. */
   record Applied<R>(LogPosition position, R result) implements ProposeResult<R> {}
 
   /**
-   * Never proposed: this replica does not lead, or is handing over.
+   * Not proposed: this replica is not the leader, or is transferring leadership.
    *
-   * @param leader node id of the leader as far as known, or of the one to come; 0 if not known
+   * @param leader node id of the leader or the transfer's target; 0 if unknown
    */
   record NotLeader<R>(int leader) implements ProposeResult<R> {}
 
-  /** Never proposed: too much waits to be applied already. */
+  /** Not proposed: the apply backlog is full. */
   record Busy<R>() implements ProposeResult<R> {}
 
   /** Proposed, then leadership was lost before it was seen applied: it may or may not commit. */

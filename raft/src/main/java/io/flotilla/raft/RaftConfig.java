@@ -34,8 +34,8 @@ public record RaftConfig(
     int maxWaitingReads,
     boolean leases) {
   /**
-   * How wrong the rate of any node's clock may be, in parts per million. Clocks of machines are off
-   * by less than 200, and corrected by at most 500 more.
+   * Maximum tolerated clock drift, in parts per million. Hardware clocks drift by less than 200,
+   * and corrections add at most 500.
    */
   public static final int CLOCK_ERROR_PPM_MAX = 10_000;
 
@@ -45,7 +45,7 @@ public record RaftConfig(
   /** Heartbeat 100 ms, election 400 to 800 ms: steady on two saturated cores. */
   public static final RaftConfig DEFAULT = profile(100 * MILLI, 400 * MILLI, 800 * MILLI);
 
-  /** Heartbeat 50 ms, election 150 to 300 ms, as the lectures have it. */
+  /** Heartbeat 50 ms, election 150 to 300 ms: the textbook values. */
   public static final RaftConfig FAST = profile(50 * MILLI, 150 * MILLI, 300 * MILLI);
 
   public RaftConfig {
@@ -89,22 +89,23 @@ public record RaftConfig(
   }
 
   /**
-   * For how long a voter that has heard a leader votes for nobody else; 0 without leases. Leaders
-   * rely on it that all others promise the same.
+   * How long a voter refuses other candidates after a message from a leader; 0 without leases.
+   * Leaders assume that all nodes use the same value.
    */
   public long promiseNanos() {
     return leases ? electionMinNanos : 0;
   }
 
   /**
-   * How long a leader may rely on a quorum's word, from before it asked for it; 0 without leases.
+   * The length of a lease, counted from before the confirming round was sent; 0 without leases.
    *
-   * <p>Voters hold back for the shortest election timeout. They count it in ticks, of which the
-   * first may be over at once, and their clocks may run fast while the leader's runs slow.
+   * <p>Voters refuse other candidates for the shortest election timeout. The lease is shorter:
+   * voters count in ticks, the first tick may come at once, and their clocks may run fast while the
+   * leader's runs slow.
    */
   public long leaseNanos() {
     long promised = electionMinNanos - heartbeatNanos;
-    // SAFETY lease-ends-before-promises: however wrong both clocks are
+    // SAFETY lease-ends-before-promises: even with maximum drift on both clocks
     promised -= promised / MILLION * 2 * CLOCK_ERROR_PPM_MAX;
     return leases ? promised : 0;
   }

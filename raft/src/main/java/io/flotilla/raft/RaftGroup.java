@@ -9,12 +9,12 @@ import com.google.protobuf.ByteString;
  * @param <R> what the group's state machine answers
  */
 public interface RaftGroup<R> {
-  /** Which group. */
+  /** The group's id. */
   GroupId id();
 
   /**
-   * Proposes a command. {@code callback} is called once: never before the command is committed and
-   * applied here, or was refused, or its fate became unknown.
+   * Proposes a command. {@code callback} is called once: when the command is committed and applied
+   * here, is refused, or its outcome has become unknown.
    */
   void propose(ByteString command, ProposeCallback<R> callback);
 
@@ -26,44 +26,41 @@ public interface RaftGroup<R> {
 
   /**
    * Whether a read evaluated in this loop step is linearizable without {@link #readIndex}: a quorum
-   * has confirmed a moment ago that this replica leads, and lets nobody else lead yet (thesis
-   * 6.4.1). To be asked after the read is evaluated, before it is answered. Never true without
-   * {@link RaftConfig#leases}.
+   * has recently confirmed this leader and elects no other yet (thesis 6.4.1). Call it after
+   * evaluating the read and before responding. Never true without {@link RaftConfig#leases}.
    */
   boolean holdsLease();
 
   /**
-   * Asks for permission to read here, wherever the leader is: on a follower the leader is asked for
-   * an index, which costs one message each way for all reads of a turn (thesis 6.4). What {@link
-   * ReadResult.Ready} promises is the same as for {@link #readIndex}; {@link ReadResult.NotLeader}
-   * means that no leader is known or none answered in time.
+   * Like {@link #readIndex}, with the same guarantee, but on any replica. A follower requests a
+   * read index from the leader, which costs one round trip for all reads of a turn (thesis 6.4).
+   * {@link ReadResult.NotLeader} means that no leader is known or none responded in time.
    */
   void readAnywhere(ReadCallback callback);
 
   /**
-   * Takes the group to {@code target}: new voters become learners and catch up, then both
-   * majorities decide together, then the new one alone (section 6). One change at a time. {@code
-   * callback} is called once; on the way {@link GroupStatus#membership} shows each step.
+   * Changes the membership to {@code target}: new voters catch up as learners, then the group
+   * passes through joint consensus (section 6). One change at a time. {@code callback} is called
+   * once; {@link GroupStatus#membership} shows each step.
    *
-   * @param target voters and learners wanted; not joint. A node that is new to the group, or has
-   *     lost what it had of it, comes with a {@link ReplicaNumber} that nobody had before
+   * @param target the wanted voters and learners; not joint. A node that is new to the group, or
+   *     has lost its data, needs a {@link ReplicaNumber} that was never used before
    */
   void changeMembers(Membership target, ChangeCallback callback);
 
   /**
-   * Hands leadership to {@code node} (thesis 3.10). Until it ends, after an election timeout at
-   * most, proposals are refused with {@code node} as the hint; reads go on. {@code callback} is
-   * called once.
+   * Transfers leadership to {@code node} (thesis 3.10). This takes at most an election timeout.
+   * Meanwhile proposals are refused with {@code node} as the hint; reads continue. {@code callback}
+   * is called once.
    *
-   * <p>A leader that is asked to lead stays for its whole term, even if the group's home is
-   * elsewhere.
+   * <p>If {@code node} is already the leader, it does not return leadership to the group's home
+   * node in this term.
    */
   void transferLeader(int node, TransferCallback callback);
 
   /**
-   * Writes the state machine out as it is now, so that its newest checkpoint holds at least what is
-   * applied here; {@code then} is called when that has ended, well or not, unless the group is
-   * closed meanwhile.
+   * Writes a checkpoint that covers at least everything applied here so far. {@code then} is called
+   * when it has succeeded or failed, unless the group is closed first.
    */
   void checkpoint(Runnable then);
 
@@ -73,7 +70,7 @@ public interface RaftGroup<R> {
   /** The number of this replica in the group, see {@link ReplicaNumber}. */
   int replica();
 
-  /** Receives the fate of a proposal. */
+  /** Receives the result of a proposal. */
   interface ProposeCallback<R> {
     /** Called once, on the group's loop. */
     void onResult(ProposeResult<R> result);
@@ -85,13 +82,13 @@ public interface RaftGroup<R> {
     void onResult(ReadResult result);
   }
 
-  /** Receives the end of a membership change. */
+  /** Receives the result of a membership change. */
   interface ChangeCallback {
     /** Called once, on the group's loop. */
     void onResult(ChangeResult result);
   }
 
-  /** Receives the end of a transfer. */
+  /** Receives the result of a leadership transfer. */
   interface TransferCallback {
     /** Called once, on the group's loop. */
     void onResult(TransferResult result);

@@ -6,9 +6,9 @@ public sealed interface ReadResult {
   record Ready(LogPosition applied) implements ReadResult {}
 
   /**
-   * Not led from here.
+   * This replica is not the leader.
    *
-   * @param leader node id of the leader as far as known, 0 if not
+   * @param leader node id of the leader, 0 if unknown
    */
   record NotLeader(int leader) implements ReadResult {}
 

@@ -3,12 +3,12 @@ package io.flotilla.raft;
 import io.flotilla.base.check.Check;
 
 /**
- * Names one replica of a group, and never another one. A first voter has the id of its node; who
- * comes later has that and the number of its admission to the group.
+ * Identifies one replica of a group and is never reused. An initial voter's number is its node id;
+ * a later replica's number also contains its admission number.
  *
- * <p>So a node that was taken out, or has lost its disk, comes back as somebody else. No replica
- * that missed its leaving counts it as the old one, and it may have forgotten how that one voted
- * and what it acknowledged.
+ * <p>So a node that was removed, or lost its disk, returns as a different replica. Peers that
+ * missed the removal cannot mistake it for the old replica, and it need not remember the old votes
+ * and acknowledgements.
  */
 public final class ReplicaNumber {
   private static final int NODE_BITS = 16;
@@ -16,24 +16,24 @@ public final class ReplicaNumber {
   /** The highest id a node can have. */
   public static final int NODE_MAX = (1 << NODE_BITS) - 1;
 
-  /** The most admissions to one group in one of its lives. */
+  /** Maximum admissions to one incarnation of a group. */
   public static final int ADMISSIONS_MAX = Integer.MAX_VALUE >> NODE_BITS;
 
   private ReplicaNumber() {}
 
-  /** The number of the replica that came to {@code node} by that admission, 0 for first voters. */
+  /** The number of the replica on {@code node}; {@code admission} is 0 for initial voters. */
   public static int of(int node, int admission) {
     Check.that(node >= 1 && node <= NODE_MAX, "node id %d", node);
     Check.that(admission >= 0 && admission <= ADMISSIONS_MAX, "admission %d", admission);
     return (admission << NODE_BITS) | node;
   }
 
-  /** The node a replica is on; 0 for the number 0, which is nobody's. */
+  /** The node of a replica; 0 for the number 0, which means no replica. */
   public static int node(int replica) {
     return replica & NODE_MAX;
   }
 
-  /** The admission by which it came. */
+  /** The admission number of a replica. */
   public static int admission(int replica) {
     return replica >>> NODE_BITS;
   }

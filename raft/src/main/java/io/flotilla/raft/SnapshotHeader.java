@@ -1,7 +1,7 @@
 package io.flotilla.raft;
 
 /**
- * What a checkpoint or snapshot stands for.
+ * The metadata of a checkpoint or snapshot.
  *
  * @param position the last entry it contains
  * @param membership the group's membership as of that entry

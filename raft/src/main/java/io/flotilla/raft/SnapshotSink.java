@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 
 /**
- * A checkpoint on its way in. All methods run on a file loop, in order; until {@link #commit}
- * nothing of the present state is touched.
+ * Receives a snapshot. All methods run on a file loop, in order. The current state is untouched
+ * until {@link #commit}.
  */
 public interface SnapshotSink {
   /** Stages the next bytes; offsets are contiguous. */

@@ -5,7 +5,7 @@ import io.flotilla.base.runtime.DiskException;
 
 /** A pinned, immutable checkpoint as one run of bytes. */
 public interface SnapshotSource extends AutoCloseable {
-  /** What it stands for. Any loop. */
+  /** Its position and membership. Any loop. */
   SnapshotHeader header();
 
   /** Total bytes. Any loop. */

@@ -22,32 +22,31 @@ public interface StateMachine<R> {
   SnapshotHeader recovered();
 
   /**
-   * Set if an earlier checkpoint was damaged and given up: the last position this replica had then
-   * promised anything about, with the term it was in. It votes for nobody and leads nothing until
-   * its log has brought back what it may have acknowledged up to there. Kept by the machine until
-   * {@link #regained}.
+   * Present if a damaged checkpoint was discarded: the last index this replica may have
+   * acknowledged, and its term at that time. The replica neither votes nor leads until it has
+   * recovered those entries. The machine stores this until {@link #regained}.
    */
   default Optional<LogPosition> lost() {
     return Optional.empty();
   }
 
-  /** What was {@link #lost} is durable here again. */
+  /** The {@link #lost} entries are durable here again. */
   default void regained() {}
 
   /**
-   * Reads what {@code commands}, which are applied next, will need from files, where waiting for a
-   * disk holds up nobody: {@link #apply} must not.
+   * Loads from files what the next {@code commands} need, on another loop, because {@link #apply}
+   * must not wait for the disk.
    *
    * @return false if there is nothing to wait for; otherwise nothing is applied until {@code then}
-   *     was called, once, on the group's loop
+   *     is called, once, on the group's loop
    */
   default boolean prefetch(List<Entry> commands, Runnable then) {
     return false;
   }
 
   /**
-   * Applies committed commands. An exception here is a broken invariant and stops the group. A
-   * machine that finds its own state damaged answers no more, and has whoever opened it close it.
+   * Applies committed commands. An exception is a broken invariant and stops the group. A machine
+   * that finds its state damaged returns no more results and asks its owner to close it.
    */
   void apply(ApplyBatch<R> batch);
 
@@ -59,32 +58,32 @@ public interface StateMachine<R> {
   void checkpoint(SnapshotHeader header, CheckpointDone done);
 
   /**
-   * Whether a checkpoint is wanted before the length of the log asks for one.
+   * Whether the machine wants a checkpoint before the log's size requires one.
    *
-   * @param isQuiet whether the group has little else to do, so that it would cost nobody anything
+   * @param isQuiet whether the group is nearly idle, so that a checkpoint would delay no requests
    */
   default boolean wantsCheckpoint(boolean isQuiet) {
     return false;
   }
 
-  /** How much this machine can take in before a checkpoint is durable. */
+  /** The machine's remaining capacity until its next checkpoint is durable. */
   default Room room() {
     return Room.ENOUGH;
   }
 
   /**
-   * Whether a command may be proposed although there is {@link Room#LITTLE}: one that brings next
-   * to nothing, and that others wait for.
+   * Whether a command may be proposed despite {@link Room#LITTLE}: it adds little data, and other
+   * work waits for it.
    */
   default boolean isUrgent(ByteString command) {
     return false;
   }
 
-  /** What is left of a machine's memory. */
+  /** A machine's free memory. */
   enum Room {
-    /** No reason to hold back. */
+    /** No backpressure. */
     ENOUGH,
-    /** Proposals are refused that are not urgent; what is in the log is applied. */
+    /** Only urgent proposals are accepted; entries already in the log are applied. */
     LITTLE,
     /** Nothing is applied. */
     NONE
@@ -102,7 +101,7 @@ public interface StateMachine<R> {
    */
   void restored();
 
-  /** Releases files; nothing follows. */
+  /** Releases files; this is the last call. */
   void close();
 
   /** How a checkpoint ended, called on the group's loop. */

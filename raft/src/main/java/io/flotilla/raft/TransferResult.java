@@ -2,25 +2,25 @@ package io.flotilla.raft;
 
 /** How a transfer of leadership ended. */
 public sealed interface TransferResult {
-  /** Another replica leads now, mostly the one asked for; or the one asked for led already. */
+  /** Another replica is now the leader, usually the target; or the target already was. */
   record Done(int leader) implements TransferResult {}
 
   /**
-   * Never begun: this replica does not lead.
+   * Not started: this replica is not the leader.
    *
-   * @param leader node id of the leader as far as known, 0 if not
+   * @param leader node id of the leader, 0 if unknown
    */
   record NotLeader(int leader) implements TransferResult {}
 
-  /** Never begun: another transfer or a change of the membership is under way. */
+  /** Not started: another transfer or a membership change is running. */
   record Busy(String why) implements TransferResult {}
 
-  /** Never begun: the target cannot lead this group. */
+  /** Not started: the target cannot lead this group. */
   record Invalid(String why) implements TransferResult {}
 
-  /** Given up at the deadline, because the target did not catch up or did not answer. */
+  /** Deadline exceeded: the target did not catch up or did not respond. */
   record TimedOut() implements TransferResult {}
 
-  /** Leadership was lost, and who has it was not learnt in time. */
+  /** Leadership was lost, and no new leader became known in time. */
   record Unknown() implements TransferResult {}
 }

@@ -16,7 +16,7 @@ final class MembershipTest {
   private final SplittableRandom random = new SplittableRandom(5);
 
   @Test
-  void everyMembershipComesBackFromItsBytes() {
+  void membershipRoundTrips() {
     for (int run = 0; run < RUNS; run++) {
       List<Integer> voters = some(1);
       List<Integer> learners = new ArrayList<>(some(0));
@@ -28,7 +28,7 @@ final class MembershipTest {
   }
 
   @Test
-  void bytesThatWereHurtAreAMembershipOrNoneAndNeverFail() {
+  void parsingCorruptBytesNeverThrows() {
     for (int run = 0; run < RUNS; run++) {
       byte[] bytes = new Membership(some(1), some(0), List.of()).toBytes().toByteArray();
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
@@ -38,7 +38,7 @@ final class MembershipTest {
   }
 
   @Test
-  void everybodyWhoReceivesTheLogIsNamedOnce() {
+  void allListsEachMemberOnce() {
     for (int run = 0; run < RUNS; run++) {
       List<Integer> voters = some(1);
       List<Integer> outgoing = some(0);

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What follows from a configuration. */
+/** Values derived from a configuration. */
 class RaftConfigTest {
   private static final double MILLION = 1_000_000;
 
   @Test // thesis 6.4.1
-  void aLeaseEndsBeforeAnyVoterIsFreeHoweverWrongTheirClocksAre() {
+  void leaseExpiresBeforeVoterPromisesDespiteClockDrift() {
     double wrong = RaftConfig.CLOCK_ERROR_PPM_MAX / MILLION;
     for (RaftConfig config : List.of(RaftConfig.DEFAULT, RaftConfig.FAST)) {
       assertThat(config.leaseNanos()).isZero();

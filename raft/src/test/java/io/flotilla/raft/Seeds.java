@@ -5,14 +5,14 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
- * What random tests are drawn from: the same seeds in every build, unless one is asked for ({@code
- * -Dflotilla.firstSeed}, {@code -Dflotilla.seeds}), or fresh ones for a while ({@code
- * -Dflotilla.minutes}).
+ * Seeds for random tests. They are the same in every build, unless chosen with {@code
+ * -Dflotilla.firstSeed} and {@code -Dflotilla.seeds}, or drawn fresh for {@code
+ * -Dflotilla.minutes}.
  */
 public final class Seeds {
   private Seeds() {}
 
-  /** So many in a build. */
+  /** The seeds to run; {@code usual} is the default count. */
   public static LongStream of(int usual) {
     long minutes = Long.getLong("flotilla.minutes", 0);
     long first = Long.getLong("flotilla.firstSeed", minutes > 0 ? System.currentTimeMillis() : 1);
@@ -23,12 +23,12 @@ public final class Seeds {
     return LongStream.iterate(first, seed -> seed + 1).takeWhile(seed -> System.nanoTime() < end);
   }
 
-  /** Whether one was asked for; what only many of them reach need not be reached then. */
+  /** Whether a seed was chosen explicitly; coverage checks over many seeds are then skipped. */
   public static boolean isReplay() {
     return Long.getLong("flotilla.firstSeed") != null;
   }
 
-  /** Takes {@code test} through each; a failure names its seed. */
+  /** Runs {@code test} with each seed; a failure names its seed. */
   public static void each(int usual, LongConsumer test) {
     of(usual)
         .forEach(

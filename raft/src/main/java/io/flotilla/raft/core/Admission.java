@@ -12,8 +12,8 @@ import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.MessageCheck;
 
 /**
- * Which messages reach a replica's role: those of its term (5.1). A later term is entered first,
- * unless that would only depose a leader that is alive; an earlier one is told the present term.
+ * Checks the term of each message before the role sees it (5.1). A higher term is entered first,
+ * unless that would only depose a live leader. The sender of a lower term is sent the current one.
  */
 final class Admission {
   private final Replica replica;
@@ -28,14 +28,14 @@ final class Admission {
       return;
     }
     if (!(message instanceof Sleep) && !(message instanceof Asleep)) {
-      // SAFETY wake-before-answering: a follower woken by a candidate calls its leader first
+      // SAFETY wake-before-answering: a follower woken by a candidate wakes its leader first
       replica.role().wake(from);
     }
     if (message instanceof PreVote preVote) {
       answerPreVote(from, preVote);
     } else if (message instanceof PreVoteReply reply) {
       preVoteAnswered(from, reply);
-      // SAFETY old-terms-are-refused: who is behind in term is told so (5.1)
+      // SAFETY old-terms-are-refused: a stale sender is sent the current term (5.1)
     } else if (message.term() < replica.term()) {
       correct(from, message);
     } else if (message.term() == replica.term()) {
@@ -57,7 +57,7 @@ final class Admission {
   }
 
   private void preVoteAnswered(int from, PreVoteReply reply) {
-    // A voter of a lower term may grant, so these answers do not go by term alone.
+    // A voter with a lower term may grant, so these replies are not filtered by term.
     if (reply.term() > replica.term()) {
       replica.enterTerm(reply.term());
     } else if (replica.role() instanceof PreCandidate candidate) {
@@ -65,17 +65,17 @@ final class Admission {
     }
   }
 
-  /** Whether it asks to depose a leader that is alive, without that leader's consent. */
+  /** Whether the message would depose a live leader without its consent. */
   private boolean disturbs(Message message) {
-    // SAFETY live-leaders-are-not-deposed: who hears a leader ignores candidates (thesis 4.2.3)
+    // SAFETY live-leaders-are-not-deposed: ignore candidates while a leader is up (thesis 4.2.3)
     return message instanceof RequestVote request
         && !request.transfer()
         && replica.role().sticksToLeader();
   }
 
   /**
-   * Tells the sender of an old term about the present one. Without it, a replica that is ahead in
-   * term but behind in its log could neither lead nor be led.
+   * Sends the current term to a stale sender. Otherwise a replica with a higher term but a shorter
+   * log could neither lead nor follow.
    */
   private void correct(int from, Message message) {
     if (message instanceof RequestVote) {

@@ -38,7 +38,9 @@ final class Candidate implements Role {
     count(replica.self(), true);
   }
 
-  /** A split vote ends by asking again first, so that failed campaigns do not drive the term up. */
+  /**
+   * After a split vote a new pre-vote comes first, so failed campaigns do not drive the term up.
+   */
   @Override
   public void tick() {
     if (replica.voteSync().isTooEarlyForAnswers()) {
@@ -63,7 +65,7 @@ final class Candidate implements Role {
   private void count(int node, boolean granted) {
     tally.record(node, granted);
     switch (JointQuorum.verdict(replica.membership(), tally)) {
-      // An answer from elsewhere proves that the own vote was on disk when the question left.
+      // A peer's reply proves that our vote was on disk when the request was sent.
       case WON -> replica.lead(node != replica.self());
       case LOST -> replica.follow(0);
       case OPEN -> {}

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
 
 /**
- * What a leader may call committed (5.3, 5.4.2): entries of its own term that a quorum has durably,
- * and all before them. So everything begins with an entry of its own, which says nothing (8).
+ * Advances a leader's commit index (5.3, 5.4.2). An entry of the current term that is durable on a
+ * quorum is committed, with all entries before it. So each term starts with a no-op (8).
  */
 final class Commitment {
   private final Replica replica;
@@ -35,13 +35,13 @@ final class Commitment {
    * the vote; until that is durable, a crash could make it forget the term and lead it twice.
    */
   boolean maySpeak() {
-    // SAFETY lone-vote-on-disk-first: a lone voter says nothing before its vote is durable
+    // SAFETY lone-vote-on-disk-first: a lone voter sends nothing before its vote is durable
     return isVoteDurable || log.persisted().index() >= startIndex;
   }
 
-  /** Whether it is known what is committed. */
+  /** Whether the term's no-op is committed, so that the commit index is up to date. */
   boolean hasBegun() {
-    // SAFETY no-read-before-no-op: what is committed is known only then (section 8)
+    // SAFETY no-read-before-no-op: until then the commit index may be stale (section 8)
     return log.commitIndex() >= startIndex;
   }
 

@@ -7,7 +7,8 @@ import io.flotilla.raft.RaftConfig;
  * What the core needs to know of a {@link RaftConfig}.
  *
  * @param heartbeatNanos between two heartbeats of a leader
- * @param electionMinNanos shortest election timeout, and how long a heard leader is stuck to
+ * @param electionMinNanos shortest election timeout, and how long a follower stays loyal to its
+ *     leader
  * @param electionMaxNanos longest election timeout, and how long a leader goes on without a quorum
  * @param maxEntriesPerMessage entries in one AppendEntries
  * @param maxBytesPerMessage entry bytes in one AppendEntries; one larger entry still goes alone
@@ -18,8 +19,8 @@ import io.flotilla.raft.RaftConfig;
  * @param maxCommittedBytes bytes of committed entries handed out in one {@link Ready}
  * @param tailBytes entry bytes kept in memory behind what is applied and durable, most of them for
  *     two ticks only
- * @param leases whether leaders rely on it that who has heard them votes for nobody else for the
- *     shortest election timeout, whatever happens to it
+ * @param leases whether a voter must refuse other candidates for the shortest election timeout
+ *     after a leader's message, even across restarts
  */
 public record CoreConfig(
     long heartbeatNanos,

@@ -3,9 +3,8 @@ package io.flotilla.raft.core;
 import java.util.random.RandomGenerator;
 
 /**
- * When a replica that hears no leader takes action (5.2), and for how long it stands by one that it
- * has heard. Drawn anew at every reset, so that two replicas which collided once do not collide
- * again.
+ * The election timeout (5.2), and the time for which a replica stays loyal to a leader. The timeout
+ * is randomized at every reset, so that two replicas do not keep colliding.
  */
 final class ElectionTimer {
   private final ReplicaClock clock;
@@ -13,7 +12,7 @@ final class ElectionTimer {
   private final RandomGenerator random;
   private long deadlineNanos;
 
-  /** When a leader of any term was last heard, or may have been: before a start it is not known. */
+  /** Time of the last message from a leader of any term; initially the time of the start. */
   private long heardNanos;
 
   ElectionTimer(ReplicaClock clock, CoreConfig config, RandomGenerator random) {
@@ -22,9 +21,9 @@ final class ElectionTimer {
     this.random = random;
   }
 
-  /** The clock is seen for the first time. */
+  /** Called on the first tick. */
   void start() {
-    // SAFETY restarts-keep-hold: who starts may have heard a leader the moment before
+    // SAFETY restarts-keep-hold: a leader may have been confirmed just before the restart
     heardNanos = clock.nowNanos();
     reset();
   }
@@ -33,7 +32,7 @@ final class ElectionTimer {
     deadlineNanos = clock.nowNanos() + config.electionMinNanos() + chance();
   }
 
-  /** Runs out at once: nobody else could be waited for. */
+  /** Expires at once; a lone voter has no leader to wait for. */
   void expire() {
     deadlineNanos = clock.nowNanos();
   }
@@ -42,28 +41,29 @@ final class ElectionTimer {
     return clock.nowNanos() - deadlineNanos >= 0;
   }
 
-  /** A leader lives. */
+  /** Records a message from a leader. */
   void leaderHeard() {
     heardNanos = clock.nowNanos();
     reset();
   }
 
-  /** Whether a leader was heard less than the shortest election timeout ago. */
+  /** Whether a leader's message arrived within the shortest election timeout. */
   boolean hasHeardLeader() {
     return clock.nowNanos() - heardNanos < config.electionMinNanos();
   }
 
   /**
-   * Whether a leader may be answering reads because this replica has heard it: then it votes for
-   * nobody else, though a later term has made it forget whom it heard, or a restart that it did.
+   * Whether a leader's lease may depend on this replica. If so it votes for no other candidate,
+   * even if a higher term or a restart has erased who that leader was.
    */
   boolean bindsVoter() {
     return config.leases() && hasHeardLeader();
   }
 
   /**
-   * While this replica slept, no leader was heard for the shortest election timeout, as the host
-   * has measured. What remains is chance, and a heartbeat's time for the others to notice it too.
+   * The host has received nothing from the leader's node for the shortest election timeout while
+   * this replica was quiescent. Only the random part of the timeout remains, plus one heartbeat for
+   * the other followers to notice.
    */
   void leaderSilent() {
     heardNanos = clock.nowNanos() - config.electionMinNanos();
@@ -71,9 +71,9 @@ final class ElectionTimer {
   }
 
   /**
-   * Nothing can be sent to the leader any more: mostly its process has ended, and nobody need wait
-   * for as long as a busy one may be silent. If it has not, the others have heard it and stand by
-   * it. Chance keeps those apart who notice together.
+   * The connection to the leader failed. Usually its process has ended, so the timeout is cut
+   * short. If the leader is alive, the other followers stay loyal to it. A random delay separates
+   * followers that notice at the same time.
    */
   void leaderUnreachable() {
     // SAFETY broken-links-end-no-promise: a leader may count on voters it cannot reach

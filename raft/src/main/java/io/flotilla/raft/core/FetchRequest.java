@@ -1,12 +1,12 @@
 package io.flotilla.raft.core;
 
 /**
- * Entries that a peer needs and that are no longer in memory; the answer goes to {@link
- * RaftCore#fetched}. All of them are committed, so what is read cannot change meanwhile.
+ * Requests entries that a peer needs and that are no longer in memory; the result goes to {@link
+ * RaftCore#fetched}. They are all committed, so they cannot change during the read.
  *
- * @param peer who needs them
- * @param fromIndex first one wanted; the answer starts there or is empty
- * @param toIndexExclusive the answer may end before it
- * @param maxBytes bound on the answer; one larger entry still comes alone
+ * @param peer the replica that needs them
+ * @param fromIndex first index; the result starts there or is empty
+ * @param toIndexExclusive the result may end earlier
+ * @param maxBytes limit of the result; a single larger entry is still returned
  */
 public record FetchRequest(int peer, long fromIndex, long toIndexExclusive, int maxBytes) {}

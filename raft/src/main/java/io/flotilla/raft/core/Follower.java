@@ -30,7 +30,7 @@ final class Follower implements Role {
   private int leader;
   private boolean isAsleep;
 
-  /** With {@code leader} 0 it has not heard from one yet. */
+  /** {@code leader} is 0 if unknown. */
   Follower(Replica replica, int leader) {
     this.replica = replica;
     this.leader = leader;
@@ -56,7 +56,7 @@ final class Follower implements Role {
     return isAsleep;
   }
 
-  /** The leader may sleep too: if it is not the one who calls, it is told. */
+  /** Also wakes the leader, which may be quiescent, unless the message came from it. */
   @Override
   public void wake(int from) {
     if (isAsleep) {
@@ -123,8 +123,8 @@ final class Follower implements Role {
   }
 
   /**
-   * The leader hands over. A word that came late finds a log that has moved on, because the leader
-   * has: it is of a transfer given up meanwhile.
+   * Handles a leadership transfer. If the log has grown since the message was sent, the transfer
+   * was aborted, and the message is ignored.
    */
   private void takeOver(TimeoutNow word) {
     if (word.last().equals(replica.log().last()) && replica.mayCampaign()) {
@@ -137,14 +137,14 @@ final class Follower implements Role {
     if (leader == 0) {
       return false;
     }
-    isAsleep = false; // The question wakes the leader.
+    isAsleep = false; // The request wakes the leader.
     replica.out().sendNow(leader, new ReadRequest(replica.term(), readId));
     return true;
   }
 
   /** Whether {@code from} leads this term; there is never a second one (election safety). */
   private boolean heard(int from) {
-    // SAFETY one-leader-a-term: a second leader of a term is nobody (5.2)
+    // SAFETY one-leader-a-term: a second leader in one term is ignored (5.2)
     if (leader != 0 && leader != from) {
       return false;
     }
@@ -157,11 +157,11 @@ final class Follower implements Role {
     RaftLog log = replica.log();
     long previousIndex = append.previous().index();
     if (append.lastIndex() <= log.commitIndex()) {
-      // Old news. Everything committed here is in the leader's log, so more than was asked matches.
+      // A stale message. The leader has all entries committed here, so acknowledge them all.
       accept(log.commitIndex());
     } else if (previousIndex > log.lastIndex()) {
       refuse(previousIndex, new LogPosition(0, log.lastIndex() + 1));
-      // SAFETY logs-match-before-appending: an entry follows what it followed at the leader (5.3)
+      // SAFETY logs-match-before-appending: the previous entry must match the leader's (5.3)
     } else if (previousIndex > log.commitIndex() && !log.has(append.previous())) {
       // The leader skips all of the conflicting term at once (end of 5.3).
       long term = log.termAt(previousIndex);
@@ -175,8 +175,8 @@ final class Follower implements Role {
   }
 
   /**
-   * Whether the state machine follows closely enough. If not it is as if the message had been lost:
-   * the leader asks with its heartbeats where to go on.
+   * Whether the apply backlog allows more entries. If not, the message is dropped as if lost; the
+   * leader retries after a heartbeat.
    */
   private boolean hasRoomFor(AppendEntries append) {
     return append.entries().isEmpty()
@@ -193,8 +193,8 @@ final class Follower implements Role {
   }
 
   /**
-   * Takes over what is not there yet. A suffix goes only if an entry really differs: a message that
-   * was overtaken by a longer one must not cut off what the longer one brought (5.3).
+   * Appends the missing entries. A suffix is truncated only on a real conflict: a delayed message
+   * must not remove entries that a later message delivered (5.3).
    */
   private void take(AppendEntries append) {
     RaftLog log = replica.log();
@@ -202,11 +202,11 @@ final class Follower implements Role {
     for (long index = start; index <= append.lastIndex(); index++) {
       Entry entry = append.entries().get((int) (index - append.previous().index() - 1));
       if (index <= log.lastIndex()) {
-        // SAFETY only-conflicts-are-cut: a message that was overtaken takes nothing back (5.3)
+        // SAFETY only-conflicts-are-cut: a delayed message truncates nothing (5.3)
         if (log.termAt(index) == entry.term()) {
           continue;
         }
-        // SAFETY conflicts-are-cut: what the leader does not have goes (5.3)
+        // SAFETY conflicts-are-cut: entries that the leader lacks are removed (5.3)
         log.truncateFrom(index);
       }
       log.append(entry);
@@ -230,7 +230,10 @@ final class Follower implements Role {
     replica.out().sendNow(leader, new HeartbeatReply(replica.term(), heartbeat.readRound()));
   }
 
-  /** Who does not stand where the leader does stays awake, and answers as to any heartbeat. */
+  /**
+   * A follower whose log differs from the leader's declines to go quiescent and replies as to a
+   * heartbeat.
+   */
   private void sleep(Sleep word) {
     RaftLog log = replica.log();
     if (word.commit() != log.lastIndex() || replica.lostLog().lasts() || !replica.maySleep()) {
@@ -250,7 +253,7 @@ final class Follower implements Role {
     if (position.index() > replica.log().commitIndex()) {
       replica.out().received(new ReceivedChunk(leader, chunk));
     } else {
-      // Overtaken by the log; installing it would take the state back.
+      // The log is already past this snapshot; installing it would roll the state back.
       replica
           .out()
           .sendAfterPersist(

@@ -4,8 +4,8 @@ import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.Sleep;
 
 /**
- * A leader's word that it is there (5.2): at fixed times and whenever an answer is needed sooner.
- * It carries the commit index, the read round, and in quiet times the offer to sleep.
+ * Sends a leader's heartbeats (5.2), periodically and on demand. They carry the commit index and
+ * the read round. An idle leader sends offers to go quiescent instead.
  */
 final class Heartbeats {
   private final Replica replica;
@@ -21,7 +21,7 @@ final class Heartbeats {
     this.dueNanos = replica.nowNanos() + replica.config().heartbeatNanos();
   }
 
-  /** Time has passed. */
+  /** Schedules a heartbeat if one is due. */
   void tick() {
     long now = replica.nowNanos();
     if (now - dueNanos >= 0) {
@@ -32,7 +32,7 @@ final class Heartbeats {
     }
   }
 
-  /** One goes out with this turn, whether it is time or not. */
+  /** Schedules a heartbeat for this turn, due or not. */
   void hurry() {
     isWanted = true;
   }
@@ -41,7 +41,7 @@ final class Heartbeats {
     return isWanted;
   }
 
-  /** Sends one to everybody, if it is wanted. */
+  /** Sends the scheduled heartbeat, if any, to all peers. */
   void emit(long readRound) {
     if (isWanted) {
       isWanted = false;

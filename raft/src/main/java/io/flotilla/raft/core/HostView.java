@@ -5,7 +5,7 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.log.HardState;
 import java.util.Optional;
 
-/** What the host was told of a replica by the last {@link Ready}: the next one says what is new. */
+/** The state that the last {@link Ready} reported to the host; the next one reports the changes. */
 final class HostView {
   private final Replica replica;
   private HardState hardState;
@@ -15,7 +15,7 @@ final class HostView {
   private Membership membership;
 
   /**
-   * @param found what is on disk
+   * @param found the hard state on disk
    */
   HostView(Replica replica, HardState found) {
     this.replica = replica;
@@ -29,7 +29,7 @@ final class HostView {
     return isVoteNew() || isStatusNew();
   }
 
-  /** Takes over who leads whom in which term; whether that is new. */
+  /** Records role, term, leader and membership; returns whether any changed. */
   boolean updateStatus() {
     boolean isNew = isStatusNew();
     role = replica.role().kind();
@@ -40,10 +40,10 @@ final class HostView {
   }
 
   /**
-   * What must be written down of term and vote.
+   * The hard state to persist, if any.
    *
-   * @param writesEntries whether there is a write anyway; then the commit index goes along, which
-   *     alone is worth none
+   * @param writesEntries whether entries are written anyway; a new commit index alone does not
+   *     justify a write
    */
   Optional<HardState> updateHardState(boolean writesEntries) {
     long commit = replica.log().commitIndex();

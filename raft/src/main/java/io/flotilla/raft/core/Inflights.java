@@ -63,7 +63,7 @@ final class Inflights {
     bytes = 0;
   }
 
-  /** A full ring in order from its first, with as much room again: most peers need little. */
+  /** Copies a full ring, in order, into one of twice the size. Most peers need a small one. */
   private long[] doubled(long[] ring) {
     long[] larger = new long[2 * ring.length];
     System.arraycopy(ring, first, larger, 0, ring.length - first);

@@ -1,12 +1,12 @@
 package io.flotilla.raft.core;
 
 /**
- * Entries that stay in memory only as a courtesy to followers a little late: applied and durable,
- * and bounded in bytes; beyond the last few in age too, or many groups with little to do each would
- * together hold much that nobody wants, for long enough to be costly to collect.
+ * Applied and durable entries that stay in memory for slightly lagging followers. Bounded in bytes
+ * and, except for the last few, in age. Otherwise many nearly idle groups would hold unused entries
+ * long enough to make garbage collection expensive.
  */
 final class KeptTail {
-  /** Kept however old: who has missed a little in a quiet group needs no disk. */
+  /** Kept regardless of age, so a small lag in a quiet group needs no disk read. */
   private static final long AGELESS_BYTES = 16 << 10;
 
   private final long bytesMax;
@@ -19,7 +19,7 @@ final class KeptTail {
   /** The end at the tick before. */
   private long old;
 
-  /** None so far; those after {@code index} may follow. */
+  /** An empty tail that starts after {@code index}. */
   KeptTail(long index, long bytesMax) {
     reset(index);
     this.bytesMax = bytesMax;
@@ -33,7 +33,7 @@ final class KeptTail {
     bytes = 0;
   }
 
-  /** Time has passed: what was here at the tick before this one is old. */
+  /** Ages the tail: entries that were here at the previous tick are now old. */
   void tick() {
     old = young;
     young = end;

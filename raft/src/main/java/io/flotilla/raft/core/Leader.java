@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Leads one term: appends, replicates, commits, confirms reads, and steps down by itself when no
- * quorum answers any more.
+ * The leader of one term: appends, replicates, commits, confirms reads, and steps down when no
+ * quorum responds.
  *
- * <p>Nothing is sent by the methods that change something; {@link #emit} does it once at the end of
- * a turn, so that all that happened in it goes to each peer in one message.
+ * <p>Only {@link #emit} sends, once at the end of a turn, so each peer gets one message for the
+ * whole turn.
  */
 final class Leader implements Role {
-  /** A peer silent for so many of the longest election timeouts is not waited for. */
+  /** The leader stops waiting for a peer that is silent for this many maximum election timeouts. */
   private static final int TIMEOUTS_SILENT = 10;
 
   private final Replica replica;
@@ -74,7 +74,7 @@ final class Leader implements Role {
     return quiescence.isAsleep();
   }
 
-  /** The group wakes as a whole: everybody hears from the leader at once. */
+  /** Wakes the whole group with an immediate heartbeat. */
   @Override
   public void wake(int from) {
     if (quiescence.isAsleep()) {
@@ -83,18 +83,18 @@ final class Leader implements Role {
     }
   }
 
-  /** Whether somebody may sleep in its care. */
+  /** Whether a follower may be quiescent. */
   boolean mayHaveQuiescent() {
     return quiescence.mayHaveQuiescent();
   }
 
-  /** CheckQuorum: a leader nobody answers makes room, and sends its clients elsewhere (6.2). */
+  /** CheckQuorum: a leader without a quorum steps down, so that its clients try elsewhere (6.2). */
   @Override
   public void tick() {
     long now = replica.nowNanos();
     // As a distance, so that a clock that starts anywhere cannot overflow the comparison.
     long silence = -peers.reached(peer -> peer.contactNanos() - now, 0);
-    // SAFETY check-quorum: a leader nobody answers steps down (6.2)
+    // SAFETY check-quorum: a leader without a quorum steps down (6.2)
     if (silence >= replica.config().electionMaxNanos()) {
       replica.follow(0);
       return;
@@ -108,7 +108,8 @@ final class Leader implements Role {
     if (changes.target() != 0) {
       return new ProposeOutcome.NotLeader(ReplicaNumber.node(changes.target()));
     }
-    // Whatever the size of the command: large ones would never find room among many small ones.
+    // Unapplied entries count too, or the apply backlog would grow without bound under overload.
+    // The command's own size does not count, or small commands would starve large ones.
     if (log.unsettledBytes() >= replica.config().maxUnappliedBytes()) {
       return new ProposeOutcome.Busy();
     }
@@ -137,12 +138,12 @@ final class Leader implements Role {
   }
 
   void readIndex(long readId) {
-    // SAFETY no-read-asleep: a leader that sleeps may have been replaced long ago
+    // SAFETY no-read-asleep: a quiescent leader may have been replaced long ago
     quiescence.disturb();
     reads.add(readId);
   }
 
-  /** Something of the own log became durable: the leader is a voter like any other. */
+  /** More of the local log is durable; the leader counts like any other voter. */
   void persisted() {
     commitment.advance();
     advanceChanges();
@@ -210,7 +211,7 @@ final class Leader implements Role {
             || (commitment.hasBegun() && reads.mayOpen()));
   }
 
-  /** Sends what the turn has brought about. */
+  /** Sends this turn's messages. */
   void emit() {
     if (!commitment.maySpeak()) {
       return;
@@ -239,7 +240,7 @@ final class Leader implements Role {
   long leaseBasis() {
     long since = replica.log().memberships().inForceSince();
     long basis = Math.max(commitment.startIndex(), Math.max(since, changes.settledAt()));
-    // SAFETY leases-stand-on-commits: until then another quorum may elect somebody
+    // SAFETY leases-stand-on-commits: until then another quorum may elect a leader
     boolean isCommitted = log.commitIndex() >= basis;
     return isCommitted ? basis : 0;
   }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a leader does about who comes after it: a change of the members or a transfer of leadership,
- * never both at once, and stepping down when the group has decided to do without it.
+ * Runs a leader's membership change or leadership transfer, never both at once, and steps down
+ * after the leader's own removal.
  */
 final class LeaderChanges {
   private final Replica replica;
@@ -25,15 +25,15 @@ final class LeaderChanges {
     this.transfer = new LeadershipTransfer(replica, peers);
   }
 
-  /** Begins a change of the membership; how it ended if it has ended already. */
+  /** Starts a membership change; returns the result if it ends at once. */
   Optional<ChangeResult> changeMembers(Membership target) {
-    // Whoever asks before the last end is told would take that for the end of this one.
+    // An unreported earlier result would be mistaken for the result of this request.
     return transfer.isUnderWay() || replica.out().hasEnd()
         ? Optional.of(new ChangeResult.Busy("another change, or a transfer, is under way"))
         : reconfiguration.begin(target);
   }
 
-  /** Begins a transfer of leadership; how it ended if it has ended already. */
+  /** Starts a leadership transfer; returns the result if it ends at once. */
   Optional<TransferResult> transferTo(int node) {
     if (reconfiguration.isUnderWay() || replica.out().hasEnd()) {
       return Optional.of(new TransferResult.Busy("another transfer, or a change, is under way"));
@@ -43,12 +43,12 @@ final class LeaderChanges {
     return end;
   }
 
-  /** The node leadership is being handed to; 0 if it is not. */
+  /** The target of the running transfer; 0 if there is none. */
   int target() {
     return transfer.target();
   }
 
-  /** The nodes of voters that live and are sent the log as it grows. */
+  /** The nodes of live voters in the REPLICATE state. */
   List<Integer> candidates() {
     long sinceNanos = replica.nowNanos() - replica.config().electionMinNanos();
     return peers.all().stream()
@@ -64,7 +64,7 @@ final class LeaderChanges {
     return transfer.settledAt();
   }
 
-  /** Time has passed. */
+  /** Checks the deadlines of the transfer and of removed peers. */
   void tick() {
     transfer.expires();
     peers.dismiss();
@@ -77,7 +77,7 @@ final class LeaderChanges {
   }
 
   /**
-   * Takes the next step if one is due; while leadership is handed over, the log's end stands still.
+   * Takes the next step if one is due. Nothing is appended during a leadership transfer.
    *
    * @return whether the log has grown
    */
@@ -86,21 +86,21 @@ final class LeaderChanges {
     return !transfer.isUnderWay() && reconfiguration.advance();
   }
 
-  /** Whether nobody comes, goes or takes over, and this leader has its place. */
+  /** Whether no change or transfer is running, and this leader is a voter. */
   boolean isSettled() {
     return !transfer.isUnderWay()
         && !reconfiguration.isUnderWay()
         && replica.membership().isVoter(replica.self());
   }
 
-  /** Whether the group has agreed to do without this leader. */
+  /** Whether this leader's removal from the voters is committed. */
   boolean hasNoPlace() {
     return !replica.membership().isVoter(replica.self()) && reconfiguration.isSettled();
   }
 
   /**
-   * Steps down in the order that costs the group least: everybody has been sent the commit index
-   * before, and a voter with the whole log is asked to campaign at once (thesis 4.2.2).
+   * Steps down with the least disruption: all peers have been sent the commit index, and a voter
+   * with the whole log is asked to campaign at once (thesis 4.2.2).
    */
   void resign() {
     long last = replica.log().lastIndex();

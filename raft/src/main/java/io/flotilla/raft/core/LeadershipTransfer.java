@@ -6,9 +6,9 @@ import io.flotilla.raft.core.message.Message.TimeoutNow;
 import java.util.Optional;
 
 /**
- * A leader's attempt to make another replica lead (thesis 3.10): nothing new is accepted, the
- * target gets what it lacks and is told to campaign at once. At the deadline, an election timeout
- * later, the leader goes on as if nothing had been.
+ * A leadership transfer (thesis 3.10): the leader refuses proposals, brings the target up to date
+ * and tells it to campaign at once. If that takes longer than an election timeout, the leader
+ * resumes normal work.
  */
 final class LeadershipTransfer {
   private static final int NOBODY = 0;
@@ -33,7 +33,7 @@ final class LeadershipTransfer {
     return target;
   }
 
-  /** Begins; how it ended if it has ended already. */
+  /** Starts the transfer; returns the result if it ends at once. */
   Optional<TransferResult> begin(int node) {
     if (node == ReplicaNumber.node(replica.self())) {
       return Optional.of(new TransferResult.Done(node));
@@ -53,15 +53,15 @@ final class LeadershipTransfer {
     target = voter.get();
     deadlineNanos = replica.nowNanos() + replica.config().electionMaxNanos();
     isTold = false;
-    // SAFETY no-lease-after-a-word: voters do not hold back from a target that comes late
+    // SAFETY no-lease-after-a-word: voters accept a target that campaigns late
     settledAt = replica.log().lastIndex() + 1;
     return Optional.empty();
   }
 
   /**
-   * Index of the first entry after the last attempt, 0 if there was none. Until it is committed the
-   * target may still campaign with everybody's consent, however late the word reaches it; then its
-   * log is too short to win.
+   * Index of the first entry after the last attempt, 0 if there was none. Until it is committed, a
+   * delayed TimeoutNow can still get the target elected. Afterwards the target's log is too short
+   * to win.
    */
   long settledAt() {
     return settledAt;
@@ -75,14 +75,16 @@ final class LeadershipTransfer {
     }
   }
 
-  /** The target has answered a heartbeat and leads nothing: what it was told may be lost. */
+  /**
+   * A heartbeat reply shows that the target still follows, so the TimeoutNow may have been lost.
+   */
   void heardFrom(int node) {
     if (node == target) {
       isTold = false;
     }
   }
 
-  /** Whether the deadline has passed; then it is over. */
+  /** Aborts the transfer if its deadline has passed; returns whether it did. */
   boolean expires() {
     if (!isUnderWay() || replica.nowNanos() - deadlineNanos < 0) {
       return false;
@@ -92,7 +94,7 @@ final class LeadershipTransfer {
     return true;
   }
 
-  /** The word names the log's end, so that one that comes too late finds another and is refused. */
+  /** The message carries the last log position, so that the target can detect a stale one. */
   static void tell(Replica replica, int node) {
     replica.out().sendNow(node, new TimeoutNow(replica.term(), replica.log().last()));
   }

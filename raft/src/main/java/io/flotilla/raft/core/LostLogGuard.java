@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a replica may have acknowledged and lost since, as after damage to its disk. Until that is
- * back it has no vote: with it a leader could be elected that lacks a committed entry, because the
- * quorum that committed it may have nobody else in common with the one that votes (5.4.1).
+ * Keeps a replica from voting while it may lack entries that it acknowledged, for example after
+ * disk damage. It may be the only overlap between a commit quorum and an election quorum, so its
+ * vote could elect a leader that lacks a committed entry (5.4.1).
  */
 final class LostLogGuard {
   private Optional<LogPosition> lost = Optional.empty();
 
-  /** Whom to ask for the leader: who the members are went with the log. */
+  /** Peers to ask for a leader; the membership was lost with the log. */
   private List<Integer> acquaintances = List.of();
 
   /** See {@link RaftCore#lost(LogPosition, List)}. */
@@ -25,19 +25,20 @@ final class LostLogGuard {
     return lost.isPresent();
   }
 
-  /** Up to where entries may be missing. */
+  /** The position up to which entries may be missing. */
   Optional<LogPosition> lost() {
     return lost;
   }
 
-  /** Replicas that may know who leads; none if nothing is missing. */
+  /** Replicas that may know the leader; empty if nothing is missing. */
   List<Integer> acquaintances() {
     return lasts() ? acquaintances : List.of();
   }
 
   /**
-   * It is over if {@code log} holds, durably, a committed entry as far as anything acknowledged, or
-   * of a leader elected since, without this replica's vote: all committed entries come before.
+   * Lifts the guard once {@code log} has a durable, committed entry at or after the lost index, or
+   * from a leader elected since without this replica's vote. All earlier commits precede such an
+   * entry.
    */
   void judge(RaftLog log) {
     if (lost.isPresent()) {

@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The memberships that a log brings: the last one is in force, committed or not (section 6), so
- * those before it must be known too for as long as the log's end may still be truncated.
+ * The memberships in a log. The last one is in force, committed or not (section 6), so earlier ones
+ * are kept while it may still be truncated.
  *
- * <p>Bounded: at most one is uncommitted, and what is applied is folded into the one it left.
+ * <p>Bounded: at most one is uncommitted, and only the newest applied one is kept.
  */
 final class MembershipHistory {
   private record Since(long index, Membership membership) {}
 
   private final List<Since> known = new ArrayList<>(2);
 
-  /** What held at {@code index}, of which the log begins after. */
+  /** Starts with the membership as of {@code index}, the position before the log. */
   MembershipHistory(long index, Membership first) {
     known.add(new Since(index, first));
   }
@@ -30,12 +30,12 @@ final class MembershipHistory {
     return last().index();
   }
 
-  /** What would be in force if the newest one were truncated; itself if there is no older one. */
+  /** The membership before the newest; the newest if there is no older one. */
   Membership beforeNewest() {
     return known.get(Math.max(0, known.size() - 2)).membership();
   }
 
-  /** What the entries up to {@code index} say, which is not before what was folded. */
+  /** The membership as of {@code index}, which must not precede {@link #forgetBefore}. */
   Membership asOf(long index) {
     int at = known.size() - 1;
     while (at > 0 && known.get(at).index() > index) {
@@ -62,7 +62,7 @@ final class MembershipHistory {
     }
   }
 
-  /** A snapshot says what held at {@code index}; what came after it stays. */
+  /** Sets the membership as of {@code index} from a snapshot; later memberships stay. */
   void replaceThrough(long index, Membership membership) {
     known.removeIf(since -> since.index() <= index);
     known.add(0, new Since(index, membership));

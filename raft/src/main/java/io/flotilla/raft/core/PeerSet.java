@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whom a leader sends its log to: everybody in the membership in force, and for a while those who
- * have just left it, so that they learn of it and stay quiet.
+ * The peers a leader replicates to: all current members and, for a while, removed ones, so that
+ * they learn of their removal and do not campaign.
  */
 final class PeerSet {
   private final Replica replica;
@@ -28,9 +28,9 @@ final class PeerSet {
   }
 
   /**
-   * The membership in force is a new one.
+   * Adapts to a new membership.
    *
-   * @param next where replication to newcomers begins to probe
+   * @param next the index at which new peers are first probed
    */
   void follow(long next) {
     Membership membership = replica.membership();
@@ -44,14 +44,14 @@ final class PeerSet {
     }
     for (int node : members) {
       Progress known = peers.get(node);
-      // Who comes back may have lost its disk in between: nothing known of it before counts.
+      // A returning peer may have lost its disk, so its old progress is discarded.
       if (node != replica.self() && (known == null || known.removal().hasBegun())) {
         peers.put(node, new Progress(node, next, now, replica.config()));
       }
     }
   }
 
-  /** Lets go of those who know that they have left, or have had the time to learn it. */
+  /** Drops removed peers that know of their removal or whose deadline has passed. */
   void dismiss() {
     peers.values().removeIf(peer -> peer.removal().isOver(replica.nowNanos()));
   }

@@ -10,8 +10,8 @@ import io.flotilla.raft.core.quorum.JointQuorum;
 import java.util.Optional;
 
 /**
- * Asks whether it could win before it raises its term: a node that was cut off, or that has a short
- * log, comes and goes without anybody noticing (thesis 9.6). Its vote is not spent.
+ * Checks that it could win before it raises its term, so a partitioned or lagging replica does not
+ * disrupt the group (thesis 9.6). It has not voted for itself yet.
  */
 final class PreCandidate implements Role {
   private final Replica replica;
@@ -52,7 +52,7 @@ final class PreCandidate implements Role {
     }
   }
 
-  /** An answer; one to an earlier campaign counts for nothing. */
+  /** Counts a reply, unless it belongs to an earlier campaign. */
   void answered(int from, PreVoteReply reply) {
     if (reply.campaignTerm() == replica.term() + 1) {
       count(from, reply.granted());

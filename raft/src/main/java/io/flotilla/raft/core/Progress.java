@@ -4,12 +4,12 @@ import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupProbe.PeerState;
 import io.flotilla.raft.LogPosition;
 
-/** What a leader knows of one peer (figure 2: matchIndex, nextIndex) and how it feeds it. */
+/** A leader's replication state for one peer (figure 2: matchIndex, nextIndex). */
 final class Progress {
   /** No fetch is under way. */
   static final long NOT_FETCHING = 0;
 
-  /** Heartbeats a fetch may take; beyond, it counts as lost and is asked for anew. */
+  /** After this many heartbeats a fetch counts as lost and is retried. */
   private static final int FETCH_BEATS_MAX = 10;
 
   private final int peer;
@@ -18,10 +18,10 @@ final class Progress {
   private long match;
   private long next;
 
-  /** In PROBE: the one message is out. */
+  /** In PROBE: the single probe is in flight. */
   private boolean paused;
 
-  /** Position of the entry before {@code next} when it was last known; else of another index. */
+  /** Cached position of the entry before {@code next}; valid only if its index still fits. */
   private LogPosition previous = LogPosition.ZERO;
 
   private long fetchingFrom = NOT_FETCHING;
@@ -31,10 +31,10 @@ final class Progress {
 
   private long matchAtHeartbeat = -1;
 
-  /** Nothing was acknowledged from one heartbeat to the next though something was out. */
+  /** Messages were in flight for a whole heartbeat interval without an acknowledgement. */
   private boolean overdue;
 
-  /** The leader's attempt to put the group to sleep that this peer has agreed to last. */
+  /** The last quiescence attempt that this peer accepted. */
   private long asleepSince;
 
   private final RemovedPeer removal = new RemovedPeer();
@@ -82,12 +82,12 @@ final class Progress {
     return new GroupProbe.Peer(peer, state, match, next, inflights.count(), inflights.bytes());
   }
 
-  /** How far it is from being let go of, if the membership has no place for it. */
+  /** The state of this peer's removal, if it is no longer a member. */
   RemovedPeer removal() {
     return removal;
   }
 
-  /** Whether it has acknowledged everything up to {@code lastIndex}, and stays. */
+  /** Whether the peer has acknowledged everything up to {@code lastIndex} and is still a member. */
   boolean hasAll(long lastIndex) {
     return match == lastIndex && state == PeerState.REPLICATE && !removal.hasBegun();
   }
@@ -122,7 +122,7 @@ final class Progress {
     };
   }
 
-  /** Whether there is something to say: entries up to {@code lastIndex}, or where the logs meet. */
+  /** Whether entries up to {@code lastIndex}, or a probe, should be sent. */
   boolean wants(long lastIndex) {
     return maySend() && (next <= lastIndex || state == PeerState.PROBE);
   }
@@ -138,7 +138,7 @@ final class Progress {
     }
   }
 
-  /** The entry before {@code next} is this one; learnt by a fetch. */
+  /** Caches the position before {@code next}, as learnt by a fetch. */
   void previousIs(LogPosition position) {
     previous = position;
   }
@@ -167,8 +167,7 @@ final class Progress {
       case PROBE -> replicateFrom(match + 1);
       case REPLICATE -> next = Math.max(next, match + 1);
       case SNAPSHOT -> {
-        // Acknowledgements from before the snapshot are common; only one that ends the need for
-        // it counts.
+        // Old acknowledgements are common; one counts only if it makes the snapshot unnecessary.
         if (match + 1 >= firstSendable) {
           replicateFrom(match + 1);
         }
@@ -183,7 +182,7 @@ final class Progress {
    * @param retryAt where the logs may still match; always at or below {@code previousIndex}
    */
   void refused(long previousIndex, long retryAt) {
-    // Below match it is an old message; in PROBE only the answer to the one message out counts.
+    // Stale if at or below match, or if in PROBE it does not answer the current probe.
     boolean stale =
         previousIndex <= match || (state == PeerState.PROBE && previousIndex != next - 1);
     if (!stale && state != PeerState.SNAPSHOT) {
@@ -192,8 +191,9 @@ final class Progress {
   }
 
   /**
-   * A heartbeat of the clock goes out: what has not been answered since the last one may be lost. A
-   * fetch is given longer, but not for ever: a peer that waits for one is sent nothing else.
+   * Called for each periodic heartbeat: messages unacknowledged since the last one may be lost. A
+   * fetch gets more time but also expires, because a lost fetch would stall the peer for the rest
+   * of the term.
    */
   void heartbeatDue() {
     if (fetchingFrom != NOT_FETCHING && ++fetchBeats > FETCH_BEATS_MAX) {
@@ -209,10 +209,9 @@ final class Progress {
   }
 
   /**
-   * A heartbeat has come back: the peer lives and messages pass, so an overdue probe may be sent
-   * again.
+   * A heartbeat reply shows that the peer is reachable, so an overdue probe may be resent.
    *
-   * @return whether it should be asked if it has everything sent to it
+   * @return whether to check that the peer has received everything sent to it
    */
   boolean heartbeatAnswered() {
     boolean wasOverdue = overdue;
@@ -237,7 +236,7 @@ final class Progress {
     }
   }
 
-  /** The snapshot did not get there; tried again when the peer is next heard of. */
+  /** The snapshot failed; it is retried when the peer next responds. */
   void snapshotFailed() {
     if (state == PeerState.SNAPSHOT) {
       probeFrom(match + 1);

@@ -2,18 +2,18 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.LogPosition;
 
-/** What became of a proposal at once. */
+/** The immediate outcome of a proposal. */
 public sealed interface ProposeOutcome {
-  /** In the leader's log; committed if an entry of this very position ever is. */
+  /** Appended to the leader's log; it commits if an entry with this term and index does. */
   record Accepted(LogPosition position) implements ProposeOutcome {}
 
   /**
-   * Not led from here, or not for long: leadership is being handed over.
+   * This replica is not the leader, or is transferring leadership.
    *
-   * @param leader node id of the leader as far as known, or of the one to come; 0 if not known
+   * @param leader node id of the leader or the transfer's target; 0 if unknown
    */
   record NotLeader(int leader) implements ProposeOutcome {}
 
-  /** Too much waits to be applied already. */
+  /** The apply backlog is full. */
   record Busy() implements ProposeOutcome {}
 }

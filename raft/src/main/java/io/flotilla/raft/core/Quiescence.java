@@ -1,15 +1,15 @@
 package io.flotilla.raft.core;
 
 /**
- * How a leader puts its group to sleep when there is nothing to do. It offers so in place of
- * heartbeats; each follower that stands at the end of its log falls asleep and says so; when all
- * have, the leader sleeps too. So whoever sleeps in the end knows that nobody is left out.
+ * Makes an idle group quiescent. The leader sends offers instead of heartbeats. Each follower with
+ * the whole log goes quiescent and confirms. The leader goes quiescent last, so no follower is left
+ * active.
  *
- * <p>From then on no time passes for the group, and nothing is sent. That its leader is still there
- * is the host's to watch, for all groups of a node together.
+ * <p>Then the group's timers stop and it sends nothing. The host watches the leader's node, once
+ * for all groups.
  */
 final class Quiescence {
-  /** Heartbeats without anything else to say before the first offer. */
+  /** Idle heartbeats before the first offer. */
   private static final int QUIET_BEATS = 5;
 
   private final Replica replica;
@@ -18,7 +18,7 @@ final class Quiescence {
   private final LeaderChanges changes;
   private int quietBeats;
 
-  /** An answer to an offer made before something happened must not count after it. */
+  /** Numbers the offers, so that replies from before the last activity are ignored. */
   private long attempt = 1;
 
   private boolean isAsleep;
@@ -35,12 +35,12 @@ final class Quiescence {
     return isAsleep;
   }
 
-  /** Whether somebody may sleep, or have slept and not heard that the group is awake. */
+  /** Whether a follower may be quiescent, perhaps because it missed the wake-up. */
   boolean mayHaveQuiescent() {
     return hasOffered;
   }
 
-  /** Whether the group is being asked to sleep, or sleeps. */
+  /** Whether quiescence is offered or reached. */
   boolean isOffered() {
     return quietBeats > QUIET_BEATS;
   }
@@ -49,7 +49,7 @@ final class Quiescence {
     return attempt;
   }
 
-  /** There is something to do; whoever sleeps will notice when it is sent to them. */
+  /** Records activity. Quiescent followers wake on the next message. */
   void disturb() {
     isAsleep = false;
     quietBeats = 0;
@@ -67,14 +67,14 @@ final class Quiescence {
     }
   }
 
-  /** {@code peer} sleeps since the offer of {@code answered}. */
+  /** {@code peer} has accepted the offer numbered {@code answered}. */
   void agreed(Progress peer, long answered) {
     peer.fellAsleep(answered);
     settle();
   }
 
   private void settle() {
-    // SAFETY all-sleep-or-none: who is left awake would depose a leader that sleeps
+    // SAFETY all-sleep-or-none: an active follower would depose a quiescent leader
     boolean allSleep = peers.all().stream().allMatch(this::sleeps);
     if (allSleep && isOffered() && isIdle()) {
       isAsleep = true;
@@ -86,7 +86,7 @@ final class Quiescence {
     return peer.asleepSince() == attempt;
   }
 
-  /** Whether everybody has everything, and nobody waits, comes or goes. */
+  /** Whether all replicas have the whole log, and no read, change or transfer is pending. */
   private boolean isIdle() {
     RaftLog log = replica.log();
     return replica.maySleep()

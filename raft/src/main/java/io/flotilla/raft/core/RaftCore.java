@@ -45,10 +45,11 @@ public final class RaftCore {
   }
 
   /**
-   * This replica has lost entries, up to {@code position} of which it may have acknowledged: it
-   * neither votes nor campaigns before its log is trusted again. Called before anything else.
+   * Declares that entries acknowledged up to {@code position} may be lost. The replica neither
+   * votes nor campaigns until it has recovered them. Call before any other method.
    *
-   * @param others replicas that may know who leads: nobody calls this one while its group sleeps
+   * @param others replicas that may know the leader; a quiescent group would never contact this
+   *     replica
    */
   public void lost(LogPosition position, List<Integer> others) {
     replica.lostLog().begin(position, others);
@@ -59,15 +60,14 @@ public final class RaftCore {
     return replica.self();
   }
 
-  /** Up to where entries may be missing that are not back yet. */
+  /** The position up to which entries may still be missing. */
   public Optional<LogPosition> lost() {
     return replica.lostLog().lost();
   }
 
   /**
-   * Lets this replica sleep when its group has nothing to do. Whoever allows it watches the node of
-   * the leader meanwhile, and says so if {@linkplain #leaderSilent it is silent}. Called before
-   * anything else.
+   * Allows this replica to go quiescent. The caller must then watch the leader's node and report
+   * when {@linkplain #leaderSilent it is silent}. Call before any other method.
    */
   public void allowSleep() {
     replica.allowSleep();
@@ -91,23 +91,21 @@ public final class RaftCore {
   }
 
   /**
-   * Whether nothing happens in the group, and all of it has agreed so. Then no time passes here:
-   * the host need not call {@link #tick} until something else has woken this replica. Asked after
-   * {@link #ready}.
+   * Whether this replica is quiescent. The host then need not call {@link #tick} until another
+   * event wakes it. Call after {@link #ready}.
    */
   public boolean isAsleep() {
     return replica.role().isAsleep();
   }
 
-  /** Wakes this replica, if it sleeps; a follower asks its leader whether it is still there. */
+  /** Ends quiescence; a follower also checks that its leader is alive. */
   public void wake() {
     replica.role().wake(replica.self());
   }
 
   /**
-   * The node of the leader in whose care this replica sleeps was not heard for the shortest
-   * election timeout. The leader is asked all the same, but not waited for as one that was just
-   * heard.
+   * Tells a quiescent follower that its leader's node has been silent for the shortest election
+   * timeout. The follower still tries to wake the leader, but with a shortened timeout.
    */
   public void leaderSilent() {
     if (replica.role() instanceof Follower follower) {
@@ -128,7 +126,7 @@ public final class RaftCore {
     log.tick();
   }
 
-  /** A message has come from replica {@code from}; one that no correct one sends is dropped. */
+  /** Handles a message from replica {@code from}; invalid messages are dropped. */
   public void step(int from, Message message) {
     admission.step(from, message);
   }
@@ -141,10 +139,10 @@ public final class RaftCore {
   }
 
   /**
-   * Begins to take the group to {@code target} (section 6); one change at a time.
+   * Starts a membership change to {@code target} (section 6); one change at a time.
    *
-   * @return how it ended if it did at once; otherwise that comes in a {@link Ready}, or never if
-   *     this replica stops leading first
+   * @return the result if it ends at once; otherwise a {@link Ready} reports it, unless leadership
+   *     is lost first
    */
   public Optional<ChangeResult> changeMembers(Membership target) {
     return replica.role() instanceof Leader leader
@@ -153,10 +151,10 @@ public final class RaftCore {
   }
 
   /**
-   * Begins to hand leadership to {@code node} (thesis 3.10); until it ends, proposals are refused.
+   * Starts a leadership transfer to {@code node} (thesis 3.10); proposals are refused meanwhile.
    *
-   * @return how it ended if it did at once; otherwise a {@link Ready} says so if the deadline
-   *     passes, and the loss of leadership if it succeeds
+   * @return the result if it ends at once; otherwise a {@link Ready} reports a timeout or, on
+   *     success, the loss of leadership
    */
   public Optional<TransferResult> transferTo(int node) {
     return replica.role() instanceof Leader leader
@@ -165,10 +163,10 @@ public final class RaftCore {
   }
 
   /**
-   * Asks for a linearizable read; the answer is a {@link ReadGrant}, or none ever if this replica
-   * stops leading first. How many wait is bounded by the caller.
+   * Requests a linearizable read. A {@link ReadGrant} follows, unless leadership is lost first. The
+   * caller bounds the number of pending reads.
    *
-   * @return false if this replica does not lead
+   * @return false if this replica is not the leader
    */
   public boolean readIndex(long readId) {
     if (replica.role() instanceof Leader leader) {
@@ -179,12 +177,10 @@ public final class RaftCore {
   }
 
   /**
-   * Asks for a linearizable read wherever this replica stands: a follower asks its leader for an
-   * index. The answer is a {@link ReadGrant}, or none ever if leader or term change first or a
-   * message is lost.
+   * Requests a linearizable read in any role; a follower asks its leader for an index. A {@link
+   * ReadGrant} follows, unless leader or term change first or a message is lost.
    *
-   * @param readId not one that any life of this replica has used before: an old answer could still
-   *     be on its way
+   * @param readId must be unique across restarts, because an old response may still arrive
    * @return false if no leader is known
    */
   public boolean readAnywhere(long readId) {
@@ -200,16 +196,15 @@ public final class RaftCore {
   }
 
   /**
-   * Names the state of affairs in which a quorum that has confirmed this leader keeps others from
-   * leading for a while: the last entry that had to be committed for it, 0 if there is none or this
-   * replica does not lead. It grows with each term led from here, each change of the members and
-   * each transfer; what a quorum said under another value is worth nothing.
+   * The index that had to be committed before a lease can hold; 0 if it is not committed or this
+   * replica is not the leader. It grows with each term led, membership change and leadership
+   * transfer. A lease is valid only for the basis on which it was confirmed.
    */
   public long leaseBasis() {
     return replica.role() instanceof Leader leader ? leader.leaseBasis() : 0;
   }
 
-  /** Whether {@link #ready} would say something. */
+  /** Whether {@link #ready} has anything to report. */
   public boolean hasReady() {
     return !replica.out().isEmpty()
         || log.hasToPersist()
@@ -257,9 +252,9 @@ public final class RaftCore {
   }
 
   /**
-   * A snapshot received from a leader is durable and the state machine stands on it. Commit and
-   * applied index never go back; if the log had the snapshot's last entry, what follows it stays
-   * ({@link GroupStatus#last} then lies after the snapshot), otherwise all of the log is replaced.
+   * A received snapshot is durable and loaded into the state machine. Commit and applied index
+   * never go back. If the log has the snapshot's last entry, later entries stay ({@link
+   * GroupStatus#last} is then after the snapshot); otherwise the whole log is replaced.
    */
   public void snapshotInstalled(SnapshotHeader header) {
     // SAFETY snapshots-only-ahead: neither commit nor applied goes back
@@ -269,14 +264,14 @@ public final class RaftCore {
   }
 
   /**
-   * The log has brought everything in a snapshot that {@code leader} sent. Entries may be applied
-   * before they are durable here, so that is said only when they are: the leader counts on it.
+   * The log already covers a snapshot that {@code leader} sent. Entries may be applied before they
+   * are durable here, so the reply waits for the disk: the leader treats it as an acknowledgement.
    */
   public void snapshotOvertaken(int leader, LogPosition snapshot) {
     replica.out().sendAfterPersist(leader, new SnapshotReply(replica.term(), snapshot, 0, true));
   }
 
-  /** Sending a snapshot to {@code peer} has failed; asked for again once the peer is heard. */
+  /** Sending a snapshot to {@code peer} failed; it is retried when the peer next responds. */
   public void snapshotFailed(int peer) {
     if (replica.role() instanceof Leader leader) {
       leader.snapshotFailed(peer);
@@ -284,14 +279,14 @@ public final class RaftCore {
   }
 
   /**
-   * Whether {@code peer} has everything up to {@code index} and is sent what follows, from this
-   * leader's disk because it is too far behind for what is in memory.
+   * Whether {@code peer} has everything up to {@code index} and is catching up from entries that
+   * this leader has only on disk.
    */
   public boolean isFedFromDisk(int peer, long index) {
     return replica.role() instanceof Leader leader && leader.isFedFromDisk(peer, index);
   }
 
-  /** What a checkpoint of all that is applied stands for. */
+  /** The header for a checkpoint of the applied state. */
   public SnapshotHeader appliedHeader() {
     return new SnapshotHeader(log.applied(), log.memberships().asOf(log.applied().index()));
   }
@@ -308,7 +303,7 @@ public final class RaftCore {
         replica.membership());
   }
 
-  /** A look inside; copies, so not for the hot path. */
+  /** A copy of the internal state; not for the hot path. */
   public GroupProbe probe() {
     return new GroupProbe(
         replica.self(),

@@ -16,9 +16,9 @@ import java.util.List;
  *                       base
  * </pre>
  *
- * <p>What is not applied or not durable is always in the window; behind it up to {@code tailBytes}
- * are kept for followers a little late. Everything before the window is committed, durable and can
- * be fetched from disk back to {@code compacted}.
+ * <p>Entries that are not applied or not durable are always in the window. Up to {@code tailBytes}
+ * of older ones are kept for slightly lagging followers. Entries before the window are committed
+ * and durable, and can be fetched from disk back to {@code compacted}.
  */
 final class RaftLog {
   /** Answer for an index whose term is not known in memory; no entry has it. */
@@ -140,9 +140,9 @@ final class RaftLog {
     }
     window.truncateFrom(index);
     memberships.truncateFrom(index);
-    // SAFETY replaced-entries-are-written: what replaces a suffix is written too
+    // SAFETY replaced-entries-are-written: entries that replace a suffix are persisted too
     handedToPersist = Math.min(handedToPersist, index - 1);
-    // SAFETY cut-entries-are-not-durable: durable ends where the log was cut
+    // SAFETY cut-entries-are-not-durable: truncation lowers the persisted position
     if (persisted.index() >= index) {
       persisted = window.last();
     }
@@ -183,9 +183,9 @@ final class RaftLog {
   }
 
   /**
-   * Everything up to {@code position} is durable. A write that came true after its entry had been
-   * replaced says nothing. (An entry that was replaced and came back could be called durable too
-   * early; no leader counts on it: it counts only entries of its own term, which it wrote once.)
+   * Everything up to {@code position} is durable. Ignored if that entry has been replaced
+   * meanwhile. (An entry that was replaced and then restored could be marked durable too early.
+   * That is harmless: a leader counts only entries of its own term, which it writes once.)
    */
   void persisted(LogPosition position) {
     // SAFETY late-writes-say-nothing: a write of a replaced entry makes nothing durable
@@ -206,7 +206,7 @@ final class RaftLog {
     trim();
   }
 
-  /** Time has passed; see {@link KeptTail}. */
+  /** Ages the {@link KeptTail}. */
   void tick() {
     kept.tick();
     trim();
@@ -220,9 +220,9 @@ final class RaftLog {
   }
 
   /**
-   * A snapshot from the leader, ahead of what is applied, is in force. Entries after it stay if the
-   * log has its last entry: they may have been acknowledged, and what was acknowledged must not be
-   * forgotten. Otherwise nothing from there on can be committed, and all of it goes (section 7).
+   * Installs a snapshot that is ahead of the applied index. If the log has its last entry, later
+   * entries stay, because they may have been acknowledged. Otherwise they cannot be committed, and
+   * the whole log is discarded (section 7).
    */
   void snapshotInstalled(SnapshotHeader header) {
     LogPosition position = header.position();

@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Reads of a leader and its followers that wait until a quorum has confirmed that it still leads
- * (section 8; thesis 6.4).
+ * Reads of a leader and its followers that wait for a quorum to confirm the leadership (section 8;
+ * thesis 6.4).
  *
- * <p>Reads gather while rounds are under way and leave together in the next one, so their number
- * costs nothing. A round is confirmed by an acknowledgement of itself or of any later one; its
- * number is never used twice in a core's life, and across lives the term differs.
+ * <p>Reads that arrive during a round are batched into the next. An acknowledgement confirms its
+ * round and all earlier ones. A core never reuses a round number, and after a restart the term
+ * differs.
  */
 final class ReadQueue {
-  /** A second round overlaps the first one's way back; more would only make batches smaller. */
+  /** A second round overlaps the replies of the first; more would only make batches smaller. */
   private static final int ROUNDS_MAX = 2;
 
   /**
@@ -28,7 +28,7 @@ final class ReadQueue {
   private long[] waiting = new long[4];
   private int waitingCount;
 
-  /** What a follower asks. */
+  /** A follower's read request. */
   private record Request(int from, long readId) {}
 
   /** A read of the leader's own. */
@@ -50,12 +50,12 @@ final class ReadQueue {
     return waitingCount == 0 && requests.isEmpty() && rounds.isEmpty();
   }
 
-  /** Whether reads wait that a new round could take along. */
+  /** Whether reads are waiting and another round may start. */
   boolean mayOpen() {
     return (waitingCount > 0 || !requests.isEmpty()) && rounds.size() < ROUNDS_MAX;
   }
 
-  /** Sends the waiting reads on their way; they will be served at {@code commitIndex}. */
+  /** Starts a round for the waiting reads; they will be served at {@code commitIndex}. */
   void open(long round, long commitIndex) {
     rounds.add(
         new Round(round, commitIndex, Arrays.copyOf(waiting, waitingCount), List.copyOf(requests)));

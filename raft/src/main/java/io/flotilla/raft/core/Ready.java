@@ -8,27 +8,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What must now happen for one group, in the order of the fields where order matters: {@code
- * sendNow} may leave at once; {@code hardState} and {@code entries} become durable, never the first
- * without the second; only then, and after everything of earlier values is durable, may {@code
- * sendAfterPersist} leave.
+ * The work that the host must now do for one group. {@code sendNow} may be sent at once. {@code
+ * hardState} and {@code entries} must become durable, never the first without the second. {@code
+ * sendAfterPersist} may be sent only when they and all earlier writes are durable.
  *
- * @param hardState to be persisted; empty if neither term nor vote changed and no commit index
- *     rides along with entries
- * @param entries to be appended; a first index at or below the last one of the log replaces the
- *     suffix from there
- * @param sendNow messages that promise nothing
- * @param sendAfterPersist messages that promise what this or an earlier value makes durable; to be
- *     dropped if the term has moved on by then
- * @param committed entries to apply, in order, each handed out once
+ * @param hardState to persist; empty unless term or vote changed, or a new commit index accompanies
+ *     entries
+ * @param entries to append; a first index inside the log replaces the suffix from there
+ * @param sendNow messages that depend on no write
+ * @param sendAfterPersist messages that depend on this or an earlier write; drop them if the term
+ *     has changed by then
+ * @param committed entries to apply, in order, each returned once
  * @param readGrants reads whose quorum round is complete
- * @param fetches entries to be read from the log on disk
- * @param snapshotsTo peers that need a snapshot; until {@link RaftCore#snapshotFailed} or a reply
- *     that says installed, they are sent nothing else
- * @param chunks accepted pieces of a snapshot
- * @param changeEnd how a membership change begun here has ended
- * @param transferEnd how a transfer of leadership begun here has ended without success
- * @param statusChanged role, term, leader or membership is another than at the last value
+ * @param fetches entries to read from the log on disk
+ * @param snapshotsTo peers that need a snapshot; they get no entries until it is installed or
+ *     {@link RaftCore#snapshotFailed} is called
+ * @param chunks accepted snapshot chunks
+ * @param changeEnd result of a membership change started here
+ * @param transferEnd result of a failed leadership transfer started here
+ * @param statusChanged whether role, term, leader or membership changed since the last value
  */
 public record Ready(
     Optional<HardState> hardState,

@@ -26,7 +26,7 @@ final class ReadyBuilder {
     return empty;
   }
 
-  /** A message that promises nothing. */
+  /** Queues a message that depends on no write. */
   void sendNow(int to, Message message) {
     sendNow = added(sendNow, new Outbound(to, message));
   }
@@ -62,12 +62,12 @@ final class ReadyBuilder {
     empty = false;
   }
 
-  /** Whether a change or a transfer is over and nobody has been told. */
+  /** Whether the result of a change or transfer is still unreported. */
   boolean hasEnd() {
     return changeEnd.isPresent() || transferEnd.isPresent();
   }
 
-  /** The term has moved on: nothing of the old one may be said, granted or taken in any more. */
+  /** Drops the messages, grants and chunks of the old term. */
   void termChanged() {
     sendNow = List.of();
     sendAfterPersist = List.of();
@@ -75,7 +75,7 @@ final class ReadyBuilder {
     chunks = List.of();
   }
 
-  /** What only a leader asks for. */
+  /** Drops the work that only a leader requests. */
   void leadershipLost() {
     readGrants = List.of();
     fetches = List.of();

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes a leader's group from one membership to another (section 6): newcomers become learners and
- * catch up, then a joint membership needs both majorities, then the new one stands alone.
+ * Changes a group's membership (section 6): new voters catch up as learners, then a joint
+ * membership needs both majorities, then only the new one applies.
  *
- * <p>Each step follows from the membership in force and the one wanted, so whoever leads next can
- * go on; a joint membership is left by any leader, asked or not. A step is taken only when the one
- * before it is committed.
+ * <p>Each step follows from the current and the target membership, so the next leader can continue.
+ * Every leader completes a joint membership, even without a request. A step starts only when the
+ * previous one is committed.
  */
 final class Reconfiguration {
-  /** Rounds of catching up before it counts as hopeless (thesis 4.2.1). */
+  /** Catch-up rounds before the change is aborted (thesis 4.2.1). */
   private static final int ROUNDS_MAX = 10;
 
-  /** A newcomer unheard for so many election timeouts is given up. */
+  /** The change is aborted if a new voter is silent for this many election timeouts. */
   private static final int SILENCE_ELECTIONS = 10;
 
   private final Replica replica;
@@ -41,7 +41,7 @@ final class Reconfiguration {
     return wanted.isPresent() || replica.membership().isJoint() || !isSettled();
   }
 
-  /** Begins; how it ended if it has ended already. */
+  /** Starts the change; returns the result if it ends at once. */
   Optional<ChangeResult> begin(Membership target) {
     Optional<String> problem = problemOf(target);
     if (problem.isPresent()) {
@@ -52,7 +52,7 @@ final class Reconfiguration {
       return Optional.of(new ChangeResult.Busy("another change is under way"));
     }
     Membership now = replica.membership();
-    // SAFETY decisions-in-their-order: one that comes late would bring back who is gone for good
+    // SAFETY decisions-in-their-order: a stale request would bring back a removed replica
     if (target.decision() < now.decision() || target.equals(now)) {
       return Optional.of(new ChangeResult.Done(now));
     }
@@ -62,8 +62,9 @@ final class Reconfiguration {
   }
 
   /**
-   * Ends the present change if it waits for newcomers and {@code next} was decided after it. One
-   * that lives and never catches up, on a full disk for instance, would be waited for for ever.
+   * Aborts the current change if it waits for new voters and {@code next} is a later decision.
+   * Otherwise a learner that responds but never catches up, for example on a full disk, would block
+   * every change, including its own removal.
    */
   private void makeRoomFor(Membership next) {
     Membership now = replica.membership();
@@ -117,8 +118,8 @@ final class Reconfiguration {
   }
 
   /**
-   * Whether what was in the log when the last round began has arrived within an election timeout: a
-   * newcomer that far behind would not be missed longer than a leader that is lost.
+   * Whether the new voters completed the last catch-up round within an election timeout. Their
+   * remaining lag then stalls the group no longer than the loss of a leader would.
    */
   private boolean haveCaughtUp(List<Integer> newcomers) {
     long now = replica.nowNanos();

@@ -1,8 +1,8 @@
 package io.flotilla.raft.core;
 
 /**
- * Whether a peer that the membership leaves out has learnt so: until then it is still sent the log,
- * for a bounded time, because a replica that does not know would campaign.
+ * Tracks whether a removed peer knows of its removal. Until then it still gets the log, for a
+ * bounded time, because otherwise it would campaign.
  */
 final class RemovedPeer {
   private static final long STAYS = 0;
@@ -12,9 +12,9 @@ final class RemovedPeer {
   private boolean knows;
 
   /**
-   * The membership at {@code index} leaves it out.
+   * The membership at {@code index} removes the peer.
    *
-   * @param deadlineNanos when it is given up, whether it has learnt so or not
+   * @param deadlineNanos when to drop the peer even if it has not learnt of this
    */
   void begin(long index, long deadlineNanos) {
     if (!hasBegun()) {
@@ -27,12 +27,12 @@ final class RemovedPeer {
     return leavesAt != STAYS;
   }
 
-  /** A commit index is on its way to it. */
+  /** Records a commit index sent to the peer. */
   void told(long commit) {
     knows |= hasBegun() && commit >= leavesAt;
   }
 
-  /** Whether there is nothing more to tell it. */
+  /** Whether the peer can be dropped. */
   boolean isOver(long nowNanos) {
     return hasBegun() && (knows || nowNanos - byNanos >= 0);
   }

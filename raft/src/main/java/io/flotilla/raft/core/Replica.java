@@ -40,7 +40,7 @@ final class Replica {
     HardState hardState = start.hardState();
     // Entries of a later term than the hard state are a torn write: nothing was promised in it.
     this.term = Math.max(hardState.term(), log.last().term());
-    // SAFETY vote-survives-restart: a vote is given once a term, over all lives (5.2)
+    // SAFETY vote-survives-restart: one vote per term, even across restarts (5.2)
     this.vote = term == hardState.term() ? hardState.vote() : 0;
     this.role = new Follower(this, 0);
   }
@@ -120,21 +120,20 @@ final class Replica {
     return maySleep;
   }
 
-  /** This replica falls asleep. */
+  /** Pauses the clock when this replica goes quiescent. */
   void clockStands() {
     clock.stand();
   }
 
-  /** A number no read round of this core has had; other lives of this replica lead other terms. */
+  /** A new read round number. Numbers may repeat after a restart, but only in another term. */
   long nextReadRound() {
     return ++readRounds;
   }
 
   /**
-   * A replica without a vote of its own never asks for others' (section 6). One whose removal is
-   * not known committed still does: if the removal is in no other log, the others may need its vote
-   * and cannot have it, because its log is the longest; then only it can win, though it does not
-   * count itself.
+   * Only voters campaign (section 6), including one whose removal is not known to be committed. If
+   * only its log has the removal, the others may need its vote but cannot get it, because its log
+   * is the longest. Then only this replica can win, although it does not count its own vote.
    */
   boolean mayCampaign() {
     if (lostLog.lasts()) {
@@ -146,7 +145,7 @@ final class Replica {
             && memberships.beforeNewest().isVoter(self));
   }
 
-  /** A snapshot is in force; whoever campaigned without a vote in its membership stops. */
+  /** Installs a snapshot, and ends a campaign if this replica is no longer a voter. */
   void snapshotInstalled(SnapshotHeader header) {
     log.snapshotInstalled(header);
     if (!(role instanceof Leader) && !(role instanceof Follower) && !mayCampaign()) {
@@ -155,9 +154,9 @@ final class Replica {
   }
 
   /**
-   * A message has shown a later term. Whoever waits as a follower goes on waiting: only a leader
-   * heard or a vote given starts the timer again, or a candidate with a hopeless log could keep the
-   * others from ever campaigning.
+   * Enters a higher term. A follower's timer keeps running; only a leader's message or a granted
+   * vote resets it. Otherwise a candidate with a stale log could keep the others from ever
+   * campaigning.
    */
   void enterTerm(long later) {
     Check.that(later > term, "term %d after %d", later, term);
@@ -183,7 +182,7 @@ final class Replica {
     role = new Follower(this, leader);
   }
 
-  /** Who leads no longer must not leave anybody asleep in its care. */
+  /** A leader that steps down must wake its quiescent followers. */
   private void wakeFollowers() {
     if (role instanceof Leader leader && leader.mayHaveQuiescent()) {
       askNow(new Wake(term));
@@ -191,9 +190,9 @@ final class Replica {
   }
 
   /**
-   * Asks around before a real campaign.
+   * Starts a pre-vote.
    *
-   * @param undecided this replica's campaign in the present term, if it timed out
+   * @param undecided this replica's campaign in the current term, if it timed out
    */
   void preCampaign(Optional<Candidate> undecided) {
     timer.reset();
@@ -202,12 +201,14 @@ final class Replica {
     candidate.ask();
   }
 
-  /** Campaigns in the next term. The own vote is on disk before anybody else is asked. */
+  /**
+   * Campaigns in the next term. Vote requests are sent only after this replica's vote is on disk.
+   */
   void campaign(boolean transfer) {
     Check.that(mayCampaign(), "node %d has no vote", self);
     timer.reset();
     term++;
-    // SAFETY candidate-votes-for-itself: and for nobody else in that term (5.2)
+    // SAFETY candidate-votes-for-itself: and for no other replica in that term (5.2)
     vote = self;
     voteSync.begin();
     out.termChanged();
@@ -217,16 +218,16 @@ final class Replica {
   }
 
   /**
-   * Won.
+   * Becomes the leader.
    *
-   * @param voteDurable whether the own vote is known to be on disk; it is if others have answered
+   * @param voteDurable whether its own vote is known to be on disk; true if a peer has replied
    */
   void lead(boolean voteDurable) {
     voteSync.cancel();
     role = new Leader(this, voteDurable);
   }
 
-  /** Answers a request for a vote in the current term; a vote given makes a follower. */
+  /** Answers a vote request of the current term. Granting it makes this replica a follower. */
   void answerVote(int candidate, RequestVote request) {
     boolean granted = VoteRules.votes(this, candidate, request);
     if (granted) {
@@ -234,11 +235,11 @@ final class Replica {
       voteSync.begin();
       follow(0);
     }
-    // SAFETY vote-before-reply: a vote that was heard of is on disk
+    // SAFETY vote-before-reply: a vote is on disk before it is sent
     out.sendAfterPersist(candidate, new VoteReply(term, granted));
   }
 
-  /** Calls for a leader: a group may sleep without this replica, which may not campaign. */
+  /** Wakes the peers: this replica cannot campaign, and the rest of the group may be quiescent. */
   void callForLeader() {
     if (membership().all().contains(self)) {
       askNow(new Wake(term));
@@ -246,7 +247,7 @@ final class Replica {
     lostLog.acquaintances().forEach(other -> out.sendNow(other, new Wake(term)));
   }
 
-  /** Messages to every other voter that promise nothing. */
+  /** Sends to all other voters at once. */
   void askNow(Message message) {
     for (int voter : membership().electorate()) {
       if (voter != self) {
@@ -255,11 +256,11 @@ final class Replica {
     }
   }
 
-  /** Messages to every other voter that rely on the own vote being on disk. */
+  /** Sends to all other voters once this replica's vote is on disk. */
   void askAfterPersist(Message message) {
     for (int voter : membership().electorate()) {
       if (voter != self) {
-        // SAFETY own-vote-before-asking: a candidate that crashes has voted all the same
+        // SAFETY own-vote-before-asking: a candidate's vote for itself survives a crash
         out.sendAfterPersist(voter, message);
       }
     }

@@ -1,9 +1,6 @@
 package io.flotilla.raft.core;
 
-/**
- * Time as one replica sees it: what the host's clock shows, which may start anywhere, without the
- * time in which the replica slept.
- */
+/** A replica's time: the host's clock, which may start anywhere, minus quiescent periods. */
 final class ReplicaClock {
   private long nowNanos;
   private long shownNanos;
@@ -14,7 +11,7 @@ final class ReplicaClock {
     return nowNanos;
   }
 
-  /** Whether it was ever seen. */
+  /** Whether the first tick has arrived. */
   boolean hasStarted() {
     return hasStarted;
   }
@@ -25,15 +22,15 @@ final class ReplicaClock {
     shownNanos = shown;
   }
 
-  /** The replica falls asleep. */
+  /** Pauses the clock. */
   void stand() {
     stands = true;
   }
 
   /**
-   * No time passes for who sleeps, whether the clock is shown meanwhile or not.
+   * Advances to the host's time. Quiescent periods do not count, with or without ticks.
    *
-   * @param isAsleep whether it stands from now on
+   * @param isAsleep whether the clock is paused from now on
    */
   void show(long shown, boolean isAsleep) {
     nowNanos += stands ? 0 : shown - shownNanos;

@@ -27,14 +27,14 @@ final class Replicator {
     return Math.min(log.base().index(), log.compacted().index()) + 1;
   }
 
-  /** Sends all that bounds allow. In PROBE an empty message asks too. */
+  /** Sends as much as the limits allow. A probe is sent even if it has no entries. */
   void replicate(Progress peer) {
     while (peer.wants(log.lastIndex())) {
       sendNext(peer);
     }
   }
 
-  /** Asks whether everything sent has arrived; a refusal says where to go on. */
+  /** Checks that everything sent has arrived; a refusal shows where to resume. */
   void ask(Progress peer) {
     long term = termBefore(peer);
     if (term != RaftLog.TERM_UNKNOWN) {
@@ -42,7 +42,7 @@ final class Replicator {
     }
   }
 
-  /** What the host has read for a peer; nothing means that the disk no longer has it. */
+  /** Sends entries that the host has read for a peer. An empty list means they were compacted. */
   void fetched(Progress peer, long fromIndex, List<Entry> entries) {
     if (peer.fetchingFrom() != fromIndex) {
       return;
@@ -58,8 +58,8 @@ final class Replicator {
     }
     Check.that(entries.get(0).index() == fromIndex, "fetched from %d", entries.get(0).index());
     if (fromIndex == peer.next()) {
-      // A refusal may have moved the peer here while more was fetched for it: then what stands
-      // before is not known, and the next fetch brings it along.
+      // A refusal may have moved next back during the fetch. The previous entry is then unknown, so
+      // the result is dropped; the next fetch includes that entry.
       if (peer.previous().index() == fromIndex - 1) {
         send(peer, peer.previous(), entries);
       }
@@ -73,8 +73,8 @@ final class Replicator {
   }
 
   /**
-   * Where the logs may still match after a refusal (end of 5.3): after the last own entry of the
-   * conflicting term if there is one, else before all of that term there.
+   * Where to retry after a refusal (end of 5.3): after the leader's last entry of the conflicting
+   * term if it has one, otherwise at the follower's first entry of that term.
    */
   long retryAt(AppendReply refusal) {
     LogPosition conflict = refusal.conflict();
@@ -122,7 +122,7 @@ final class Replicator {
 
   private void snapshot(Progress peer) {
     peer.needsSnapshot();
-    // Who is leaving is told so if that is cheap; a snapshot is not.
+    // Informing a removed peer is not worth a snapshot.
     if (!peer.removal().hasBegun()) {
       replica.out().snapshotTo(peer.peer());
     }

@@ -3,7 +3,7 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.core.message.Message;
 
-/** What a replica is in its term (figure 4), with the rules it follows as that. */
+/** A replica's role in its term (figure 4), with the rules of that role. */
 sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   GroupStatus.Role kind();
 
@@ -11,20 +11,20 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   int leader();
 
   /**
-   * Whether a leader is alive as far as this replica knows. Then it helps nobody to depose it: a
-   * node that was cut off comes back without a disturbance (section 6; thesis 4.2.3).
+   * Whether this replica knows of a live leader. If so it supports no candidate, so a partitioned
+   * node rejoins without disruption (section 6; thesis 4.2.3).
    */
   boolean sticksToLeader();
 
-  /** Whether it waits for nothing but to be woken: the group agreed that there is nothing to do. */
+  /** Whether the replica is quiescent. */
   default boolean isAsleep() {
     return false;
   }
 
-  /** Node {@code from} has something to say, or this one itself. */
+  /** Ends quiescence because of replica {@code from}, which may be this one. */
   default void wake(int from) {}
 
-  /** Time has passed. */
+  /** Checks the role's timers. */
   void tick();
 
   /** Acts on a message of the current term that is neither a pre-vote nor an answer to one. */

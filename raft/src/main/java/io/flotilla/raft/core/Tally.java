@@ -3,7 +3,7 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.core.quorum.Ballots;
 import java.util.TreeMap;
 
-/** The answers to one election by node, so that a doubled message is no second vote. */
+/** The replies of one election by node, so that a duplicate is not counted twice. */
 final class Tally implements Ballots {
   private final TreeMap<Integer, Ballot> answers = new TreeMap<>();
 

@@ -4,17 +4,16 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.RequestVote;
 
-/** Who gets a vote. Pure functions of a replica. */
+/** Decides whether a vote is granted. Pure functions of a replica. */
 final class VoteRules {
   private VoteRules() {}
 
   /**
-   * Whether {@code replica} would vote for the sender in the term it means to campaign for. The log
-   * is compared here already, or a replica with a hopeless log could keep everybody busy (thesis
-   * 9.6).
+   * Whether {@code replica} would vote for the sender in the proposed term. The logs are already
+   * compared here, or a replica with a stale log could cause endless elections (thesis 9.6).
    */
   static boolean wouldVote(Replica replica, PreVote preVote) {
-    // SAFETY pre-vote-looks-at-the-log: a hopeless candidate disturbs nobody (thesis 9.6)
+    // SAFETY pre-vote-looks-at-the-log: a stale candidate causes no election (thesis 9.6)
     return preVote.campaignTerm() > replica.term()
         && knowsMembers(replica)
         && !replica.lostLog().lasts()
@@ -29,7 +28,7 @@ final class VoteRules {
       // The first answer may have been lost.
       return true;
     }
-    // SAFETY bound-voters-wait: a lease rests on it; the leader itself may let go (thesis 6.4.1)
+    // SAFETY bound-voters-wait: leases rely on this; only a transfer waives it (thesis 6.4.1)
     if (replica.timer().bindsVoter() && !request.transfer()) {
       return false;
     }
@@ -42,9 +41,9 @@ final class VoteRules {
   }
 
   /**
-   * Whether a leader has ever told this replica who its group is. One created for a later
-   * membership may stand where an earlier replica of the same node has voted, so until then it
-   * votes for nobody; nobody needs it to, since learners catch up before they count.
+   * Whether this replica knows its group's members. A new replica may replace one on the same node
+   * that has already voted, so it does not vote until then. Its vote is not needed: learners catch
+   * up before they count.
    */
   private static boolean knowsMembers(Replica replica) {
     return !replica.membership().voters().isEmpty();

@@ -13,36 +13,36 @@ import java.util.List;
  * group's backlog cannot delay another group's heartbeats. Owned by the loop.
  */
 final class Applier<R> {
-  /** Entries applied before the clock is looked at again: one may cost a copy of a large value. */
+  /** Entries applied between two checks of the clock; an entry may copy a large value. */
   private static final int ENTRIES_PER_STEP = 64;
 
   /**
-   * Entries for which files are read together. To wait for another loop costs more than to apply a
-   * step, and a restart has hundreds of thousands of them.
+   * Entries prefetched together. Waiting for another loop costs more than applying a step, and a
+   * restart replays hundreds of thousands of entries.
    */
   private static final int ENTRIES_PER_FETCH = 512;
 
-  /** Where entries are long, so are the rows they replace: fewer of them are fetched together. */
+  /** Large entries tend to replace large rows, so fewer of them are prefetched together. */
   private static final int BYTES_PER_FETCH = 1 << 20;
 
   private final StateMachine<R> machine;
   private final Proposals<R> proposals;
 
-  /** Small at first, like all that a replica has: most of them sleep. */
+  /** Starts small, like all per-replica buffers: most replicas are quiescent. */
   private final ArrayDeque<Entry> committed = new ArrayDeque<>(0);
 
   private LogPosition applied;
   private long bytesApplied;
   private boolean isHeld;
 
-  /** Index up to which the machine has in memory what it needs. */
+  /** The last prefetched index. */
   private long fetched;
 
   private boolean isFetching;
   private final Runnable onFetched;
 
   /**
-   * @param onFetched called when there is a backlog again that had to wait for files
+   * @param onFetched called when a prefetch has completed
    */
   Applier(
       StateMachine<R> machine, Proposals<R> proposals, LogPosition applied, Runnable onFetched) {
@@ -57,7 +57,7 @@ final class Applier<R> {
     committed.addAll(entries);
   }
 
-  /** Applies up to the turn's budget, but something; true if anything was applied. */
+  /** Applies at least one step, and more within the budget; true if anything was applied. */
   boolean applySome(TurnBudget budget) {
     LogPosition before = applied;
     while (hasBacklog() && !mustFetch()) {
@@ -69,7 +69,7 @@ final class Applier<R> {
     return !applied.equals(before);
   }
 
-  /** Whether the next step has to wait for files; they are being read then. */
+  /** Starts a prefetch if needed; returns whether the next step must wait for it. */
   private boolean mustFetch() {
     if (committed.element().index() > fetched) {
       List<Entry> commands = new ArrayList<>();
@@ -110,11 +110,11 @@ final class Applier<R> {
     machine.apply(
         new ApplyBatch<>(
             commands, last, (command, result) -> proposals.complete(command.position(), result)));
-    // Not before: whoever is answered may look, and not all of it is in what is seen then.
+    // Only now: a callback may read under the lease, and would miss the rest of the batch.
     applied = last;
   }
 
-  /** Whether there is nothing to apply, whatever the reason to wait with it. */
+  /** Whether no entry is queued and applying is not suspended. */
   boolean isIdle() {
     return !isHeld && committed.isEmpty();
   }
@@ -135,12 +135,12 @@ final class Applier<R> {
     return applied;
   }
 
-  /** Log bytes of everything applied since the start, entries of earlier lives included. */
+  /** Log bytes applied since the start, including replayed entries. */
   long bytesApplied() {
     return bytesApplied;
   }
 
-  /** Nothing may be applied while a received snapshot is being made the state. */
+  /** Suspends applying while a snapshot is installed. */
   void hold() {
     isHeld = true;
   }
@@ -149,12 +149,12 @@ final class Applier<R> {
     return isHeld;
   }
 
-  /** The held snapshot did not become the state; go on where we were. */
+  /** Resumes after a failed snapshot installation. */
   void resume() {
     isHeld = false;
   }
 
-  /** The state is now that of a snapshot; what was queued up to it is part of it. */
+  /** Resumes after an installed snapshot, and drops the queued entries it covers. */
   void restored(LogPosition position) {
     applied = position;
     isHeld = false;

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Numbers the starts on a data directory, so that peers can tell a life of this node from the ones
- * before it, and remembers what the last one has promised leaders.
+ * Numbers the starts of a data directory, so that peers notice a restart, and stores the last run's
+ * lease promise.
  *
- * <p>Two slots, in sectors of their own, written in turn: a torn write leaves the other, and a full
- * disk has room for a number that is written over. On the file loop.
+ * <p>Two slots in separate sectors are written alternately. A torn write leaves the other slot
+ * intact, and overwriting needs no free space. On the file loop.
  */
 final class BootFile {
   static final String NAME = "boots";
@@ -19,21 +19,21 @@ final class BootFile {
   private static final int SLOT_BYTES = 4_096;
   private static final int RECORD_BYTES = 24;
 
-  /** Less than any number; two slots that cannot be read are as good as none. */
+  /** Sorts below every number; two unreadable slots count as no earlier start. */
   private static final Life UNREADABLE = new Life(-1, 0);
 
   private static final Life NONE = new Life(0, 0);
 
   private final Disk disk;
 
-  /** What a slot says of one start. */
+  /** The content of one slot. */
   private record Life(long number, long promiseNanos) {}
 
   BootFile(Disk disk) {
     this.disk = disk;
   }
 
-  /** For how long voters of the last life held back once they had heard a leader. */
+  /** How long the last run's voters refused other candidates after a leader's message. */
   long promisedNanos() throws DiskException {
     if (!disk.exists(NAME)) {
       return 0;
@@ -46,9 +46,9 @@ final class BootFile {
   }
 
   /**
-   * The number of this start, durable: larger than all before it.
+   * Durably stores and returns the number of this start, larger than all earlier ones.
    *
-   * @param promiseNanos what is promised from now on
+   * @param promiseNanos the lease promise of this run
    */
   long next(long promiseNanos) throws DiskException {
     return next(promiseNanos, 0);
@@ -64,13 +64,13 @@ final class BootFile {
       disk.dirSync("");
     }
     try (DiskFile file = disk.open(NAME)) {
-      // A crash while it was made may have left it short.
+      // A crash during creation may have left the file short.
       file.preallocate(2L * SLOT_BYTES);
       long first = read(file, 0).number();
       long second = read(file, 1).number();
       long known = Math.max(first, second);
-      // An unreadable slot may have held the number after the known one. Three on, because its
-      // successor would be written over the slot that is left.
+      // An unreadable slot may have held known + 1. Use known + 3, because known + 2 would
+      // overwrite the intact slot.
       long number = Math.min(first, second) == UNREADABLE.number() ? known + 3 : known + 1;
       while (number <= used) {
         number += 2; // Stays in its slot.
@@ -103,7 +103,7 @@ final class BootFile {
         .flip();
   }
 
-  /** Without a promise it covers the number alone, as it did before promises were remembered. */
+  /** Without a promise the checksum covers only the number, as in older files. */
   private static long crc(Life life) {
     ByteBuffer covered = ByteBuffer.allocate(2 * Long.BYTES).putLong(life.number());
     if (life.promiseNanos() != 0) {

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How a node without a cluster gets one: a controller node is named by {@code init}, once; others
- * ask the nodes they were configured with. So does a controller node, because it may have lost its
- * disk after {@code init}. None bootstraps itself. Owned by the loop.
+ * Gives an uninitialized node its cluster. {@code init} initializes the controller nodes, once.
+ * Other nodes register at their configured controllers. Controller nodes try that too, because they
+ * may have lost their disk after {@code init}. No node creates a cluster by itself. Owned by the
+ * loop.
  */
 final class Bootstrap {
   private static final String INIT = "flotilla.internal.v1.Node/Init";
@@ -35,7 +36,7 @@ final class Bootstrap {
   private int asked;
   private boolean isOver;
 
-  /** Where a new identity is written down. */
+  /** Stores a new identity. */
   interface IdentityWriter {
     /** Makes {@code identity} durable, calls {@code written} on the loop, and starts the node. */
     void born(Identity identity, Runnable written);
@@ -57,8 +58,8 @@ final class Bootstrap {
   }
 
   /**
-   * Refuses {@code init} on a node that has a cluster, unless it is the same one: whoever lost the
-   * first answer may ask again.
+   * Refuses {@code init} on an initialized node, unless it names the same cluster: a caller that
+   * lost the response may retry.
    */
   static void refuse(Seams seams, String cluster) {
     seams.server().bind(INIT, (call, reply) -> answerBorn(cluster, call, reply));
@@ -140,7 +141,7 @@ final class Bootstrap {
     }
   }
 
-  /** Before it registers: the wrong cluster would replace its own node of this id. */
+  /** Runs before registering, because the wrong cluster would replace its own node of this id. */
   private void compareName(String address, ByteString hello) {
     String cluster = clusterOf(hello);
     if (isOver || cluster.isEmpty()) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Tells when a node that has come back knows all that its groups have decided meanwhile. Until then
- * a majority that needs it has to wait for it: no other node should be stopped. Owned by the loop.
+ * Reports when a restarted node has caught up in all its groups. Until then a majority that
+ * includes it must wait, so no other node should be stopped. Owned by the loop.
  */
 public final class CatchUp {
   private static final long POLL_NANOS = 50_000_000;
 
-  /** Longer than a group takes to elect a leader: whoever has none is behind nobody. */
+  /** Longer than an election. After this, groups without a leader are not waited for. */
   private static final long PATIENCE_NANOS = 5_000_000_000L;
 
   private final EventLoop loop;

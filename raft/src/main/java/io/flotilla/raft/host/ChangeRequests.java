@@ -12,11 +12,11 @@ import io.flotilla.raft.core.RaftCore;
 import java.util.Optional;
 
 /**
- * Begins changes of who votes in one group and of who leads it, asked or not, and knows who waits
- * for their end: at most one each. Owned by the loop.
+ * Starts one group's membership changes and leadership transfers, requested or automatic, and holds
+ * their callbacks: at most one of each kind. Owned by the loop.
  */
 final class ChangeRequests {
-  /** Ticks of half a heartbeat to wait for news of who leads, once this replica does not. */
+  /** Ticks (half a heartbeat each) to wait for a new leader after stepping down. */
   private static final int TICKS_WITHOUT_LEADER = 100;
 
   private final RaftCore core;
@@ -33,7 +33,7 @@ final class ChangeRequests {
     this.meter = meter;
   }
 
-  /** See {@link RaftGroup#changeMembers}; whether it has not ended at once. */
+  /** See {@link RaftGroup#changeMembers}; returns whether the change is still running. */
   boolean begin(Membership target, ChangeCallback callback) {
     Optional<ChangeResult> end = core.changeMembers(target);
     if (end.isPresent()) {
@@ -47,7 +47,7 @@ final class ChangeRequests {
     return true;
   }
 
-  /** See {@link RaftGroup#transferLeader}; whether it has not ended at once. */
+  /** See {@link RaftGroup#transferLeader}; returns whether the transfer is still running. */
   boolean begin(int node, TransferCallback callback) {
     Optional<TransferResult> end = core.transferTo(node);
     if (end.isPresent()) {
@@ -75,13 +75,11 @@ final class ChangeRequests {
     waiting.ifPresent(callback -> callback.onResult(result));
   }
 
-  /**
-   * Role, term or leader is another: a change begun here has lost its driver, a transfer is done.
-   */
+  /** Handles a new status. Lost leadership interrupts a change and completes a transfer. */
   void heard(GroupStatus status) {
     if (status.isLeader()) {
       if (status.term() != termOfTransfer) {
-        ended(new TransferResult.TimedOut()); // The target campaigned in vain.
+        ended(new TransferResult.TimedOut()); // The target lost its election.
       }
     } else {
       ended(new ChangeResult.Unknown());
@@ -91,12 +89,12 @@ final class ChangeRequests {
     }
   }
 
-  /** Whether nobody waits for news that may never come. */
+  /** Whether no request needs ticks to time out. */
   boolean isIdle() {
     return transfer.isEmpty();
   }
 
-  /** Time has passed; whether a transfer has begun by itself. */
+  /** Checks timeouts and leader placement; returns whether that started a transfer. */
   boolean tick() {
     boolean isLeader = core.status().isLeader();
     if (transfer.isPresent() && !isLeader && ++ticksWithoutLeader >= TICKS_WITHOUT_LEADER) {
@@ -105,7 +103,7 @@ final class ChangeRequests {
     return placement.tick(core).filter(node -> begin(node, result -> {})).isPresent();
   }
 
-  /** The replica is closed. */
+  /** Ends the pending requests as unknown. */
   void close() {
     ended(new ChangeResult.Unknown());
     ended(new TransferResult.Unknown());

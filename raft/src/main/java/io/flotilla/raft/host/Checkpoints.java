@@ -10,25 +10,25 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * When a state machine is written out, so that its log can be shortened. Owned by the loop.
+ * Schedules a state machine's checkpoints, so that its log can be compacted. Owned by the loop.
  *
- * <p>One at a time; one that fails is tried again after a while, or a group that has fallen silent
- * would keep its log for ever. The log is marked as compacted only after the checkpoint is durable:
- * the other order loses data in a crash between the two.
+ * <p>One runs at a time. A failed one is retried after a delay, or an idle group would keep its log
+ * forever. The log is marked as compacted only after the checkpoint is durable; the other order
+ * loses data in a crash.
  */
 final class Checkpoints {
-  /** A full disk is not asked again in the same breath; 10 s with the default heartbeat. */
+  /** Backoff after a failure such as a full disk; 10 s with the default heartbeat. */
   private static final int TICKS_BEFORE_RETRY = 200;
 
-  /** The same while writes wait for it; 1 s. */
+  /** Backoff while writes wait for the checkpoint; 1 s. */
   private static final int TICKS_BEFORE_HURRY = 20;
 
-  /** For so long little must have come in before a group is called quiet; 5 s. */
+  /** A group counts as quiet after this long with few writes; 5 s. */
   private static final int TICKS_BEFORE_QUIET = 100;
 
   /**
-   * So much less log makes a checkpoint due in a quiet group. Under load each costs throughput;
-   * later it costs nobody anything, and a restart has less to apply.
+   * Divides the checkpoint threshold of a quiet group. Checkpoints cost throughput only under load,
+   * and they shorten the replay after a restart.
    */
   private static final int QUIET_SHARE = 16;
 
@@ -47,9 +47,9 @@ final class Checkpoints {
   private int ticksToRetry;
 
   /**
-   * @param applied what a checkpoint written now stands for
-   * @param logBytes of one group after which one is due
-   * @param onDurable hears how far the log may be shortened
+   * @param applied the header for a checkpoint written now
+   * @param logBytes log size after which a checkpoint is due
+   * @param onDurable receives the position up to which the log may be compacted
    */
   Checkpoints(
       StateMachine<?> machine,
@@ -65,7 +65,7 @@ final class Checkpoints {
     this.newest = machine.recovered().position();
   }
 
-  /** Starts one if the log has grown enough since the last, or if memory is short. */
+  /** Starts a checkpoint if the log has grown enough or memory is short. */
   void maybeStart() {
     boolean isWanted = ticksToRetry == 0 && machine.wantsCheckpoint(false);
     if (isWanted || applier.bytesApplied() - bytesAtLast >= logBytes) {
@@ -73,7 +73,7 @@ final class Checkpoints {
     }
   }
 
-  /** Time has passed; one that failed may be due again. */
+  /** Starts a checkpoint or a retry if one is due. */
   void tick() {
     if (ticksToRetry > 0 && --ticksToRetry == 0) {
       start();
@@ -96,7 +96,7 @@ final class Checkpoints {
     }
   }
 
-  /** Whether one should be written if the group has little else to do. */
+  /** Whether a checkpoint is due by the threshold for quiet groups. */
   boolean isDueInQuiet() {
     return !isRunning
         && ticksToRetry == 0
@@ -107,12 +107,12 @@ final class Checkpoints {
     return logBytes / QUIET_SHARE;
   }
 
-  /** Whether none is being written, or will be tried again. */
+  /** Whether no checkpoint is running or waiting for a retry. */
   boolean isIdle() {
     return !isRunning && ticksToRetry == 0;
   }
 
-  /** Starts one earlier than that, because writes wait for it or soon will. */
+  /** Starts a checkpoint with the shorter backoff, because writes wait for it or soon will. */
   void hurry() {
     if (ticksToRetry <= TICKS_BEFORE_RETRY - TICKS_BEFORE_HURRY) {
       start();
@@ -124,10 +124,12 @@ final class Checkpoints {
     return applier.bytesApplied() - bytesAtNewest;
   }
 
-  /** Starts one now, unless one is running, received, or there is nothing new to write. */
+  /**
+   * Starts a checkpoint, unless one is running, a snapshot is being installed, or nothing changed.
+   */
   void start() {
     SnapshotHeader header = applied.get();
-    // A replica that has not learnt its members yet could tell nobody who takes over from it.
+    // A checkpoint must record the membership, which a new replica does not know yet.
     boolean isNameless = header.membership().voters().isEmpty();
     if (isRunning || isNameless || applier.isHeld() || header.position().equals(newest)) {
       return;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the log holds of replicas that are not open: since the start of the node, or since they have
- * lost their state. Whoever opens one again must know what it has promised. Owned by the loop.
+ * The log state of replicas that are not open yet, or were closed after losing their state.
+ * Reopening one needs its votes and acknowledged position. Owned by the loop.
  */
 final class ClosedReplicas {
   private final TreeMap<GroupId, RecoveredGroup> logs = new TreeMap<>();
@@ -23,7 +23,7 @@ final class ClosedReplicas {
     logs.put(log.group(), log);
   }
 
-  /** Takes out what is known of a replica that is opened, or forgotten. */
+  /** Removes and returns the state of a replica that is opened or forgotten. */
   Optional<RecoveredGroup> take(GroupId id) {
     return Optional.ofNullable(logs.remove(id));
   }
@@ -32,7 +32,7 @@ final class ClosedReplicas {
     return List.copyOf(logs.keySet());
   }
 
-  /** Those that have lost entries they may have promised. */
+  /** The replicas that may have lost acknowledged entries. */
   List<GroupId> suspects() {
     return logs.values().stream()
         .filter(log -> log.lost().isPresent())

@@ -10,12 +10,12 @@ public final class ClusterLevel {
   private int value = FeatureLevel.FIRST;
   private long controllerRebuilds;
 
-  /** What may be proposed: every replica of every group understands it. */
+  /** The level that proposals may use: every replica of every group supports it. */
   public int value() {
     return value;
   }
 
-  /** The controller has said so. It may be heard out of order, and a level never falls. */
+  /** Records a level from the controller. Reports may be reordered; the level never falls. */
   public void learn(int level) {
     value = Math.max(value, level);
   }

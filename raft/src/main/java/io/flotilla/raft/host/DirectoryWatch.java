@@ -4,9 +4,9 @@ import io.flotilla.base.runtime.DiskException;
 import java.util.function.Consumer;
 
 /**
- * Notices that the data directory of a running node was taken away. Files that are open go on
- * taking writes and syncs, so the node would acknowledge what no start will ever find. Owned by the
- * loop; looks now and then, on the file loop.
+ * Detects that the data directory of a running node was removed. Open files still accept writes and
+ * syncs, so the node would acknowledge data that no restart can find. Owned by the loop; polls on
+ * the file loop.
  */
 final class DirectoryWatch {
   private static final long EVERY_NANOS = 2_000_000_000L;
@@ -17,10 +17,10 @@ final class DirectoryWatch {
   private boolean isStopped;
 
   /**
-   * A watch that has not begun.
+   * Creates a watch without starting it.
    *
-   * @param file is in the directory for as long as the node runs
-   * @param onGone hears, once, that it is not any more
+   * @param file exists in the directory while the node runs
+   * @param onGone called once if the file disappears
    */
   DirectoryWatch(Seams seams, String file, Consumer<DiskException> onGone) {
     this.seams = seams;
@@ -43,7 +43,7 @@ final class DirectoryWatch {
     try {
       isThere = seams.disk().exists(file);
     } catch (DiskException unknown) {
-      isThere = true; // Whoever needs the disk next finds out what is wrong with it.
+      isThere = true; // The next real disk access reports the fault.
     }
     seams.loop().execute(isThere ? this::start : this::gone);
   }

@@ -3,21 +3,21 @@ package io.flotilla.raft.host;
 import java.util.List;
 
 /**
- * Hands over all that a node leads before it stops, then has written out what its next start would
- * have to apply again. A group whose leader goes without a word waits for an election timeout; one
- * that is handed over misses a few round trips. Owned by the loop.
+ * Transfers a node's leaderships before it stops, then writes checkpoints to shorten the next
+ * replay. A transfer costs a group a few round trips; a vanished leader costs an election timeout.
+ * Owned by the loop.
  */
 final class GracefulShutdown {
   private final Runnable then;
 
-  /** Steps without an end, and one more until all have begun: some end at once. */
+  /** Unfinished steps, plus one until all have started, because some finish at once. */
   private int open = 1;
 
   private GracefulShutdown(Runnable then) {
     this.then = then;
   }
 
-  /** {@code then} is called once, when each transfer and checkpoint has ended, well or not. */
+  /** Calls {@code then} once, when every transfer and checkpoint has succeeded or failed. */
   static void of(List<GroupRunner<?>> replicas, Runnable then) {
     handOver(replicas, () -> writeOut(replicas, then));
   }
@@ -27,7 +27,7 @@ final class GracefulShutdown {
     for (GroupRunner<?> replica : replicas) {
       List<Integer> successors = replica.successors();
       if (!successors.isEmpty()) {
-        // Not all to the same node.
+        // Spreads the groups over the nodes.
         int turn = Math.floorMod(replica.id().gid(), successors.size());
         transfers.open++;
         replica.group().transferLeader(successors.get(turn), result -> transfers.ended());

@@ -15,8 +15,8 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Ready;
 
 /**
- * Where one replica is asked for something: takes proposals, reads and changes, and sees to it that
- * whoever asks is answered once, whatever becomes of the replica. Owned by the loop.
+ * The caller's side of a replica. Accepts proposals, reads and changes, and answers each exactly
+ * once, whatever happens to the replica. Owned by the loop.
  */
 final class GroupHandle<R> implements RaftGroup<R> {
   private final GroupId id;
@@ -33,7 +33,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
 
   /**
    * @param checkpoints of {@code machine}
-   * @param wake sees to it that the replica has a turn
+   * @param wake schedules a turn for the replica
    */
   GroupHandle(
       GroupId id,
@@ -66,7 +66,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     return core.self();
   }
 
-  /** A closed replica leads nothing and follows nobody, whatever its core says. */
+  /** A closed replica reports itself as a follower without a leader. */
   @Override
   public GroupStatus status() {
     GroupStatus status = core.status();
@@ -162,17 +162,17 @@ final class GroupHandle<R> implements RaftGroup<R> {
           () -> {
             checkpoints.start();
             checkpoints.whenIdle(then);
-            wake.run(); // Who sleeps would not see to it that one that fails is tried again.
+            wake.run(); // Retries need ticks, which a quiescent replica does not get.
           });
     }
   }
 
-  /** Whether nobody waits for what may never come. */
+  /** Whether no request needs ticks to time out. */
   boolean isIdle() {
     return reads.isIdle() && changes.isIdle();
   }
 
-  /** Time has passed. */
+  /** Advances the timeouts of pending requests. */
   void tick() {
     reads.tick();
     if (changes.tick()) {
@@ -180,7 +180,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     }
   }
 
-  /** Committed entries of the turn were applied before: what they answered is not lost. */
+  /** Call after applying the turn's committed entries, so that their results are not lost. */
   void ended(Ready ready) {
     ready.changeEnd().ifPresent(changes::ended);
     ready.transferEnd().ifPresent(changes::ended);
@@ -199,7 +199,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     return isClosed;
   }
 
-  /** Whoever waits is told that nothing comes any more. */
+  /** Fails all pending requests. */
   void close() {
     isClosed = true;
     proposals.lose();

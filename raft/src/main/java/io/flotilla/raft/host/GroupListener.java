@@ -2,7 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.raft.GroupStatus;
 
-/** Hears of role, term, leader and membership changes of one replica, on the group's loop. */
+/** Receives role, term, leader and membership changes of one replica, on the group's loop. */
 public interface GroupListener {
   /** A listener that does nothing. */
   GroupListener NONE = status -> {};

@@ -13,23 +13,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings the two halves of what a replica left on disk together: its checkpoint and its log. Pure.
+ * Reconciles a replica's checkpoint with its log. Pure.
  *
- * <p>A checkpoint that was damaged and given up leaves a log without its beginning, which goes too.
- * The replica then enters the next term: leaders of the present one may believe that it holds what
- * is gone, and would never send it again.
+ * <p>If a damaged checkpoint was discarded, the log lacks its prefix and is discarded too. The
+ * replica then enters the next term, because the current leader may assume that it still has those
+ * entries and would never resend them.
  *
- * <p>Of a log in which entries may be missing nothing is used. What is left of it stays on disk
- * until a leader has sent something in its place: if no majority is intact, it may be all there is.
+ * <p>A log that may have gaps is not used. Its remains stay on disk until a leader has replaced
+ * them: without an intact majority they may be the only copy.
  *
- * <p>A crash may fall between any two steps of "checkpoint durable, then log shortened" and of
- * "snapshot installed, then log reset", so the checkpoint can be ahead of the log; never behind the
- * log's first entry.
+ * <p>A crash can occur between a checkpoint and the log's compaction, or between a snapshot and the
+ * log's reset. So the checkpoint can be ahead of the log, but never behind its first entry.
  *
- * @param start what the core starts from
- * @param repairs log records that make the log agree, to be appended before anything else
- * @param replacing log records that let go of what is left of a broken log, to be appended before
- *     the first entry that takes its place
+ * @param start the core's initial state
+ * @param repairs records that align the log with the checkpoint; appended first
+ * @param replacing records that discard the remains of a damaged log; appended before the first new
+ *     entry
  */
 record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> replacing) {
 
@@ -52,7 +51,7 @@ record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> r
     List<Entry> tail = tailAfter(applied, log);
     if (tail.isEmpty() && log.lost().isPresent()) {
       replacing.add(new WalRecord.Reset(spec.id(), applied));
-      // SAFETY log-begins-at-checkpoint: a log a snapshot has overtaken is reset
+      // SAFETY log-begins-at-checkpoint: a log that a snapshot has superseded is reset
     } else if (tail.isEmpty() && !endsAt(applied, log)) {
       repairs.add(new WalRecord.Reset(spec.id(), applied));
     }
@@ -60,13 +59,13 @@ record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> r
     HardState hard = hardState(log.hardState(), applied, last);
     if (isCut) {
       hard = new HardState(hard.term() + 1, 0, hard.commit());
-      // First, because a crash may leave only that: a log that is gone no longer shows that it was.
+      // Before the reset: a crash may keep only the first record, and a reset hides the loss.
       repairs.add(0, new WalRecord.Hard(spec.id(), hard));
     }
     return new GroupRecovery(new CoreStart(hard, base, tail), repairs, replacing);
   }
 
-  /** A replica the disk knows nothing of. */
+  /** Recovery for a replica without log records. */
   static GroupRecovery fresh(GroupSpec spec, SnapshotHeader checkpoint) {
     return of(
         spec,
@@ -76,8 +75,8 @@ record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> r
   }
 
   /**
-   * The entries after the checkpoint, if the log continues it. A log that ends before the
-   * checkpoint, or holds another term at its index, is of a past that a snapshot has overtaken.
+   * The entries after the checkpoint, if the log continues it. A log that ends earlier, or has
+   * another term at the checkpoint's index, was superseded by a snapshot.
    */
   private static List<Entry> tailAfter(LogPosition applied, RecoveredGroup log) {
     if (!contains(applied, log)) {
@@ -85,7 +84,8 @@ record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> r
     }
     int from = (int) (applied.index() - log.compacted().index());
     List<Entry> tail = log.entries().subList(from, log.entries().size());
-    // On a full disk the mark of a checkpoint overtakes the entries that replace these.
+    // On a full disk a compaction record overtakes waiting entries. After a crash, the stale
+    // entries that those would have replaced can follow the checkpoint, with a lower term.
     boolean isReplaced = !tail.isEmpty() && tail.get(0).term() < applied.term();
     return isReplaced ? List.of() : tail;
   }

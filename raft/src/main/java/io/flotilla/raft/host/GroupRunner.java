@@ -20,8 +20,8 @@ import io.flotilla.raft.wal.WalRecord;
 import java.util.List;
 
 /**
- * Runs one replica: shows its core the time and what peers say, and carries out, in its part of a
- * turn, what the core wants done. Owned by the loop; everything it decides is decided by the core.
+ * Runs one replica: passes ticks and messages to its core, and carries out the core's {@link Ready}
+ * in each turn. The core makes all decisions. Owned by the loop.
  */
 final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   private final GroupId id;
@@ -91,19 +91,19 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     return core.probe();
   }
 
-  /** What whoever has opened this replica gets to see of it. */
+  /** The handle for the code that opened this replica. */
   RaftGroup<R> group() {
     return desk;
   }
 
-  /** What the log holds of this replica, if all of its entries are taken as lost. */
+  /** This replica's log state, with all its entries treated as lost. */
   RecoveredGroup promised() {
     GroupProbe probe = core.probe();
     HardState hard = new HardState(probe.status().term(), probe.votedFor(), 0);
     return new RecoveredGroup(id, hard, probe.status().last(), List.of(), core.lost());
   }
 
-  /** Whether something it has promised may be missing from its log. */
+  /** Whether acknowledged entries may be missing from its log. */
   boolean isSuspect() {
     return isSuspect;
   }
@@ -113,7 +113,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     return isClosed() ? 0 : checkpoints.logBytes();
   }
 
-  /** By how much they have grown since this was asked last. */
+  /** The change of {@link #logBytes} since the last call. */
   long logGrowth() {
     long before = toldLogBytes;
     toldLogBytes = logBytes();
@@ -124,13 +124,12 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   void checkpoint() {
     checkpoints.hurry();
     if (!checkpoints.isIdle()) {
-      wake(); // Who sleeps would not see to it that one that fails is tried again.
+      wake(); // Retries need ticks, which a quiescent replica does not get.
     }
   }
 
   /**
-   * Writes a checkpoint if a restart would have much to apply again; {@code then} is called when
-   * that has ended, well or not.
+   * Writes a checkpoint if a restart would replay much; calls {@code then} on success or failure.
    */
   void writeOut(Runnable then) {
     if (!isClosed() && checkpoints.isDueInQuiet()) {
@@ -146,26 +145,23 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     return first;
   }
 
-  /** Its turn has come. */
+  /** Clears the mark when the turn starts. */
   void clearDirty() {
     isDirty = false;
   }
 
-  /** What recovery found to be written to the log. */
+  /** Queues the log records that recovery requires. */
   void repair(GroupRecovery recovery) {
     records.repair(recovery);
     wake();
   }
 
-  /** Whether its group sleeps, so that it neither hears its leader nor speaks to its followers. */
+  /** Whether the group is quiescent, so that no heartbeats are exchanged. */
   boolean isGroupAsleep() {
     return core.isAsleep();
   }
 
-  /**
-   * Whether it need not be shown the time before something else wakes it: its group sleeps, and
-   * nothing here waits for what may never come.
-   */
+  /** Whether this replica needs no ticks: its group is quiescent, and no local work is pending. */
   boolean isAsleep() {
     return isGroupAsleep()
         && desk.isIdle()
@@ -176,8 +172,8 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   /**
-   * What it holds does not sleep: other groups may need the memory, and a restart would apply all
-   * of its log again.
+   * Checkpoints a quiescent replica if that is due. Other groups may need its memory, and a restart
+   * would replay its log.
    */
   void relieve() {
     if (checkpoints.isDueInQuiet()) {
@@ -186,15 +182,13 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     }
   }
 
-  /** The node of the leader in whose care it sleeps is silent. */
+  /** The leader's node has gone silent while this follower is quiescent. */
   void leaderSilent() {
     core.leaderSilent();
     wake();
   }
 
-  /**
-   * The node of the leader in whose care it sleeps lives another life; perhaps it leads no more.
-   */
+  /** The leader's node has restarted or closed a replica, so it may no longer lead. */
   void askLeader() {
     core.wake();
     wake();
@@ -210,7 +204,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     return core.successors();
   }
 
-  /** The nodes of those it leads. */
+  /** The nodes of the other members. */
   List<Integer> followers() {
     return core.status().membership().all().stream()
         .filter(replica -> replica != core.self())
@@ -224,7 +218,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     kept.tick();
     checkpoints.tick();
     desk.tick();
-    // Memory that another group's checkpoint has freed wakes nobody.
+    // No event signals that another group's checkpoint has freed memory, so poll.
     if (core.hasReady() || applier.hasBacklog()) {
       wake();
     }
@@ -240,7 +234,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     stirred(wasAsleep);
   }
 
-  /** Many an answer changes nothing, because a quorum has answered before: it is worth no turn. */
+  /** Schedules a turn only if needed: replies after the quorum's often change nothing. */
   private void stirred(boolean wasAsleep) {
     if (!isDirty && (core.hasReady() || core.isAsleep() != wasAsleep)) {
       wake();
@@ -261,12 +255,12 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     return ready;
   }
 
-  /** How much was left over from earlier turns. */
+  /** Entries and reads left over from earlier turns. */
   int backlog() {
     return applier.backlog() + reads.backlog();
   }
 
-  /** Second half: what may happen without waiting for this turn's fsync. */
+  /** Second half of a turn: the work that need not wait for its fsync. */
   void settle(Ready ready, LogReader log, TurnBudget budget) {
     applier.commit(ready.committed());
     reads.grant(ready.readGrants());
@@ -302,8 +296,8 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   /**
-   * Ends this replica: it leads nothing any more, whoever waits is told so, and what is still under
-   * way on other loops comes back to nobody.
+   * Closes this replica and fails its pending requests. Results of work still running on other
+   * loops are ignored.
    */
   void close() {
     desk.close();
@@ -324,7 +318,8 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
       checkpoints.maybeStart();
     }
     boolean hasReads = reads.release(budget);
-    // The core hands out some at a time; who falls asleep with the rest would keep it.
+    // The core returns committed entries in portions. The rest cannot wait for a tick, because a
+    // quiescent replica gets none.
     if (hasReads || applier.hasBacklog() || core.hasReady()) {
       wake();
     }

@@ -4,20 +4,19 @@ import io.flotilla.base.shard.NodeAddress;
 import java.util.List;
 
 /**
- * Whose data directory this is. The cluster it belongs to, the node and the directory itself are
- * different things with different ids; addresses are none of them and may change.
+ * Identifies a data directory. Cluster, node and directory each have their own id; addresses
+ * identify nothing and may change.
  *
  * @param node node id
- * @param store drawn when the directory was first used: a wiped node is another store
- * @param cluster cluster id; empty until the node is born
- * @param controllers the nodes of the controller's group as of its birth; empty on nodes without
- *     that role
+ * @param store random id chosen at the directory's first use; a wiped node gets a new one
+ * @param cluster cluster id; empty until the node is initialized
+ * @param controllers the controller nodes at bootstrap; empty on nodes without that role
  * @param shards number of shards of the cluster; 0 if not known here
  * @param replicas default replicas of a group; 0 if not known here
- * @param admission by which the node came to the controller's group: 0 for a first voter, another
- *     one if its disk was lost since
- * @param seats version of the word on who holds the controller by which it came there; 0 for a
- *     first voter
+ * @param admission admission number in the controller's group; 0 for an initial voter, higher after
+ *     a lost disk
+ * @param seats version of the controller's seat list that admitted this node, so that a delayed
+ *     older list cannot remove its replica; 0 for an initial voter
  */
 public record Identity(
     int node,

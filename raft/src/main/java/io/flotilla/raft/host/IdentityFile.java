@@ -29,7 +29,7 @@ public final class IdentityFile {
     this.disk = disk;
   }
 
-  /** Reads it; empty for a directory nobody has used. */
+  /** Reads the identity; empty for an unused directory. */
   public Optional<Identity> read() throws DiskException, StartFailure {
     if (!disk.exists(NAME)) {
       return Optional.empty();

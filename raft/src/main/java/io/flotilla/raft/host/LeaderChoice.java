@@ -5,40 +5,40 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * To whom the leader of a group should hand over, if to anybody: away from a disk that makes
- * everybody wait, and home to the node the group was given to. Pure.
+ * Chooses a better leader, if there is one: away from a slow disk, or back to the group's home
+ * node. Pure.
  *
- * <p>Nodes may share a disk, and a disk is slow where the load is: so whoever takes over must be
- * clearly better off, and every leader stays for a while.
+ * <p>Nodes may share a disk, and load itself makes a disk slow. So the successor must be clearly
+ * faster, and every leader stays for a minimum time.
  */
 final class LeaderChoice {
   /** A log that takes longer than this, on average, is slow. */
   static final int SLOW_MILLIS = 250;
 
-  /** A disk must be so many times as fast to be worth a change. */
+  /** The successor's disk must be this many times faster. */
   static final int TIMES_BETTER = 4;
 
-  /** No leader leaves a slow disk before it has led for this long. */
+  /** Minimum time as leader before a transfer away from a slow disk. */
   static final long STAY_MILLIS = 10_000;
 
-  /** None goes home before it has led for this long. */
+  /** Minimum time as leader before a transfer to the home node. */
   static final long HOMESICK_MILLIS = 30_000;
 
   private LeaderChoice() {}
 
   /**
-   * A voter that could lead now: alive, and fed with the log as it grows.
+   * A live voter that keeps up with the log.
    *
    * @param delayMillis see {@link WriteDelay}
    */
   record Candidate(int node, int delayMillis) {}
 
   /**
-   * The node that should lead instead; empty if this one should go on.
+   * The node that should lead instead; empty to keep the leader.
    *
-   * @param ownDelayMillis how long the leader's own log takes
-   * @param ledMillis for how long it has led
-   * @param home the node that should lead if all are well
+   * @param ownDelayMillis the leader's write delay
+   * @param ledMillis how long it has been the leader
+   * @param home the preferred leader's node
    */
   static Optional<Integer> successor(
       int ownDelayMillis, long ledMillis, int home, List<Candidate> candidates) {

@@ -5,11 +5,11 @@ import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.transport.PeerLinks;
 import java.util.Optional;
 
-/** For how long one replica has led, and whether it should go on. Owned by the loop. */
+/** Tracks how long a replica has led, and checks for a better leader. Owned by the loop. */
 final class LeaderPlacement {
   private static final long MILLI = 1_000_000;
 
-  /** Ticks between two looks at who else could lead. */
+  /** Ticks between two checks. */
   private static final int TICKS_BETWEEN = 20;
 
   private final int home;
@@ -21,9 +21,9 @@ final class LeaderPlacement {
   private long termAskedFor;
 
   /**
-   * @param home the node that should lead if all are well, 0 if it does not matter
-   * @param own of this node's log
-   * @param links know that of others
+   * @param home the preferred leader's node, 0 for none
+   * @param own this node's write delay
+   * @param links provide the peers' write delays
    */
   LeaderPlacement(int home, WriteDelay own, PeerLinks links, long tickNanos) {
     this.home = home;
@@ -32,12 +32,12 @@ final class LeaderPlacement {
     this.tickNanos = tickNanos;
   }
 
-  /** Somebody wants this replica, which leads {@code term}, to lead: it does not go home in it. */
+  /** This leader was explicitly requested: no transfer to the home node in term {@code led}. */
   void stay(long led) {
     termAskedFor = led;
   }
 
-  /** A tick went by; the node to hand over to, if it is time. */
+  /** Counts a tick; returns the target if a transfer is due. */
   Optional<Integer> tick(RaftCore core) {
     GroupStatus status = core.status();
     if (!status.isLeader() || status.term() != term) {
@@ -56,7 +56,7 @@ final class LeaderPlacement {
             core.successors().stream()
                 .map(node -> new LeaderChoice.Candidate(node, links.writeDelayMillisOf(node)))
                 .toList());
-    // An attempt that fails holds up writes for a moment: the next comes no sooner than the first.
+    // A failed transfer blocks writes briefly, so the next one waits the full time again.
     ticksLed = successor.isPresent() ? 0 : ticksLed;
     return successor;
   }

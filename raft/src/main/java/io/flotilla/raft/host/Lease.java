@@ -3,12 +3,12 @@ package io.flotilla.raft.host;
 import java.util.function.LongSupplier;
 
 /**
- * For how long the leader of one group may answer reads without asking anybody (thesis 6.4.1):
- * whoever has confirmed it votes for nobody else for a while, so nothing can be committed
- * elsewhere. Owned by the loop.
+ * The time in which a leader may serve reads without a quorum round (thesis 6.4.1). Voters that
+ * confirmed it elect no other leader for a while, so nothing can commit elsewhere. Owned by the
+ * loop.
  *
- * <p>Renewed by rounds that reads need anyway and, while there are reads, before it ends. It is
- * measured on the machine's clock, not in ticks: a process that was paused has fewer ticks.
+ * <p>Ordinary read rounds renew the lease, and so do reads shortly before it expires. It uses the
+ * machine's clock, because a paused process misses ticks.
  */
 final class Lease {
   private static final long NO_ROUND = 0;
@@ -31,12 +31,12 @@ final class Lease {
     this.clock = clock;
   }
 
-  /** A quorum is about to be asked in {@code round}; what it will say holds from now on. */
+  /** Records the start of a round; if it is confirmed, the lease counts from now. */
   void asking(long readId, long onBasis) {
     if (lengthNanos > 0 && (round == NO_ROUND || roundBasis != onBasis)) {
       round = readId;
       roundBasis = onBasis;
-      // SAFETY lease-begins-with-question: voters may have heard the leader just after it
+      // SAFETY lease-begins-with-question: voters may receive the request immediately
       roundNanos = clock.getAsLong();
     }
   }
@@ -52,7 +52,7 @@ final class Lease {
   }
 
   /**
-   * Whether nobody else has led until this moment.
+   * Whether no other leader can have been elected by now.
    *
    * @param presentBasis see {@code RaftCore.leaseBasis}
    */
@@ -61,7 +61,7 @@ final class Lease {
     return presentBasis != 0 && presentBasis == basis && ageNanos() < lengthNanos;
   }
 
-  /** Whether it is time to ask again, so that reads never wait for it; says so once. */
+  /** Returns true once when the lease should be renewed, early enough that reads never wait. */
   boolean mustRenew() {
     if (isRenewed || ageNanos() < lengthNanos / 2) {
       return false;

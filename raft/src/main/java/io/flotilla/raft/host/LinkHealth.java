@@ -20,7 +20,7 @@ final class LinkHealth {
   private long sinceFailure = DOWN_ROUNDS;
   private int untilReconnect = NEW_CONNECTION_ROUNDS;
 
-  /** A frame arrived. A peer in a new life may run another release than before. */
+  /** A frame arrived. A restarted peer may run another release than before. */
   void heard(boolean isOfNewLife) {
     unheard = 0;
     answersPings &= !isOfNewLife;

@@ -6,19 +6,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Bounds the log that a restart of this node would read back: of many groups each may have too
- * little for a checkpoint of its own, and all together too much. Owned by the loop.
+ * Bounds the log that a restart of this node would replay. Many groups can each stay below the
+ * checkpoint threshold and still have too much in total. Owned by the loop.
  *
- * <p>From half of the bound on the replicas with the most log write checkpoints; at the bound, and
- * while the log waits for space on its disk, nothing more is proposed here.
+ * <p>Above half the bound, the replicas with the most log write checkpoints. At the bound, or while
+ * the disk is full, proposals are refused.
  */
 final class LogBudget {
-  /** All groups together may have the log of this many that are due for a checkpoint. */
+  /** The bound for all groups, as a multiple of one group's checkpoint threshold. */
   private static final int GROUPS_DUE = 8;
 
   /**
-   * And keep as much as this many for followers, though checkpoints cover it. With half of the
-   * other that is as long as the log may be before what is old in it is copied.
+   * The bound for log retained for followers, in the same unit. Added to half of {@link
+   * #GROUPS_DUE}, it gives the log size at which the cleaner starts copying old records.
    */
   private static final int GROUPS_KEPT = 4;
 
@@ -29,16 +29,16 @@ final class LogBudget {
   private boolean isDiskFull;
 
   /**
-   * A budget of which nothing is spent.
+   * An unused budget.
    *
-   * @param checkpointLogBytes log of one group after which it is due for a checkpoint
+   * @param checkpointLogBytes one group's checkpoint threshold
    */
   LogBudget(long checkpointLogBytes) {
     this.bytesMax = GROUPS_DUE * checkpointLogBytes;
     this.keptBytesMax = GROUPS_KEPT * checkpointLogBytes;
   }
 
-  /** Only checkpoints make room on a full disk, so then every replica writes one. */
+  /** Only checkpoints free space on a full disk, so then every replica writes one. */
   void diskFull(boolean isFull) {
     isDiskFull = isFull;
   }
@@ -53,24 +53,22 @@ final class LogBudget {
     return bytes;
   }
 
-  /** A replica has had a turn, or is closed: it has so much more log than before, or less. */
+  /** Adds the change in a replica's log size after a turn or a close; may be negative. */
   void changed(long more) {
     bytes += more;
   }
 
-  /** A replica keeps so much more log for followers than before, or less. */
+  /** Adds the change in a replica's retained log; may be negative. */
   void kept(long more) {
     keptBytes += more;
   }
 
-  /** Whether the disk has no room for what is kept. */
+  /** Whether retained log must be released. */
   boolean isTooMuchKept() {
     return isDiskFull || keptBytes > keptBytesMax;
   }
 
-  /**
-   * Has some of {@code replicas} write checkpoints if need be; otherwise it does not look at them.
-   */
+  /** Starts checkpoints if needed; only then does it iterate over {@code replicas}. */
   void tick(Collection<GroupRunner<?>> replicas) {
     long enough = isDiskFull ? 0 : bytesMax / 2;
     if (bytes > enough) {

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The order of a turn, for all groups that have something to say:
+ * One turn of all groups that have work, in this order:
  *
  * <ol>
- *   <li>send what earlier turns have promised and is durable now;
+ *   <li>send the messages of earlier turns whose writes are now durable;
  *   <li>drain each core;
- *   <li>send what promises nothing, one frame a peer: the leader's entries travel while its own
- *       disk writes them (thesis 10.2.1);
- *   <li>append everything to the log as ONE batch; promises leave when it is durable;
- *   <li>apply what is committed, answer proposals and reads.
+ *   <li>send the messages that depend on no write, one frame per peer: a leader replicates while
+ *       its own disk writes (thesis 10.2.1);
+ *   <li>append everything to the log as ONE batch; dependent messages wait until it is durable;
+ *   <li>apply committed entries, and answer proposals and reads.
  * </ol>
  */
 final class LoopTurn {
@@ -61,12 +61,12 @@ final class LoopTurn {
     }
     links.flush();
     promises.keepAfter(records, made);
-    // What those with little to apply leave is for those who have much.
+    // Small backlogs first, so that their unused time goes to the large ones.
     parts.sort(Comparator.comparingInt(Part::backlog));
     budget.begin();
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
-      // An answer given in this turn may have closed it.
+      // A callback earlier in this turn may have closed this replica and its files.
       if (!part.runner().isClosed()) {
         budget.share(parts.size() - i);
         part.runner().settle(part.ready(), log, budget);

@@ -34,12 +34,12 @@ public final class Node {
   private static final String LOCK = "LOCK";
   private static final String WAL = "wal";
 
-  /** Long after a group with a majority of intact replicas has sent what is missing. */
+  /** Much longer than a group with an intact majority needs to resend lost entries. */
   private static final long HEALED_BY_NANOS = 60_000_000_000L;
 
   /**
-   * Longer than a transfer of leadership takes to succeed or to be given up. A checkpoint may take
-   * longer still: it is given up then, and what it would hold is in the log.
+   * Longer than a leadership transfer can take. A checkpoint that takes longer is abandoned; its
+   * data is still in the log.
    */
   private static final long RESIGN_NANOS_MAX = 4_000_000_000L;
 
@@ -68,17 +68,14 @@ public final class Node {
     this.watch = new DirectoryWatch(seams, LOCK, this::latch);
   }
 
-  /** Begins to start; the listener hears how it went. Any thread, once. */
+  /** Starts asynchronously and reports the result to the listener. Any thread, once. */
   public void start() {
     long newStore = seams.random().nextLong();
     nonce = newStore >>> Integer.SIZE;
     seams.fileLoop().execute(() -> openDirectory(newStore));
   }
 
-  /**
-   * Lets others lead what is led here, then {@link #stop}s; {@code then} is called when it has. On
-   * the loop.
-   */
+  /** Transfers this node's leaderships, {@link #stop}s, and calls {@code then}. On the loop. */
   public void retire(Runnable then) {
     Runnable end =
         () -> {
@@ -115,7 +112,7 @@ public final class Node {
       Disk.Lock taken = seams.disk().lock(LOCK);
       Identity identity = readOrCreate(newStore);
       long promised = new BootFile(seams.disk()).promisedNanos();
-      // SAFETY promises-outlive-settings: a leader may count on voters of the last life
+      // SAFETY promises-outlive-settings: a lease may rely on the previous run's promise
       if (promised > config.raft().promiseNanos()) {
         seams.fileLoop().schedule(promised, () -> boot(taken, identity));
       } else {
@@ -180,7 +177,10 @@ public final class Node {
     }
   }
 
-  /** The log comes first: a node that has a cluster and no log has lost it. */
+  /**
+   * Creates the log before the identity, so an initialized node without a log is known to have lost
+   * it and cannot vote twice.
+   */
   private void write(Identity born, Runnable written) {
     seams
         .logLoop()
@@ -313,7 +313,7 @@ public final class Node {
     seams.loop().schedule(HEALED_BY_NANOS, () -> judgeHealing(damage));
   }
 
-  /** Nothing but an operator can help a group of which no majority remembers everything. */
+  /** Reports groups that have not healed. Without an intact majority they need an operator. */
   private void judgeHealing(WalDamage damage) {
     List<GroupId> missing = host.map(RaftHost::suspects).orElse(List.of());
     if (!missing.isEmpty()) {
@@ -347,7 +347,7 @@ public final class Node {
             });
   }
 
-  /** Only who holds the controller depends on it: everybody else asks the controller. */
+  /** Only controller nodes need peer discovery; the others get addresses from the controller. */
   private void introduce(String cluster, NodeAddress self) {
     if (discovery.isEmpty()) {
       PeerDiscovery started = new PeerDiscovery(seams, cluster, self, directory);
@@ -370,7 +370,7 @@ public final class Node {
     return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
-  /** Hears of the log's disk, and passes it on to the loop. */
+  /** Forwards the log's disk events to the loop. */
   private final class LogEars implements WalListener {
     @Override
     public void broken(DiskException failure) {

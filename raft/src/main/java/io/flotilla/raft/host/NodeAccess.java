@@ -5,17 +5,17 @@ import io.flotilla.raft.transport.PeerDirectory;
 import java.util.Optional;
 
 /**
- * What a role may use of its node. Owned by the loop.
+ * The parts of a node that a role may use. Owned by the loop.
  *
- * @param seams the world
- * @param identity whose directory this is
- * @param config what the node was told
+ * @param seams loops, disk, network, randomness and metrics
+ * @param identity identifies the data directory
+ * @param config the node's configuration
  * @param host opens and removes replicas
- * @param directory where peers are
- * @param level what the cluster uses
- * @param introduction says at the configured addresses, once, who and where this node is; without
- *     being asked if its identity names controllers
- * @param listener hears what an operator should know
+ * @param directory the peers' addresses
+ * @param level the cluster's feature level
+ * @param introduction starts peer discovery, once; runs automatically if the identity lists
+ *     controllers
+ * @param listener receives messages for the operator
  */
 public record NodeAccess(
     Seams seams,

@@ -6,20 +6,20 @@ import io.flotilla.raft.wal.WalConfig;
 import java.util.List;
 
 /**
- * What a node is told about itself before it starts.
+ * The configuration of a node.
  *
  * @param node its id, at least 1
- * @param clientAddress where others reach its client port
- * @param peerAddress where others reach its peer port
- * @param zone where it stands, so that not all replicas of a group stand there; may be empty
- * @param controllers client addresses of the nodes that hold the controller
+ * @param clientAddress advertised address of its client port
+ * @param peerAddress advertised address of its peer port
+ * @param zone its failure zone, used to spread replicas; may be empty
+ * @param controllers client addresses of the controller nodes
  * @param isController whether this node is one of them
  * @param holdsData whether groups of shards may have replicas here
- * @param raft how its groups behave
- * @param wal how its log is laid out
- * @param featureLevel the highest {@link FeatureLevel} it announces and understands; a simulated
- *     node of an older release has a lower one
- * @param clusterName of the only cluster that it joins; empty if any will do
+ * @param raft settings of its groups
+ * @param wal settings of its log
+ * @param featureLevel the highest {@link FeatureLevel} it announces and supports; lower for a
+ *     simulated node of an older release
+ * @param clusterName the only cluster it may join; empty for any
  */
 public record NodeConfig(
     int node,
@@ -62,7 +62,7 @@ public record NodeConfig(
         "");
   }
 
-  /** A node with data, of which it does not matter where it stands. */
+  /** A data node without a zone. */
   public NodeConfig(
       int node,
       String clientAddress,

@@ -1,8 +1,8 @@
 package io.flotilla.raft.host;
 
-/** Hears how a node's start went, on its loop. */
+/** Receives a node's lifecycle events, on its loop. */
 public interface NodeListener {
-  /** The directory belongs to no cluster yet: the node waits to be born and serves nothing else. */
+  /** The node has no cluster yet. It waits to be initialized and serves nothing else. */
   void waiting();
 
   /** Recovered; all roles have started. */
@@ -15,14 +15,14 @@ public interface NodeListener {
   void damaged(String what);
 
   /**
-   * The cluster does not take this node as it is, and says why in one line. The node goes on
-   * asking, because what is wrong may be put right elsewhere, and tells it each time.
+   * The cluster refused this node, for a one-line reason. The node keeps retrying, because the
+   * cause may be fixed elsewhere, and reports each refusal.
    */
   default void refused(String reason) {}
 
-  /** Something an operator may want to know of, in one line; the node goes on. */
+  /** A one-line notice for the operator; the node keeps running. */
   default void noticed(String line) {}
 
-  /** The disk failed while running: the node promises nothing until it is restarted. */
+  /** The disk has failed: the node acknowledges nothing until it is restarted. */
   void latched(String reason);
 }

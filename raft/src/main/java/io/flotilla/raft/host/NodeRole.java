@@ -5,7 +5,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.GroupId;
 import java.util.List;
 
-/** One thing a node is in its cluster: a holder of the controller, a holder of data. */
+/** A role of a node in its cluster, such as controller or data. */
 public interface NodeRole {
   /**
    * Opens the role's groups and binds its methods; called once on the loop, after recovery.
@@ -15,9 +15,9 @@ public interface NodeRole {
   void start(NodeAccess node) throws StartFailure;
 
   /**
-   * Groups of this role that have left a trace on {@code disk} outside the log; all that ever
-   * promised anything from there are among them. Asked before {@link #start}, and only if damage to
-   * the log may have taken all it knew of a group. Blocks; on the log loop.
+   * This role's groups that have files on {@code disk} outside the log. Must include every group
+   * that ever voted or acknowledged here. Called before {@link #start}, and only if damage may have
+   * erased all log records of a group. Blocks; on the log loop.
    */
   default List<GroupId> groupsOn(Disk disk) throws DiskException {
     return List.of();

@@ -11,13 +11,11 @@ import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.transport.PeerDirectory;
 
 /**
- * How the nodes that hold the controller find each other when their addresses have changed: each
- * says at its start who and where it is, to every address its configuration names, until somebody
- * has answered there with the same.
+ * Lets controller nodes find each other after their addresses have changed. At its start each sends
+ * its id and addresses to every configured controller, until that responds with its own.
  *
- * <p>Everybody else is found by the controller's state. The controllers cannot be: what they
- * remember of each other may be out of date, and it takes a leader to write down anything newer.
- * Owned by the loop.
+ * <p>Other nodes are found through the controller's state. That cannot work for controllers: their
+ * stored addresses may be stale, and updating them needs a quorum. Owned by the loop.
  */
 final class PeerDiscovery {
   static final String HELLO = "flotilla.internal.v1.Node/Hello";
@@ -46,7 +44,7 @@ final class PeerDiscovery {
             .toByteString();
   }
 
-  /** Introduces this node at {@code controllers}, client addresses, its own among them or not. */
+  /** Announces this node at the client addresses {@code controllers}, which may include its own. */
   void start(Iterable<String> controllers) {
     for (String each : controllers) {
       if (!each.equals(self.client())) {
@@ -59,7 +57,7 @@ final class PeerDiscovery {
     isStopped = true;
   }
 
-  /** Somebody asks who is here and may have said who asks. */
+  /** Handles a Hello request, which may identify its sender. */
   void heard(Call call) {
     try {
       HelloRequest hello = HelloRequest.parseFrom(call.request());
@@ -72,8 +70,8 @@ final class PeerDiscovery {
   }
 
   /**
-   * Whoever belongs to the cluster may be met, also with another store than before: no replica is
-   * on it that its group has not admitted.
+   * Accepts any node of the cluster, even with a new store: a store holds only replicas that their
+   * groups have admitted.
    */
   private void meet(String theirs, NodeAddress address) {
     boolean isKnown = directory.find(address.node()).isPresent();
@@ -83,7 +81,7 @@ final class PeerDiscovery {
     }
   }
 
-  /** The questions to one address. */
+  /** The requests to one address. */
   private final class Visit implements RpcReply {
     private final String address;
     private long retryNanos = RETRY_NANOS_MIN;

@@ -14,17 +14,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Votes, acknowledgements and counts that rest on what a turn wrote: they leave when that turn's
- * batch is fsynced, never before. Owned by the loop.
+ * Holds back votes and acknowledgements, including a leader's own, until their turn's batch is
+ * fsynced. Owned by the loop.
  *
- * <p>Turns become durable in the order they were written, so a promise of a turn that wrote nothing
- * waits for the turn before it.
+ * <p>Turns become durable in order, so the promises of a turn that wrote nothing wait for the
+ * previous write.
  */
 final class Promises {
-  /** What one replica promises at the end of one turn. */
+  /** One replica's last entry and held-back messages of one turn. */
   record Promise(GroupRunner<?> runner, Optional<LogPosition> last, List<Outbound> messages) {}
 
-  /** One write, of so many bytes of entries, and what leaves when it is durable. */
+  /** A pending write: its entry bytes, and the promises that wait for it. */
   private record Write(long bytes, LinkedHashSet<Promise> promises) {}
 
   private final Wal wal;
@@ -34,12 +34,12 @@ final class Promises {
   private final WriteDelay delay;
 
   /**
-   * By write. A leader asks again and again for what is not durable, and a full disk may stand
-   * still for days: so the same promise is kept once.
+   * Each write keeps equal promises once. A leader retries with every heartbeat and a disk may stay
+   * full for days, so duplicates would fill the memory.
    */
   private final ArrayDeque<Write> inFlight = new ArrayDeque<>();
 
-  /** What is durable and leaves with the next turn. */
+  /** Durable promises, to be sent in the next turn. */
   private final List<Promise> due = new ArrayList<>();
 
   private long waitingBytes;
@@ -58,8 +58,8 @@ final class Promises {
   }
 
   /**
-   * Begins a turn: what has become durable leaves with its frames. Were they filled before, a
-   * replica could hear of a later term in between and still speak as a candidate of the old one.
+   * Sends the durable promises at the start of a turn. If they were put into frames earlier, a
+   * replica could enter a higher term in between and still request votes for the old one.
    */
   void sendDue() {
     due.forEach(this::send);
@@ -69,7 +69,7 @@ final class Promises {
   /** Writes {@code records} as one batch; keeps {@code promises} until it is durable. */
   void keepAfter(List<WalRecord> records, List<Promise> promises) {
     if (records.isEmpty()) {
-      // SAFETY promises-wait-for-fsync: what is promised may rely on writes still under way
+      // SAFETY promises-wait-for-fsync: a promise may depend on writes still in flight
       if (inFlight.isEmpty()) {
         promises.forEach(this::send);
       } else {
@@ -110,14 +110,13 @@ final class Promises {
   }
 
   /**
-   * The frames filled here leave with the present turn. A message made in an earlier term is
-   * dropped: what it promised was true, but a receiver could take it for the word of the present
-   * term.
+   * Adds the messages to this turn's frames. Messages of an earlier term are dropped: they were
+   * true, but a receiver could mistake them for current ones.
    */
   private void send(Promise promise) {
     GroupRunner<?> runner = promise.runner();
     for (Outbound out : promise.messages()) {
-      // SAFETY promises-of-this-term: an old promise is not the word of the present term
+      // SAFETY promises-of-this-term: messages of an earlier term are not sent
       if (out.message().term() == runner.term()) {
         links.send(runner.id(), runner.replica(), out.to(), out.message());
         runner.sentAfterPersist(out.message());

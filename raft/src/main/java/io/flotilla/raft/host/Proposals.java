@@ -6,10 +6,10 @@ import io.flotilla.raft.RaftGroup.ProposeCallback;
 import java.util.ArrayDeque;
 
 /**
- * The proposals of one replica that wait to be applied, by log position. Owned by the loop.
+ * One replica's proposals that wait to be applied, by log position. Owned by the loop.
  *
- * <p>A proposal is answered with a result only if the entry applied at its index has its term;
- * otherwise another leader has overwritten it or may yet commit it, and nobody here can say which.
+ * <p>A proposal gets a result only if the entry applied at its index has its term. Otherwise its
+ * outcome is reported as unknown.
  */
 final class Proposals<R> {
   private record Waiting<R>(LogPosition position, ProposeCallback<R> callback) {}

@@ -7,14 +7,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Which replicas of a node are awake and shown the time, and which sleep. What each of those would
- * watch for by itself is watched here for all of them together, so that they cost nothing: work and
- * messages grow with the number of nodes, not of groups. A replica whose group sleeps may have
- * something to do all the same, a checkpoint for instance: then it is both. Owned by the loop.
+ * Ticks a node's active replicas, and watches the leaders of its quiescent ones. Watching is per
+ * node, so its cost does not grow with the number of groups. Owned by the loop.
  *
- * <p>To every node where somebody sleeps in the care of a leader here goes a frame a heartbeat, if
- * only an empty one. Those here that sleep in the care of a node wake when it is not heard for the
- * shortest election timeout, or lives another life; no others do.
+ * <p>Every node with a quiescent follower of a local leader gets at least one frame per heartbeat,
+ * empty if need be. Local quiescent followers wake when their leader's node is silent for the
+ * shortest election timeout, restarts, or closes a replica.
+ *
+ * <p>A replica of a quiescent group with local work, such as a checkpoint, is both ticked and
+ * watched for: its core would not notice a dead leader.
  */
 final class QuiescentReplicas {
   private static final int TICKS_A_HEARTBEAT = 2;
@@ -29,17 +30,19 @@ final class QuiescentReplicas {
   private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
   private int ticks;
 
-  /** Whether a replica has had a turn since the sleeping ones were last asked what they hold. */
+  /**
+   * Whether any replica has had a turn since quiescent replicas were last checked for checkpoints.
+   */
   private boolean hasStirred;
 
   /**
-   * @param nodes of a leader: those of its followers; of a follower: that of its leader
+   * @param nodes for a leader, its followers' nodes; for a follower, its leader's node
    */
   private record Sleeper(GroupRunner<?> runner, boolean leads, List<Neighbour> nodes) {}
 
-  /** Another node, as far as sleeping replicas have to do with it. */
+  /** A node that shares quiescent groups with this one. */
   private static final class Neighbour {
-    /** Those here whose leader is there. */
+    /** Local quiescent followers whose leader is on that node. */
     private final TreeMap<GroupId, GroupRunner<?>> inItsCare = new TreeMap<>();
 
     /** How many leaders here have a follower there. */
@@ -47,26 +50,26 @@ final class QuiescentReplicas {
 
     private int ticksSilent;
 
-    /** They are taken off this list when their turn finds them awake. */
+    /** Each follower is removed from the map after its next turn, if it is then active. */
     void wake(Consumer<GroupRunner<?>> how) {
       inItsCare.values().forEach(how);
     }
   }
 
   /**
-   * @param ticksOfSilence after which a node is taken for dead
+   * @param ticksOfSilence after which a node counts as dead
    */
   QuiescentReplicas(PeerLinks links, int ticksOfSilence) {
     this.links = links;
     this.ticksOfSilence = ticksOfSilence;
   }
 
-  /** How many need not be shown the time. */
+  /** The number of replicas that get no ticks. */
   int count() {
     return quiescent.size() - (int) awake.keySet().stream().filter(quiescent::containsKey).count();
   }
 
-  /** {@code runner} has had a turn; how it stands does not change before the next. */
+  /** Reclassifies {@code runner} after a turn; its state does not change until the next. */
   void turned(GroupRunner<?> runner) {
     hasStirred = true;
     remove(runner.id());
@@ -116,22 +119,22 @@ final class QuiescentReplicas {
   /**
    * A frame came from {@code node}.
    *
-   * @param isOfNewLife whether it may lead less than when it was last heard
+   * @param isOfNewLife whether it has restarted or closed a replica since its last frame
    */
   void heard(int node, boolean isOfNewLife) {
     Neighbour neighbour = neighbour(node);
     neighbour.ticksSilent = 0;
     if (isOfNewLife) {
-      // SAFETY new-life-leads-nothing: a leader may be back before anybody has missed it
+      // SAFETY new-life-leads-nothing: a leader's node may restart faster than the timeout
       neighbour.wake(GroupRunner::askLeader);
     }
   }
 
-  /** Time has passed; half a heartbeat. */
+  /** Called every half heartbeat. */
   void tick(long nowNanos) {
     awake.values().forEach(runner -> runner.tick(nowNanos));
     ticks++;
-    // Memory gets short, and logs long, only where something happens.
+    // Memory use and logs grow only if some replica is active.
     if (ticks % TICKS_A_LOOK == 0 && hasStirred) {
       hasStirred = false;
       quiescent.values().forEach(sleeper -> sleeper.runner().relieve());
@@ -145,13 +148,13 @@ final class QuiescentReplicas {
             links.pulse(node);
           }
           if (++neighbour.ticksSilent > ticksOfSilence) {
-            // SAFETY silence-wakes: nobody else would notice that a sleeping group has no leader
+            // SAFETY silence-wakes: a quiescent group cannot detect a dead leader by itself
             neighbour.wake(GroupRunner::leaderSilent);
           }
         });
   }
 
-  /** As many as there are nodes, so none is ever forgotten. */
+  /** Entries are never removed; the number of nodes bounds them. */
   private Neighbour neighbour(int node) {
     return neighbours.computeIfAbsent(node, any -> new Neighbour());
   }

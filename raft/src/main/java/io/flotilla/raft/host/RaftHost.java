@@ -85,10 +85,7 @@ public final class RaftHost {
     links.listen(seams.loop(), new Incoming());
   }
 
-  /**
-   * Opens a replica over {@code machine}, from what the log knows of it or, if nothing, from {@code
-   * spec}.
-   */
+  /** Opens a replica over {@code machine}, from its log or, if it has none, from {@code spec}. */
   public <R> RaftGroup<R> open(GroupSpec spec, StateMachine<R> machine, GroupListener listener) {
     Check.that(seams.loop().inLoop(), "groups are opened on their loop");
     Check.that(!runners.containsKey(spec.id()), "group %s is open", spec.id());
@@ -113,7 +110,7 @@ public final class RaftHost {
   private RaftCore coreOf(GroupSpec spec, GroupRecovery recovery, Optional<LogPosition> lost) {
     int self = ReplicaNumber.of(node, spec.admission());
     RaftCore core = new RaftCore(coreConfig, self, seams.random(), recovery.start());
-    // Nothing was promised in a later term than the log knows, whatever a damaged note says.
+    // Nothing was acknowledged above the log's term, even if a damaged loss mark claims so.
     long term = recovery.start().hardState().term();
     lost.map(upTo -> new LogPosition(Math.min(upTo.term(), term), upTo.index()))
         .ifPresent(upTo -> core.lost(upTo, spec.others()));
@@ -136,7 +133,7 @@ public final class RaftHost {
         Reads.FORWARDED_FIRST + seams.random().nextLong(Reads.FORWARDED_FIRST));
   }
 
-  /** What is missing if both the log and the checkpoint have lost something. */
+  /** Combines the losses of the log and the checkpoint. */
   private static Optional<LogPosition> further(
       Optional<LogPosition> log, Optional<LogPosition> checkpoint) {
     if (log.isEmpty() || checkpoint.isEmpty()) {
@@ -154,8 +151,8 @@ public final class RaftHost {
   }
 
   /**
-   * Closes a replica whose machine has lost its state. What it has promised is remembered: opened
-   * again, over a machine that says so, it starts with an empty log.
+   * Closes a replica whose machine has lost its state, and keeps its vote and last position.
+   * Reopened over a machine that reports the loss, it starts with an empty log.
    */
   public void suspend(GroupId id) {
     take(id)
@@ -186,8 +183,8 @@ public final class RaftHost {
   }
 
   /**
-   * Forgets the log of a closed replica, its votes included: only when nothing on disk would open
-   * it again. {@code then} is called once that is durable.
+   * Deletes the log and votes of a closed replica. Call only when no file on disk could reopen it.
+   * {@code then} is called once the deletion is durable.
    */
   public void forget(GroupId id, Runnable then) {
     Check.that(!runners.containsKey(id), "group %s is open", id);
@@ -195,23 +192,23 @@ public final class RaftHost {
     wal.append(List.of(new WalRecord.Removed(id)), seams.loop(), then);
   }
 
-  /** Hears that a peer speaks to a replica that is not open here. */
+  /** Notified of messages for replicas that are not open here. */
   public interface MissingReplica {
-    /** Either the peer is behind, or whoever opens replicas is. */
+    /** Either the sender or this node has a stale view of the group. */
     void calledFor(GroupId group, int replica);
   }
 
-  /** Sets who hears of messages to replicas that are not open, each time. */
+  /** Sets the listener for every message to a replica that is not open. */
   public void onMissing(MissingReplica listener) {
     missing = listener;
   }
 
-  /** Groups the log knows of that nobody has opened yet. */
+  /** Groups that have a log here but are not open yet. */
   public List<GroupId> unopened() {
     return closed.groups();
   }
 
-  /** How many of the open replicas sleep. */
+  /** The number of quiescent replicas. */
   public int asleep() {
     return quiescent.count();
   }
@@ -235,7 +232,7 @@ public final class RaftHost {
     return peers;
   }
 
-  /** Replicas that have lost something they have promised and not got it back yet. */
+  /** Replicas that may still lack entries they have acknowledged. */
   public List<GroupId> suspects() {
     TreeSet<GroupId> suspects = new TreeSet<>(closed.suspects());
     runners.values().stream()
@@ -249,7 +246,7 @@ public final class RaftHost {
     return Optional.ofNullable(runners.get(id)).map(GroupRunner::probe);
   }
 
-  /** How one replica stands, if it is open; cheaper than {@link #probe}. */
+  /** The status of a replica, if it is open; cheaper than {@link #probe}. */
   public Optional<GroupStatus> status(GroupId id) {
     return Optional.ofNullable(runners.get(id)).map(GroupRunner::status);
   }
@@ -260,7 +257,7 @@ public final class RaftHost {
     return runner == null ? 0 : runner.replica();
   }
 
-  /** Whether the disk has failed and this node promises nothing any more. */
+  /** Whether the disk has failed, so that this node acknowledges nothing. */
   public boolean isLatched() {
     return isLatched;
   }
@@ -276,7 +273,7 @@ public final class RaftHost {
     closeAll();
   }
 
-  /** The log waits for space on its disk, or does not any more. */
+  /** Sets whether the log is waiting for free space. */
   void diskFull(boolean isFull) {
     budget.diskFull(isFull);
   }
@@ -286,12 +283,9 @@ public final class RaftHost {
     Optional.ofNullable(runners.get(id)).orElseThrow().group().readAnywhere(callback);
   }
 
-  /**
-   * Lets others lead what is led here, and writes out what the next start would have to apply
-   * again; {@code then} is called when that has ended.
-   */
+  /** Runs the {@link GracefulShutdown}, then calls {@code then}. */
   void resign(Runnable then) {
-    // The turn to come tells the log what it need not keep, and nothing is behind it in the log.
+    // The next turn appends the compaction records; this empty append waits for them.
     Runnable settled = () -> wal.append(List.of(), seams.loop(), then);
     GracefulShutdown.of(List.copyOf(runners.values()), () -> seams.loop().execute(settled));
   }
@@ -309,7 +303,7 @@ public final class RaftHost {
     open.forEach(GroupRunner::close);
   }
 
-  /** What peers say. */
+  /** Handles events from peers. */
   private final class Incoming implements Received {
     @Override
     public void onFrame(int from, boolean isOfNewLife) {
@@ -329,7 +323,7 @@ public final class RaftHost {
         return;
       }
       GroupRunner<?> runner = runners.get(group);
-      // What was said to a replica that this node had before is not for the present one.
+      // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);
       } else if (hasRoomFor(message)) {
@@ -338,8 +332,8 @@ public final class RaftHost {
     }
 
     /**
-     * Leaders elsewhere do not wait for a full disk here, and if too much does the log gives up for
-     * good. What is not taken is as good as lost: it is sent again.
+     * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
+     * queue overflows. So entries are dropped from half that limit on; the leader resends them.
      */
     private boolean hasRoomFor(Message message) {
       return !(message instanceof AppendEntries append)

@@ -10,23 +10,23 @@ import io.flotilla.raft.core.ReadGrant;
 import java.util.List;
 
 /**
- * Where one replica takes reads: those it answers only as the leader, and those it may have to ask
- * the leader about. Owned by the loop.
+ * The read requests of one replica: those that only a leader serves, and those that may be
+ * forwarded to the leader. Owned by the loop.
  */
 final class ReadDesk {
   private final RaftCore core;
   private final Applier<?> applier;
   private final Lease lease;
 
-  /** After so many, what the leader was asked counts as refused. */
+  /** Timeout of a forwarded read, in ticks. */
   private final int ticksWithoutAnswer;
 
   private final Reads own;
 
-  /** The leader's answers must not fit the questions of another life. */
+  /** Its ids start at a random number, so that responses from before a restart match none. */
   private final Reads forwarded;
 
-  /** The commit index that others may have been told. */
+  /** The highest commit index that may have been sent to peers. */
   private long toldCommit;
 
   ReadDesk(RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports) {
@@ -38,12 +38,12 @@ final class ReadDesk {
     this.forwarded = new Reads(config.maxWaitingReads(), ports.firstForwardedRead());
   }
 
-  /** Takes a read for the leader; false if it was refused at once. */
+  /** Queues a leader-only read; false if it was refused at once. */
   boolean askHere(GroupStatus status, ReadCallback read) {
     return ask(status.isLeader(), own, status, read);
   }
 
-  /** Takes a read for whoever has a leader; false if it was refused at once. */
+  /** Queues a read on any replica that knows a leader; false if it was refused at once. */
   boolean askAnywhere(GroupStatus status, ReadCallback read) {
     return ask(status.leader() != 0, forwarded, status, read);
   }
@@ -85,27 +85,27 @@ final class ReadDesk {
     }
   }
 
-  /** Messages leave that may tell others of everything up to {@code commit}. */
+  /** Records that outgoing messages may carry the commit index {@code commit}. */
   void told(long commit) {
     toldCommit = commit;
   }
 
   /** Whether the leader may answer a read alone. */
   boolean holdsLease() {
-    // SAFETY lease-reads-lag-nobody: followers may have applied, and shown, what they were told
+    // SAFETY lease-reads-lag-nobody: followers may already serve up to the sent commit index
     if (applier.applied().index() < toldCommit) {
       return false;
     }
-    // A leader that sleeps asks nobody, and nobody answers it.
+    // A quiescent leader gets no confirmations.
     return !core.isAsleep() && lease.holds(core.leaseBasis());
   }
 
-  /** Whether the lease will end soon; says so once. */
+  /** Returns true once when the lease is about to expire. */
   boolean mustRenewLease() {
     return lease.mustRenew();
   }
 
-  /** Answers what may be answered; true if some of it waits for nothing but its turn. */
+  /** Answers ready reads within the budget; true if some remain for the next turn. */
   boolean release(TurnBudget budget) {
     LogPosition applied = applier.applied();
     own.release(applied, budget);
@@ -113,7 +113,7 @@ final class ReadDesk {
     return own.mayRelease(applied) || forwarded.mayRelease(applied);
   }
 
-  /** Reads that wait for nothing but entries to be applied, or their turn. */
+  /** Reads that are confirmed but not answered yet. */
   int backlog() {
     return own.backlog() + forwarded.backlog();
   }
@@ -122,12 +122,12 @@ final class ReadDesk {
     forwarded.tick(ticksWithoutAnswer, core.status().leader());
   }
 
-  /** Whether no answer is waited for that may never come. */
+  /** Whether no read needs ticks to time out. */
   boolean isIdle() {
     return forwarded.isIdle();
   }
 
-  /** Role, term or leader is another. */
+  /** Refuses the reads that a change of role, term or leader invalidates. */
   void heard(GroupStatus status) {
     if (!status.isLeader()) {
       own.lose(status.leader());
@@ -135,7 +135,7 @@ final class ReadDesk {
     forwarded.lose(status.leader());
   }
 
-  /** The replica is closed. */
+  /** Refuses all pending reads. */
   void close() {
     own.lose(0);
     forwarded.lose(0);

@@ -8,20 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The reads of one replica on their way to being allowed. Owned by the loop.
+ * Batches pending reads into rounds. Owned by the loop.
  *
- * <p>All reads asked for in one turn share one quorum round (thesis 6.4); once the round has
- * answered with an index they wait until that index is applied.
+ * <p>All reads of one turn share one quorum round (thesis 6.4). Once the round returns an index,
+ * they wait until that index is applied.
  */
 final class Reads {
   private record Round(long readId, List<ReadCallback> reads) {}
 
   private record Granted(long index, ReadCallback read) {}
 
-  /** Reads answered before the clock is looked at again; a scan may take a millisecond. */
+  /** Reads answered between two checks of the clock; a scan may take a millisecond. */
   private static final int READS_PER_STEP = 16;
 
-  /** Ids from here on are of reads that may have been asked of another node. */
+  /** The lowest id of reads that may be forwarded to another node. */
   static final long FORWARDED_FIRST = 1L << 60;
 
   private final int maxWaiting;
@@ -60,7 +60,7 @@ final class Reads {
     return !asked.isEmpty();
   }
 
-  /** Closes the reads asked for so far into one round and names it; ids are never used twice. */
+  /** Starts a round for the queued reads and returns its unique id. */
   long startRound() {
     lastReadId++;
     rounds.add(new Round(lastReadId, asked));
@@ -69,8 +69,8 @@ final class Reads {
   }
 
   /**
-   * A tick went by. A question to another node may be lost, and so may the answer: after {@code
-   * ticksMax} without a word the reads under way count as refused.
+   * Counts a tick. A forwarded request or its response may be lost, so pending reads are refused
+   * after {@code ticksMax} ticks without a grant.
    */
   void tick(int ticksMax, int leader) {
     ticksWithoutWord = rounds.isEmpty() ? 0 : ticksWithoutWord + 1;
@@ -81,11 +81,11 @@ final class Reads {
   }
 
   /**
-   * A quorum confirmed the round {@code readId}, and with it every earlier one. A round that never
-   * began here was asked for by another life of this replica, and says nothing of the present ones.
+   * A quorum confirmed round {@code readId} and all earlier ones. An id that was never issued here
+   * is from before a restart and is ignored.
    */
   void grant(long readId, long index) {
-    // SAFETY grants-of-this-life: a late answer to an earlier life has an index of that time
+    // SAFETY grants-of-this-life: a response from before a restart carries a stale index
     if (readId > lastReadId) {
       return;
     }
@@ -96,8 +96,8 @@ final class Reads {
   }
 
   /**
-   * Answers reads whose index is applied, up to the turn's budget; they may wait for the next: what
-   * they see then is only newer.
+   * Answers reads whose index is applied, within the turn's budget. The rest can wait for the next
+   * turn: they only see newer state.
    */
   void release(LogPosition applied, TurnBudget budget) {
     ReadResult ready = new ReadResult.Ready(applied);
@@ -114,7 +114,7 @@ final class Reads {
     return granted.size();
   }
 
-  /** Whether a read waits for nothing but its turn. */
+  /** Whether a read is ready to be answered. */
   boolean mayRelease(LogPosition applied) {
     // SAFETY reads-wait-for-apply: the state must hold all that was committed before the read
     return !granted.isEmpty() && granted.peek().index() <= applied.index();

@@ -8,17 +8,18 @@ import io.flotilla.raft.wal.Wal;
 import java.util.function.ObjLongConsumer;
 
 /**
- * What a replica is given by its node.
+ * The node's services for one replica.
  *
- * @param turns wakes the loop's next turn
+ * @param turns schedules the next turn
  * @param links carries messages to peers
- * @param snapshotLoops where transfers run
- * @param meter what is counted
- * @param lease measures how long a quorum's word holds
- * @param placement says when another replica should lead
- * @param budget says whether the node's log has room for more
- * @param retainedLogs told behind which entry the log of a group stays; see {@link Wal#keepAfter}
- * @param firstForwardedRead drawn anew for each replica that is opened
+ * @param snapshotLoops where snapshot transfers run
+ * @param meter records metrics
+ * @param lease the leader's lease
+ * @param placement decides when another replica should lead
+ * @param budget bounds the size of the node's log
+ * @param retainedLogs receives the index after which a group's log is retained; see {@link
+ *     Wal#keepAfter}
+ * @param firstForwardedRead random for each opened replica
  */
 record ReplicaPorts(
     Turns turns,

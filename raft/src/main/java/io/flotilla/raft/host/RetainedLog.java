@@ -7,12 +7,12 @@ import io.flotilla.raft.wal.Wal;
 import java.util.TreeMap;
 
 /**
- * The log behind the snapshots that one replica sends. It stays, though newer checkpoints cover it,
- * until the followers have taken it too: else each would need another snapshot when its own has
- * arrived, and so on for ever if sending one takes longer than writing the next.
+ * Retains the log after each snapshot being sent until its follower has caught up, even if newer
+ * checkpoints cover it. Otherwise the follower would need snapshot after snapshot whenever a
+ * transfer takes longer than the checkpoint interval.
  *
- * <p>What all replicas of a node keep is bounded by their {@link LogBudget}. Beyond that the log
- * goes, and the follower begins again. Owned by the loop.
+ * <p>{@link LogBudget} bounds the total of a node. Above that the log is released, and the follower
+ * starts over. Owned by the loop.
  */
 final class RetainedLog {
   private final GroupId group;
@@ -25,7 +25,7 @@ final class RetainedLog {
   private long keptAfter = Wal.NOTHING_KEPT;
   private long keptBytes;
 
-  /** A follower needs what is behind {@code snapshot}; so much was applied when it was begun. */
+  /** A follower needs the log after {@code snapshot}, sent when so many bytes had been applied. */
   private record Need(LogPosition snapshot, long bytesApplied) {}
 
   RetainedLog(
@@ -54,7 +54,7 @@ final class RetainedLog {
     tick();
   }
 
-  /** Lets go of what nobody needs any more, and of all if it is too much. */
+  /** Releases log that is no longer needed, or all of it if the budget is exceeded. */
   void tick() {
     if (needs.isEmpty()) {
       return;
@@ -94,7 +94,7 @@ final class RetainedLog {
     keptBytes = bytes;
     if (after != keptAfter) {
       keptAfter = after;
-      // SAFETY log-behind-snapshots-stays: without it a follower needs one after the other for ever
+      // SAFETY log-behind-snapshots-stays: otherwise a follower may need snapshots forever
       ports.retainedLogs().accept(group, after);
     }
     core.compacted(from);

@@ -9,18 +9,18 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.random.RandomGenerator;
 
 /**
- * The world as one node sees it: everything real about a server, everything simulated in a seed.
+ * A node's access to the outside: real in a server, simulated in a simulation.
  *
- * @param loop owns the groups and every other mutable fact of the node
- * @param logLoop where the write-ahead log blocks; nothing else runs there
- * @param fileLoop where checkpoints and snapshots block, so that the log never waits for them
- * @param readLoop where reads of checkpoints block, so that they never wait for what is written
+ * @param loop owns the groups and all other mutable state of the node
+ * @param logLoop runs only the write-ahead log's blocking calls
+ * @param fileLoop runs checkpoint and snapshot I/O, so that the log never waits for it
+ * @param readLoop runs checkpoint reads, so that they never wait for writes
  * @param disk the node's directory
- * @param rpc questions to other processes
- * @param server the client port, bound before it opens
+ * @param rpc requests to other processes
+ * @param server the client port; methods are bound before it opens
  * @param wire frames to and from peers
- * @param random the node's only source of chance
- * @param meter what is counted
+ * @param random the node's only source of randomness
+ * @param meter records metrics
  */
 public record Seams(
     EventLoop loop,

@@ -40,7 +40,7 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
   @Override
   public void send(int to, Message message) {
     ports.links().send(runner.id(), runner.replica(), to, message);
-    // At once: until the next turn a later term could come, and this speaks in the present one.
+    // Flush now: this runs between turns, and the term could change before the next one.
     ports.links().flush();
     wake();
   }
@@ -65,7 +65,7 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
     applier.hold();
     checkpoints.whenIdle(
         () -> {
-          // The log may have brought more than the snapshot while its last bytes were staged.
+          // Replication may have passed the snapshot while its last bytes were staged.
           if (header.position().index() > applier.applied().index()) {
             commit.run();
           } else {
@@ -88,7 +88,7 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
     core.snapshotInstalled(header);
     boolean goesOn = core.status().last().index() > header.position().index();
     if (goesOn && !records.isReplacing()) {
-      // What follows the snapshot's last entry may have been acknowledged: it stays (section 7).
+      // Entries after the snapshot may have been acknowledged, so they stay (section 7).
       core.compacted(header.position());
       records.compacted(header.position());
     } else {

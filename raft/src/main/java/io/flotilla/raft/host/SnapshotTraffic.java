@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * old state; after it the log is brought in line at recovery.
  */
 final class SnapshotTraffic {
-  /** What this room asks of the replica it serves. */
+  /** The operations that snapshot transfers need from their replica. */
   interface Replica {
     void send(int to, Message message);
 
@@ -44,8 +44,8 @@ final class SnapshotTraffic {
     void notInstalled(String reason);
 
     /**
-     * All of the snapshot has come by the log meanwhile: {@code leader} is to be told so, once what
-     * the log brought is durable here. It will never again send what it has been promised.
+     * The log now covers the whole snapshot. Report that to {@code leader} only when those entries
+     * are durable, because it never resends acknowledged entries.
      */
     void overtaken(int leader, SnapshotHeader header);
 
@@ -56,8 +56,8 @@ final class SnapshotTraffic {
   }
 
   /**
-   * Where one transfer has failed the next would too, on a full disk for instance, taking from the
-   * log what space is left; 5 s with the default heartbeat.
+   * Chunks are ignored this long after a failed transfer; 5 s with the default heartbeat. On a full
+   * disk a retry would fail too, and would take the log's remaining space.
    */
   private static final int TICKS_DEAF = 100;
 
@@ -99,7 +99,7 @@ final class SnapshotTraffic {
     }
   }
 
-  /** Whether nothing is on its way that time could end. */
+  /** Whether no transfer or backoff needs ticks. */
   boolean isIdle() {
     return outgoing.isEmpty() && incoming.isEmpty() && ticksDeaf == 0;
   }
@@ -109,12 +109,12 @@ final class SnapshotTraffic {
     outgoing.values().removeIf(OutgoingSnapshot::isOver);
     ticksDeaf = Math.max(0, ticksDeaf - 1);
     if (!isInstalling && incoming.filter(Arrival::isOvertaken).isPresent()) {
-      // Its leader has been told that no more of it is needed; what is staged would stay for ever.
+      // The leader sends no more chunks, so the staged bytes would stay forever.
       drop();
     }
   }
 
-  /** Leadership is gone, and with it every transfer that was sent. */
+  /** Aborts all outgoing transfers after leadership is lost. */
   void stopSending() {
     outgoing.values().forEach(OutgoingSnapshot::close);
     outgoing.clear();
@@ -132,7 +132,7 @@ final class SnapshotTraffic {
     }
     if (incoming.filter(arrival -> arrival.isOf(received)).isEmpty()) {
       if (isInstalling) {
-        return; // Unanswered it is given up; when this one is in force a newer one will do.
+        return; // The sender times out and retries after this installation.
       }
       drop();
       incoming = Optional.of(new Arrival(received));
@@ -184,8 +184,8 @@ final class SnapshotTraffic {
   }
 
   /**
-   * One snapshot coming in from one leader. A later leader's is another one even if it stands for
-   * the same position: its answers go elsewhere, and nobody promises that the bytes are the same.
+   * One snapshot from one leader. Another leader's snapshot of the same position is a separate
+   * transfer: replies go elsewhere, and the bytes may differ.
    */
   private final class Arrival implements IncomingSnapshot.Port {
     private final int leader;
@@ -241,7 +241,7 @@ final class SnapshotTraffic {
       reply(leader, header, 0, true);
     }
 
-    /** A transfer that was given up may still fail; that says nothing about the one after it. */
+    /** Ignores the late failure of an aborted transfer. */
     @Override
     public void failed(String reason) {
       if (isCurrent()) {

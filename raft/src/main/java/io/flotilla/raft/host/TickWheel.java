@@ -7,8 +7,8 @@ import java.util.function.LongConsumer;
 /**
  * Turns the loop's clock into ticks. Owned by the loop.
  *
- * <p>A loop that ran late counts one tick, not the time it slept: a process that was paused has not
- * failed to hear its leader, it has not listened (thesis 6.4.1 needs the opposite for leases).
+ * <p>A late loop counts one tick, not the elapsed time: a paused process must not blame its leader
+ * for the silence. (Leases need real time instead; thesis 6.4.1.)
  */
 final class TickWheel {
   private final EventLoop loop;

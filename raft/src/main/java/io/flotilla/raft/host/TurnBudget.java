@@ -3,12 +3,12 @@ package io.flotilla.raft.host;
 import io.flotilla.base.runtime.EventLoop;
 
 /**
- * How long the replicas of a node may apply and answer in one turn: meanwhile nobody sends
- * heartbeats. Each does one step whatever is left, so that all get on. Owned by the loop.
+ * Bounds the time a turn spends on applying and answering, which delays heartbeats. The replicas
+ * share it, and each gets at least one step, so none starves. Owned by the loop.
  *
- * <p>What is left over gets as long in the next turn as everything else has taken since, up to half
- * a heartbeat. Otherwise, where turns are long, more would be taken in than is ever applied, and
- * clients would be answered later and later.
+ * <p>With a backlog, the next turn gets as much time as all other work has taken since, up to half
+ * a heartbeat. With a fixed budget, long turns would accept more than they apply, and latency would
+ * keep growing.
  */
 final class TurnBudget {
   /** Enough for most turns to leave nothing over. */
@@ -22,7 +22,7 @@ final class TurnBudget {
   private boolean isLeftOver;
 
   /**
-   * @param heartbeatNanos between two heartbeats of a leader, which wait for half of it at most
+   * @param heartbeatNanos the heartbeat interval; applying delays a heartbeat by at most half of it
    */
   TurnBudget(EventLoop loop, long heartbeatNanos) {
     this.loop = loop;
@@ -37,7 +37,7 @@ final class TurnBudget {
     isLeftOver = false;
   }
 
-  /** The next of {@code count} replicas comes, which share what is left alike. */
+  /** Gives the next of {@code count} remaining replicas an equal share of the remaining time. */
   void share(int count) {
     long now = loop.nanoTime();
     shareEndNanos = now + Math.max(0, endNanos - now) / count;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Replicas that have something to say in the next turn. Owned by the loop.
+ * The replicas with work for the next turn. Owned by the loop.
  *
- * <p>A turn is one task that was queued when the first of them came: whatever arrives before it
- * runs shares its one frame a peer and its one fsync.
+ * <p>A turn is one task, queued for the first such replica. All work that arrives before it runs
+ * shares one frame per peer and one fsync.
  */
 final class TurnQueue implements Turns {
   private final EventLoop loop;
@@ -19,7 +19,7 @@ final class TurnQueue implements Turns {
   private boolean isTurnComing;
 
   /**
-   * @param onTurn takes those that wait, in group order, none twice
+   * @param onTurn receives the waiting replicas, in group order, without duplicates
    */
   TurnQueue(EventLoop loop, Consumer<List<GroupRunner<?>>> onTurn) {
     this.loop = loop;

@@ -12,12 +12,12 @@ final class TurnRecords {
   private final GroupId id;
   private final List<WalRecord> first = new ArrayList<>();
 
-  /** The log must hold what it is told to shorten to. */
+  /** Compaction records come last: the log must contain the entries they refer to. */
   private final List<WalRecord> last = new ArrayList<>();
 
   /**
-   * Lets go of what is left of a log in which entries are missing. Written once something takes its
-   * place: until then it may be all there is.
+   * Records that discard the remains of a damaged log. Written only with the replacement, because
+   * until then the remains may be the only copy.
    */
   private List<WalRecord> replacing = List.of();
 
@@ -30,12 +30,15 @@ final class TurnRecords {
     replacing = recovery.replacing();
   }
 
-  /** Whether the log on disk is still what is left of a broken one. */
+  /** Whether the disk still holds the remains of a damaged log. */
   boolean isReplacing() {
     return !replacing.isEmpty();
   }
 
-  /** All that was lost is back; if a snapshot found at the start has brought it, only now. */
+  /**
+   * Clears the loss mark. The remains may still be on disk if a snapshot found at the start
+   * restored the data.
+   */
   void regained() {
     replace();
     first.add(new WalRecord.Lost(id, LogPosition.ZERO));
@@ -52,7 +55,7 @@ final class TurnRecords {
     last.add(new WalRecord.Compacted(id, position));
   }
 
-  /** Adds what has gathered, and what the core wants remembered, to {@code into}. */
+  /** Moves the queued records and the core's writes to {@code into}. */
   void drain(Ready ready, List<WalRecord> into) {
     boolean hasEntries = !ready.entries().isEmpty();
     if (hasEntries) {
@@ -63,7 +66,8 @@ final class TurnRecords {
     if (hasEntries) {
       into.add(new WalRecord.Entries(id, ready.entries()));
     }
-    // A crash may leave only the first of these: what the commit index speaks of comes before it.
+    // The commit index follows its entries. A crash may keep only a prefix of these records, and
+    // the stale entries that were to be replaced would then count as committed.
     ready.hardState().ifPresent(hard -> into.add(new WalRecord.Hard(id, hard)));
     into.addAll(last);
     last.clear();

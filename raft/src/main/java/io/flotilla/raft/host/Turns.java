@@ -1,7 +1,7 @@
 package io.flotilla.raft.host;
 
-/** What a replica tells the loop's owner: that it has something to do in the coming turn. */
+/** Schedules replicas for the next turn. */
 interface Turns {
-  /** Includes {@code runner} in the next turn, and sees to it that there is one. */
+  /** Adds {@code runner} to the next turn, and schedules that turn if necessary. */
   void wake(GroupRunner<?> runner);
 }

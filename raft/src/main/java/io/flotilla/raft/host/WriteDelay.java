@@ -3,8 +3,8 @@ package io.flotilla.raft.host;
 import java.util.ArrayDeque;
 
 /**
- * How long a node's log makes everybody wait, as an average over some seconds. A full disk is one
- * that is slow without an end: what waits for it grows older. Owned by the loop.
+ * The write latency of a node's log, averaged over some seconds. Pending writes count with their
+ * age, so a full disk appears slower and slower. Owned by the loop.
  */
 final class WriteDelay {
   /** Ticks over which the average reaches back. */
@@ -27,14 +27,14 @@ final class WriteDelay {
     longestNanos = Math.max(longestNanos, nowNanos - underWay.remove());
   }
 
-  /** Time has passed; one tick. */
+  /** Adds one tick's sample to the average. */
   void tick(long nowNanos) {
     long oldestNanos = underWay.isEmpty() ? 0 : nowNanos - underWay.element();
     averageNanos += (Math.max(longestNanos, oldestNanos) - averageNanos) / TICKS;
     longestNanos = 0;
   }
 
-  /** What it is now; a minute stands for anything longer. */
+  /** The current average, capped at one minute. */
   int millis() {
     return (int) Math.min(averageNanos / MILLI, MILLIS_MAX);
   }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * votes and entries, and could elect a leader that lacks acknowledged writes.
  *
  * <p>Each frame carries its sender's stamp and echoes the receiver's. The receiver checks the echo
- * before its replicas hear the frame. A peer keeps echoing the stamp of an earlier start, and
+ * before its replicas receive the frame. A peer keeps echoing the stamp of an earlier start, and
  * ignores the new process, until that process has confirmed the stamp. Owned by the loop.
  */
 public final class RollbackGuard implements FrameGate {

@@ -50,7 +50,7 @@ final class StartupWait {
     return !isOver && !missing().isEmpty();
   }
 
-  /** The deadline counts from the first such news: a cold process is slow to connect at all. */
+  /** The deadline counts from the first settled peer: a cold process is slow to connect at all. */
   void settle(int node) {
     if (!isOver && settled.add(node) && !hasDeadline) {
       hasDeadline = true;

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * file that does not verify is damage, never an older state.
  */
 final class BlobCheckpoints {
-  /** A checkpoint as read: what it stands for and the machine's own bytes. */
+  /** A decoded checkpoint: its header and the machine's bytes. */
   record Blob(SnapshotHeader header, ByteString state) {}
 
   static final long BYTES_MAX = 256L << 20;
@@ -45,7 +45,7 @@ final class BlobCheckpoints {
     syncNames();
   }
 
-  /** Reads the durable checkpoint; empty if there is none, or none that is as it was written. */
+  /** Reads the durable checkpoint; empty if it is missing or corrupt. */
   Optional<Blob> read() throws DiskException {
     create();
     if (!disk.exists(path(NAME))) {
@@ -67,7 +67,7 @@ final class BlobCheckpoints {
     return disk.exists(path(NAME)) ? Optional.of(path(NAME)) : Optional.empty();
   }
 
-  /** Gives the checkpoint up. */
+  /** Deletes the checkpoint durably. */
   void delete() throws DiskException {
     disk.delete(path(NAME));
     disk.dirSync(directory);
@@ -82,7 +82,7 @@ final class BlobCheckpoints {
       file.datasync();
     }
     disk.rename(path(NEXT), path(NAME));
-    // SAFETY name-before-compaction: the log is shortened only behind a durable name
+    // SAFETY name-before-compaction: the log is compacted only after the rename is durable
     disk.dirSync(directory);
   }
 
@@ -127,8 +127,8 @@ final class BlobCheckpoints {
   }
 
   /**
-   * What is found may be in the page cache only, the directory itself included: without this the
-   * log would be shortened for a checkpoint that nobody finds after a power loss.
+   * Directory entries may be only in the page cache. Without this sync the log could be compacted
+   * for a checkpoint that a power loss then removes.
    */
   private void syncNames() throws DiskException {
     for (int end = directory.length(); end > 0; end = directory.lastIndexOf('/', end - 1)) {

@@ -57,11 +57,11 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
   }
 
   /**
-   * Opens the machine kept in {@code directory}, its state decoded from the durable checkpoint if
-   * there is one. A damaged checkpoint is given up: the machine is {@link #lost} and gets its state
-   * from the leader. Blocks: on a loop that may, before the group is opened.
+   * Opens the machine in {@code directory} from its checkpoint, if it has one. A damaged checkpoint
+   * is discarded: the machine is then {@link #lost} and gets its state from the leader. Blocks;
+   * call it before the group is opened.
    *
-   * @param promised how far this replica may have promised anything, as its host knows
+   * @param promised the last position this replica may have acknowledged, from its host
    */
   public static <R> BlobStateMachine<R> open(
       State<R> state, Disk disk, String directory, LogPosition promised, SnapshotLoops loops)
@@ -141,7 +141,7 @@ public final class BlobStateMachine<R> implements StateMachine<R> {
     try {
       mark.delete();
     } catch (DiskException failure) {
-      return; // Found again at the next start, and deleted as soon as the leader has been heard.
+      return; // The next start finds the mark and deletes it after contact with the leader.
     }
   }
 

@@ -6,12 +6,12 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 
 /**
- * A checkpoint arriving from the leader: staged in order, verified and installed as a whole. Owned
- * by the group's loop.
+ * Receives a snapshot: stages it in order, then verifies and installs it as a whole. The current
+ * state is untouched until {@link SnapshotSink#commit}. Owned by the group's loop.
  *
- * <p>A chunk that is not the next one is answered with the offset that is, and so is every chunk
- * that comes while the disk is busy with those before: a leader that hears nothing takes its
- * follower for dead. Nothing of the present state is touched before {@link SnapshotSink#commit}.
+ * <p>Chunks that are out of order, or arrive during a write or the installation, are answered with
+ * the current offset. Without a reply the leader would consider the follower dead and release the
+ * log after the snapshot.
  */
 public final class IncomingSnapshot {
   /** What the transfer tells its owner, on the group's loop. */
@@ -52,7 +52,9 @@ public final class IncomingSnapshot {
     return header.equals(otherHeader) && length == otherLength;
   }
 
-  /** Takes the next bytes, unless it is busy; all others are answered with how far it has got. */
+  /**
+   * Stages the chunk if it is next and no write is running; otherwise reports the current offset.
+   */
   public void onChunk(long offset, ByteString bytes) {
     if (isOver || isWriting || offset != staged || bytes.size() > length - staged) {
       port.staged(staged);

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A note beside a state machine's files that its checkpoint was given up: what the replica had
- * promised by then. It is durable before the checkpoint goes, and goes when all of that is back. On
- * the file loop.
+ * A file that records that a state machine's checkpoint was discarded, with the last position the
+ * replica had acknowledged. It is durable before the checkpoint is deleted, and removed when the
+ * data is recovered. On the file loop.
  *
  * <p>Format: term and index of the position, CRC32C of both; big-endian.
  */
@@ -20,19 +20,21 @@ public final class LostMark {
   private static final String DRAFT = "lost.tmp";
   private static final int BYTES = 8 + 8 + 4;
 
-  /** No entry comes there; only a leader elected since ends what an unreadable mark began. */
+  /**
+   * An unreachable position: after an unreadable mark, only a newly elected leader ends the loss.
+   */
   private static final long NOWHERE = Long.MAX_VALUE / 2;
 
   private final Disk disk;
   private final String directory;
 
-  /** A note in {@code directory}, which exists. */
+  /** A mark in {@code directory}, which must exist. */
   public LostMark(Disk disk, String directory) {
     this.disk = disk;
     this.directory = directory;
   }
 
-  /** What is noted; a note that cannot be read still says that everything may be lost. */
+  /** The recorded position. An unreadable mark means that everything may be lost. */
   public Optional<LogPosition> read() throws DiskException {
     String path = directory + "/" + NAME;
     if (!disk.exists(path)) {
@@ -50,7 +52,7 @@ public final class LostMark {
     }
   }
 
-  /** Notes {@code promised}, and keeps what an earlier note says that goes further. */
+  /** Records {@code promised}; a higher term or index of an earlier mark is kept. */
   public void write(LogPosition promised) throws DiskException {
     LogPosition before = read().orElse(LogPosition.ZERO);
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
@@ -66,7 +68,7 @@ public final class LostMark {
     disk.dirSync(directory);
   }
 
-  /** All of it is back. */
+  /** Removes the mark after the data is recovered. */
   public void delete() throws DiskException {
     disk.delete(directory + "/" + NAME);
     disk.dirSync(directory);

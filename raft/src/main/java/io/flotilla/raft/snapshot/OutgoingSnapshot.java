@@ -6,23 +6,21 @@ import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.core.message.Message;
 
 /**
- * One checkpoint on its way to one follower: a chunk at a time, the next only when the follower has
- * named the offset it wants, so that the transfer resumes wherever the follower stands and is paced
- * by its disk. Owned by the group's loop.
+ * Sends one checkpoint to one follower, a chunk at a time. The follower names each next offset, so
+ * the transfer can resume and is paced by the follower's disk. Owned by the group's loop.
  */
 public final class OutgoingSnapshot {
   private static final int CHUNK_BYTES = 256 << 10;
   private static final int TICKS_BEFORE_RESEND = 10;
 
-  /** So often to a follower that answers nothing: it is gone. 5.5 s with the default heartbeat. */
+  /** Resends before a silent follower counts as dead; 5.5 s with the default heartbeat. */
   private static final int RESENDS_UNANSWERED_MAX = 10;
 
   /**
-   * So often to one that answers and comes no further; half an hour with the default heartbeat.
-   * Nobody can tell a disk that hangs from one that is slow. A follower given up too early begins
-   * again, perhaps for ever, so this is longer than an install should take: at 100 MB a second 180
-   * GB are read back meanwhile. One given up too late costs its leader the space of a checkpoint
-   * that newer ones have replaced, and log within the bound of its node.
+   * Resends to a follower that replies but makes no progress; half an hour with the default
+   * heartbeat. A hung disk looks like a slow one, and aborting too early could restart the transfer
+   * forever. So this exceeds any expected installation: 180 GB at 100 MB/s. Aborting late only pins
+   * an old checkpoint and a bounded amount of log.
    */
   private static final int RESENDS_IN_PLACE_MAX = 3_600;
 
@@ -65,15 +63,13 @@ public final class OutgoingSnapshot {
     resendsUnanswered = 0;
     long next = Math.max(0, Math.min(reply.nextOffset(), source.length()));
     if (next != offset) {
-      // Else it was sent already: an answer that comes twice must not double the transfer.
+      // Only for a new offset: a duplicate reply must not duplicate the transfer.
       resendsInPlace = 0;
       sendFrom(next);
     }
   }
 
-  /**
-   * A tick went by: chunks and answers may be lost, so the last one is sent again after a while.
-   */
+  /** Resends the last chunk after a timeout, because chunks and replies may be lost. */
   public void tick() {
     if (isOver || isReading || ++quietTicks < TICKS_BEFORE_RESEND) {
       return;

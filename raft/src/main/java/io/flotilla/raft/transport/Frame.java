@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node told another in one turn.
+ * The messages from one node to another in one turn.
  *
- * @param header who speaks to whom
- * @param items the messages, in the order they were made
+ * @param header sender and receiver
+ * @param items the messages, in order
  * @param stamps the history of both data directories
  */
 public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
@@ -30,14 +30,14 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
   /**
    * A message in a group.
    *
-   * @param from number of the replica that speaks
-   * @param to number of the replica it speaks to
+   * @param from the sender's replica number
+   * @param to the receiver's replica number
    */
   public record Item(GroupId group, int from, int to, Message message) {}
 
   /**
-   * Reads a frame; empty if the bytes are not one in full. Entries get bytes of their own: they
-   * live on in logs and tables, where a slice would keep its whole frame alive.
+   * Parses a frame; empty if it is malformed. Entry data is copied: it stays in logs and tables,
+   * where a slice would keep the whole frame in memory.
    */
   public static Optional<Frame> parse(ByteString bytes) {
     try {

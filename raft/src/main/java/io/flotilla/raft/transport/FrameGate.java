@@ -1,6 +1,6 @@
 package io.flotilla.raft.transport;
 
-/** Stamps the frames that leave a node and judges those that arrive. Called on the node's loop. */
+/** Stamps outgoing frames and checks incoming ones. Called on the node's loop. */
 public interface FrameGate {
   /** Stamps nothing and admits everything. */
   FrameGate OPEN = new FrameGate() {};
@@ -10,7 +10,7 @@ public interface FrameGate {
     return Stamps.NONE;
   }
 
-  /** Whether the replicas may hear a frame of a known peer. */
+  /** Whether a known peer's frame may be delivered to the replicas. */
   default boolean admits(Frame frame) {
     return true;
   }

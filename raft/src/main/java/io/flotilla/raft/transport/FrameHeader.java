@@ -1,19 +1,19 @@
 package io.flotilla.raft.transport;
 
 /**
- * Who speaks to whom; checked before anything in a frame is looked at, so that a message of another
- * cluster, of a wiped disk or of a life that is over can never raise a term.
+ * Identifies a frame's sender and receiver. Checked before any message, so that another cluster, a
+ * wiped disk or an earlier process can never raise a term.
  *
  * @param cluster cluster id
  * @param from sender's node id
  * @param fromStore id of the sender's data directory
- * @param life grows with each start of the sender on that directory, and whenever it closes a
- *     replica: whoever relied on what that one said notices it by the next frame, whichever that is
+ * @param life grows when the sender restarts or closes a replica, so peers notice that from any
+ *     later frame
  * @param to receiver's node id
- * @param toStore id of the data directory the receiver is known by
- * @param writeDelayMillis how long the sender's log takes to make something durable
- * @param promiseNanos for how long replicas of the sender that have heard a leader vote for nobody
- *     else
+ * @param toStore the receiver's store id as the sender knows it
+ * @param writeDelayMillis the write latency of the sender's log
+ * @param promiseNanos how long the sender's replicas refuse other candidates after a leader's
+ *     message
  */
 public record FrameHeader(
     String cluster,

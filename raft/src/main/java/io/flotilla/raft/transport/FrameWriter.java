@@ -43,7 +43,7 @@ final class FrameWriter {
     return messages.size();
   }
 
-  /** What the frame will have at most, and nearly has. */
+  /** A close upper bound of the frame's size. */
   int bytesMax() {
     return bytesMax;
   }

@@ -1,6 +1,6 @@
 package io.flotilla.raft.transport;
 
-/** Hears how the links to peers behave, on the node's loop. */
+/** Receives events of the links to peers, on the node's loop. */
 public interface LinkObserver {
   /** Ignores everything, pings too. */
   LinkObserver NONE = new LinkObserver() {};

@@ -25,9 +25,9 @@ import io.flotilla.raft.core.message.Message.Wake;
 import java.io.IOException;
 
 /**
- * Messages to bytes and back: one tag byte, the term, then the fields in record order. Pure.
+ * Encodes and decodes messages: one tag byte, the term, then the fields in record order. Pure.
  *
- * <p>Reading refuses what no record could hold; whether the values make sense is the core's to say.
+ * <p>Decoding rejects only values that the records cannot hold; the core validates the rest.
  */
 final class MessageCodec {
   private static final int PRE_VOTE = 1;

@@ -7,18 +7,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Which nodes exist and where they listen. Filled by the roles of a node from what the controller
- * says, and by nodes that say it themselves, who know better; owned by the node's loop.
+ * The known nodes and their addresses. A node's own announcement takes precedence over addresses
+ * from the controller. Owned by the node's loop.
  */
 public final class PeerDirectory {
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
   private final TreeMap<Integer, NodeAddress> introduced = new TreeMap<>();
 
   /**
-   * Learns a node, or its new address, from somebody else. What is read again at a start may be
-   * long out of date, so it never replaces what the node has said itself, unless it is about
-   * another store: then that node is gone. One without an address is the store that a node has
-   * lost; who still has it for a member cannot say where the node is now.
+   * Learns an address second-hand. Addresses replayed at a start may be stale, so they replace a
+   * node's own announcement only if they name another store. An entry without a peer address
+   * describes a lost store and is ignored.
    */
   public void put(NodeAddress address) {
     if (address.peer().isEmpty()) {

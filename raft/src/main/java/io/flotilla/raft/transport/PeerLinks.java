@@ -14,18 +14,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Collects the messages of all groups to one peer into one frame a turn, and opens the frames that
- * come in. Owned by the node's loop.
+ * Batches the messages of all groups into one frame per peer and turn, and unpacks incoming frames.
+ * Owned by the node's loop.
  *
- * <p>Losing a frame is allowed: raft repeats what matters. A frame of another cluster, of or for
- * another store, or of a life of its sender that is over is dropped unread, counted, and told of
- * once a second at most.
+ * <p>Frames may be lost; Raft retries. A frame with the wrong cluster or store, or an outdated
+ * {@link FrameHeader#life}, is dropped and counted, and logged at most once a second.
  */
 public final class PeerLinks {
   /** A frame is cut when it has grown past this, so that it stays below the wire's limit. */
   private static final int FRAME_BYTES = 2 << 20;
 
-  /** Closed replicas are counted below the starts of the node. */
+  /** The high bits of a life number count starts; these low bits count closed replicas. */
   private static final int LIFE_OF_BOOT_BITS = 32;
 
   private final FrameHeader self;
@@ -42,15 +41,15 @@ public final class PeerLinks {
   private int writeDelayMillis;
   private FrameGate gate = FrameGate.OPEN;
 
-  /** The latest life of a peer that was heard of. */
+  /** The highest life number received from a peer's store. */
   private record Life(long store, long number) {}
 
   /**
    * @param cluster cluster id every frame must carry
    * @param node this node
    * @param boot number of this start of the node on its store
-   * @param promiseNanos what all voters must promise: {@link FrameHeader#promiseNanos}
-   * @param refusals hears what kind of frames are refused
+   * @param promiseNanos must be equal on all nodes, see {@link FrameHeader#promiseNanos}
+   * @param refusals logs refused frames
    */
   public PeerLinks(
       String cluster,
@@ -69,7 +68,7 @@ public final class PeerLinks {
     this.refusals = refusals;
   }
 
-  /** Lets {@code next} stamp and judge all frames from now on. */
+  /** Sets the gate that stamps and checks all frames. */
   public void guardWith(FrameGate next) {
     gate = next;
   }
@@ -97,17 +96,17 @@ public final class PeerLinks {
         });
   }
 
-  /** Tells {@code next} from now on how the links behave. */
+  /** Sets the observer of link events. */
   public void observeWith(LinkObserver next) {
     observer = next;
   }
 
-  /** Lets peers know from now on how long this node's log takes. */
+  /** Sets the write latency that outgoing frames report. */
   public void report(int millis) {
     writeDelayMillis = millis;
   }
 
-  /** How long the log of {@code node} takes, as it has said last; 0 if it was never heard. */
+  /** The last write latency that {@code node} reported; 0 if none. */
   public int writeDelayMillisOf(int node) {
     return writeDelays.getOrDefault(node, 0);
   }
@@ -123,7 +122,7 @@ public final class PeerLinks {
     }
   }
 
-  /** Says to {@code to} that this node lives, if nothing else is said to it in this turn. */
+  /** Makes sure that {@code to} gets a frame in this turn, empty if need be. */
   public void pulse(int to) {
     open.computeIfAbsent(to, this::newFrame);
   }
@@ -145,8 +144,8 @@ public final class PeerLinks {
   }
 
   /**
-   * A replica here is closed: what it has said counts no more, and every frame from now on says so.
-   * A word sent once could get lost, and there is nobody left to repeat it.
+   * Announces in every later frame that a replica was closed. A single message could be lost, and
+   * the closed replica cannot resend it.
    */
   public void replicaClosed() {
     life++;
@@ -222,7 +221,7 @@ public final class PeerLinks {
     }
   }
 
-  /** Why a frame may not be listened to; empty if it may. */
+  /** The reason to refuse a frame; empty if there is none. */
   private String problemOf(FrameHeader header) {
     if (!header.cluster().equals(self.cluster())) {
       return "of another cluster";
@@ -238,7 +237,7 @@ public final class PeerLinks {
     if (sender.isEmpty() || sender.get().store() != header.fromStore()) {
       return "from a store that is not known as that of node " + header.from();
     }
-    // SAFETY voters-promise-alike: a lease is worth what the least of them holds back
+    // SAFETY voters-promise-alike: a lease is only as long as the shortest voter promise
     if (header.promiseNanos() != self.promiseNanos()) {
       return "from node " + header.from() + ", whose raft.lease or raft.election is another";
     }

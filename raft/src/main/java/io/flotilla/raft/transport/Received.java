@@ -15,6 +15,6 @@ public interface Received {
   /** The connection to {@code node} has broken, or none can be made. */
   default void onUnreachable(int node) {}
 
-  /** Replica {@code from} of {@code group} says {@code message} to replica {@code to}. */
+  /** Delivers {@code message} from replica {@code from} of {@code group} to replica {@code to}. */
   void onMessage(GroupId group, int from, int to, Message message);
 }

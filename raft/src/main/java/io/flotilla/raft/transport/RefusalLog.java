@@ -4,8 +4,8 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.function.Consumer;
 
 /**
- * Tells an operator what frames are refused, a line a second at most: whoever sends them may send
- * many. Owned by the node's loop.
+ * Logs refused frames, at most one line a second, because there may be a flood. Owned by the node's
+ * loop.
  */
 public final class RefusalLog {
   private static final long SILENCE_NANOS = 1_000_000_000L;
@@ -16,7 +16,7 @@ public final class RefusalLog {
   private long toldNanos;
   private boolean hasTold;
 
-  /** {@code lines} gets what is worth a line in a log. */
+  /** {@code lines} receives the log lines. */
   public RefusalLog(EventLoop loop, Consumer<String> lines) {
     this.loop = loop;
     this.lines = lines;

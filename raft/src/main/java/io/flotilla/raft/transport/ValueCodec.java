@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The values inside messages as bytes. Pure; reading refuses what no value may be. */
+/** Encodes and decodes the values inside messages, and rejects invalid ones. Pure. */
 final class ValueCodec {
-  /** What comes with an entry's data, in its longest form. */
+  /** Maximum encoded size of an entry's metadata. */
   private static final int NUMBERS_BYTES_MAX = 32;
 
   private ValueCodec() {}

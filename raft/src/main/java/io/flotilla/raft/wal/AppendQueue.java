@@ -8,11 +8,11 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Appends on their way to the disk, in order: those that wait for a batch, and those that are
- * answered when the present one is durable. Log loop only.
+ * Pending appends, in order: those waiting for a batch, and those in the current batch. Log loop
+ * only.
  */
 final class AppendQueue {
-  /** What a record without entries counts for among the bytes that wait. */
+  /** The size counted for a record, without its entries. */
   private static final int RECORD_BYTES = 64;
 
   private final int maxRecordBytes;
@@ -65,7 +65,7 @@ final class AppendQueue {
     return all;
   }
 
-  /** Moves what waits into {@code batch}, in order, until that is full. */
+  /** Moves waiting appends into {@code batch}, in order, until it is full. */
   void stage(Batch batch, LogIndex index) {
     while (!waiting.isEmpty() && stage(waiting.element(), batch, index)) {
       Append whole = waiting.remove();
@@ -74,7 +74,7 @@ final class AppendQueue {
     }
   }
 
-  /** The batch is durable: whoever has all of an append in it is told so. */
+  /** The batch is durable: runs the callbacks of all completely staged appends. */
   void acknowledge() {
     for (Append append : staged) {
       append.replyTo.execute(append.onDurable);
@@ -82,7 +82,7 @@ final class AppendQueue {
     staged.clear();
   }
 
-  /** Forgets all; nobody is told. */
+  /** Drops all appends without callbacks. */
   void clear() {
     waiting.clear();
     staged.clear();

@@ -8,12 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The batch being put together: records of any number of groups, then the bytes of all of them in
- * one buffer that is used again and grows to the longest batch allowed.
+ * The batch under construction: records of any number of groups, encoded into one reusable buffer
+ * that grows up to the batch limit.
  *
- * <p>First records are added, with no place in the log yet; a full disk may hold them here for
- * long. {@link #enter} then gives them their place in the index, {@link #seal} their bytes. Log
- * loop only.
+ * <p>Added records have no position yet; on a full disk they may wait here for long. {@link #enter}
+ * then indexes them, and {@link #seal} encodes them. Log loop only.
  */
 final class Batch {
   private static final int FIRST_BUFFER_BYTES = 64 << 10;
@@ -47,8 +46,8 @@ final class Batch {
   }
 
   /**
-   * The highest term in it. A replica whose term is that of its checkpoint or of its last entry may
-   * never have written it down as its own, and has promised things in it all the same.
+   * The highest term in any record. A replica may act in the term of its checkpoint or last entry
+   * without ever writing it as hard state.
    */
   long highestTerm() {
     return highestTerm;
@@ -97,7 +96,7 @@ final class Batch {
     return to;
   }
 
-  /** Gives the records their place: behind the last batch of {@code segment}. */
+  /** Indexes the records at their position after the last batch of {@code segment}. */
   void enter(LogIndex index, Segment segment) {
     int at = segment.position() + headerBytes();
     for (Piece piece : pieces) {
@@ -139,9 +138,8 @@ final class Batch {
   }
 
   /**
-   * The batch as bytes, and {@code zeros} behind them; the buffer is good until the next call.
-   * Records get their numbers here: while a full disk held this batch back, another one may have
-   * overtaken it.
+   * Encodes the batch, followed by {@code zeros}; the buffer is valid until the next call. Records
+   * are numbered only now, because on a full disk another batch may have overtaken this one.
    */
   ByteBuffer seal(long number, BatchHeader.Place place, int zeros) {
     int length = length();

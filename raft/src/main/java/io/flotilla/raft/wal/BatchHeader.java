@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * What stands in front of a batch's records; see the package description for the layout.
+ * The header of a batch; see the package description for the layout.
  *
  * @param bodyCrc CRC32C of everything after the header, padding included
  * @param length bytes of the batch, header and padding included
  * @param records records that follow
- * @param number the batch's own number; no gaps from batch to batch
- * @param first the same, or the first of several numbers if it stands in the place of damaged ones
- * @param store whose log it is
+ * @param number the batch's number; numbers have no gaps
+ * @param first equals {@code number}, unless the batch replaces several damaged ones
+ * @param store the store that owns the log
  * @param segment the file it was written to
- * @param offset where in that file
- * @param watermarks about the rest of the log
- * @param groups the groups touched
+ * @param offset position in that file
+ * @param watermarks state of the whole log
+ * @param groups the groups with records in it
  */
 record BatchHeader(
     int bodyCrc,
@@ -69,13 +69,13 @@ record BatchHeader(
     return plausible && headerBytes >= CRC_AT + 4 && headerBytes <= length ? length : 0;
   }
 
-  /** Said by the header itself, so that other versions are known for what they are. */
+  /** Stored in the header, so that headers of other versions can be verified and recognized. */
   private static int fixedBytes(ByteBuffer buffer, int at) {
     int said = Short.toUnsignedInt(buffer.getShort(at + 6));
     return said == 0 ? FIXED_BYTES_OF_VERSION_1 : said;
   }
 
-  /** Whether the header at {@code at}, of a batch loaded whole, is as it was written. */
+  /** Whether the header at {@code at} matches its checksum. The whole batch must be loaded. */
   static boolean isIntact(ByteBuffer buffer, int at) {
     int end = at + fixedBytes(buffer, at) + TOUCHED_BYTES * buffer.getInt(at + 20);
     return headerCrc(buffer, at, end) == buffer.getInt(at + CRC_AT);
@@ -118,7 +118,7 @@ record BatchHeader(
     return watermarks.records() - records;
   }
 
-  /** Whether the body that follows the header at {@code at} is as it was written. */
+  /** Whether the body after the header at {@code at} matches its checksum. */
   boolean matchesBody(ByteBuffer buffer, int at) {
     return crc(buffer, at + bytes(), at + length) == bodyCrc;
   }
@@ -129,7 +129,7 @@ record BatchHeader(
     seal(buffer, length, groups, records, number, number, place);
   }
 
-  /** A batch without records, which is there for what it claims. */
+  /** A batch without records; it only carries watermarks. */
   static ByteBuffer empty(int length, long number, Place place) {
     return empty(length, number, number, place);
   }
@@ -177,12 +177,12 @@ record BatchHeader(
   }
 
   /**
-   * Where a batch goes.
+   * The location of a batch.
    *
-   * @param store whose log it is
+   * @param store the store that owns the log
    * @param segment the file
-   * @param offset where in the file
-   * @param watermarks what it says about the rest of the log
+   * @param offset position in the file
+   * @param watermarks state of the whole log
    */
   record Place(long store, long segment, long offset, LogWatermarks watermarks) {}
 }

@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Reads entries back from where the index says they stand, checksums verified.
+ * Reads entries at their indexed positions and verifies their checksums.
  *
- * <p>One buffer, used again, as long as the longest record met. Log loop only.
+ * <p>Reuses one buffer, which grows to the longest record. Log loop only.
  */
 final class EntryReader {
   private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
@@ -33,7 +33,10 @@ final class EntryReader {
     return groups;
   }
 
-  /** However much that is: a replica with a shorter log would forget what it has acknowledged. */
+  /**
+   * Reads without a size limit, since a log may exceed 2 GiB, and refuses a short result: a replica
+   * with a shortened log would forget acknowledged entries and still vote.
+   */
   private List<Entry> all(GroupIndex group) throws DiskException {
     long compacted = group.compacted().index();
     long last = group.lastIndex();

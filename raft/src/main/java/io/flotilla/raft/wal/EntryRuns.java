@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where the live entries of one group stand, in the order of their indices. Every run pins its
- * segment. Log loop only.
+ * The locations of one group's live entries, in index order. Every run pins its segment. Log loop
+ * only.
  */
 final class EntryRuns {
   private final List<Run> runs = new ArrayList<>();
 
   /**
-   * Entries that stand in one record.
+   * The live entries of one record.
    *
-   * @param first first index that is live; the record may begin before it
-   * @param last last index that is live; the record may go on behind it
-   * @param offset where in the segment the record begins
+   * @param first first live index; the record may begin earlier
+   * @param last last live index; the record may end later
+   * @param offset position of the record in the segment
    * @param bytes length of the record
    */
   record Run(long first, long last, Segment segment, int offset, int bytes) {
@@ -28,7 +28,7 @@ final class EntryRuns {
     return runs;
   }
 
-  /** The runs that hold {@code index} and what follows it; the first may begin behind it. */
+  /** The runs from {@code index} on; the first may begin after it. */
   List<Run> from(long index) {
     return runs.subList(find(index), runs.size());
   }
@@ -38,7 +38,7 @@ final class EntryRuns {
     return runs.isEmpty() ? none : runs.get(runs.size() - 1).last;
   }
 
-  /** Whether they begin behind {@code index} and have no gap. */
+  /** Whether the entries start right after {@code index} and have no gap. */
   boolean follow(long index) {
     long expected = index + 1;
     for (Run run : runs) {
@@ -93,7 +93,7 @@ final class EntryRuns {
   private int find(long index) {
     int low = 0;
     int high = runs.size();
-    // Mostly it is what is being appended; a search would look at runs long out of the cache.
+    // Fast path for appends; a binary search would touch runs that are not in the CPU cache.
     if (high == 0 || runs.get(high - 1).last < index) {
       return high;
     }

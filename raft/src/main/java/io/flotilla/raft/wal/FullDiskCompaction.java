@@ -4,14 +4,15 @@ import io.flotilla.base.runtime.DiskException;
 import java.util.List;
 
 /**
- * Lets the log make room on a full disk by itself.
+ * Frees log segments on a full disk. Log loop only.
  *
- * <p>Segments go once their groups have written checkpoints, for which the log leaves space. But
- * the marks that say so would wait behind the appends that wait for space. So they overtake them,
- * and so do copies of what else pins the oldest segment, into space that is always kept claimed. A
- * mark may come early: it speaks of a checkpoint, not of entries, and those it covers are skipped
- * when their turn comes. So may the reset of a broken log: a leader has sent what takes its place.
- * Log loop only.
+ * <p>A segment can be deleted once its groups have written checkpoints, for which the log leaves
+ * free space. But the compaction marks would queue behind the stalled appends. So they overtake
+ * those and go into reserved space, as do copies of other records that pin the oldest segment. An
+ * early mark is safe: it refers to a checkpoint, and entries it covers are skipped later.
+ *
+ * <p>The reset of a damaged log overtakes too, or the remains would keep the disk full. A leader
+ * has already sent their replacement.
  */
 final class FullDiskCompaction {
   private final WalCleaner cleaner;
@@ -22,7 +23,7 @@ final class FullDiskCompaction {
     this.batch = new Batch(config.carryBytes());
   }
 
-  /** Writes what is news among {@code waiting} and makes room, and lets go of what that frees. */
+  /** Writes the records among {@code waiting} that free space, and deletes the freed segments. */
   void bring(List<WalRecord> waiting, LogTail tail, LogIndex index) throws DiskException {
     for (WalRecord record : waiting) {
       if (record instanceof WalRecord.Compacted mark) {

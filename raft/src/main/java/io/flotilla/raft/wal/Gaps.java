@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Finds where in a log no batch can be read, and which numbers the batches had that stood there.
- */
+/** Finds the unreadable regions of a log, and the batch numbers that are missing there. */
 final class Gaps implements SegmentScan.Visitor {
   private static final long UNKNOWN = 0;
 
@@ -14,13 +12,13 @@ final class Gaps implements SegmentScan.Visitor {
   private final List<Patch> patches = new ArrayList<>();
   private final List<Replay.Taken> unsynced = new ArrayList<>();
 
-  /** What was passed since the last whole batch; the last one goes on. */
+  /** The regions since the last intact batch; the last region is still open. */
   private final List<Space> spaces = new ArrayList<>();
 
   private long nextBatch;
   private long lastNamed;
 
-  /** Where no batch is, perhaps no byte. */
+  /** A region without a readable batch; may be empty. */
   private record Space(Segment segment, int from, int to) {
     boolean hasRemains() {
       return to > from;
@@ -28,19 +26,19 @@ final class Gaps implements SegmentScan.Visitor {
   }
 
   /**
-   * What one batch will stand for: all that was damaged in one place.
+   * A damaged region that one empty batch will replace.
    *
-   * @param length of what is left there; 0 if that is nothing
-   * @param first the first number that is missing
-   * @param last the last one
-   * @param records how many records there were before the next whole batch
+   * @param length bytes of the region; may be 0
+   * @param first the first missing batch number
+   * @param last the last missing batch number
+   * @param records the log's record count before the next intact batch
    */
   record Patch(Segment segment, int offset, int length, long first, long last, long records) {}
 
   /**
    * Looks for gaps in a log whose first segment is {@code firstId}.
    *
-   * @param watermarks what all of its batches say together
+   * @param watermarks merged from all of its batches
    */
   Gaps(long firstId, LogWatermarks watermarks) {
     this.watermarks = watermarks;
@@ -73,12 +71,12 @@ final class Gaps implements SegmentScan.Visitor {
 
   @Override
   public void end(int end) {
-    // Where nothing can be read, one batch has been all the same: no segment is without.
+    // Even a completely unreadable segment held at least one batch.
     Segment segment = reach(Math.max(end, BatchHeader.ALIGN));
     segment.continueAt(spaces.get(spaces.size() - 1).to);
   }
 
-  /** What was found, when every segment was scanned. Remains at the end count as a batch. */
+  /** The result after all segments were scanned. Remains at the end count as a batch. */
   List<Patch> found() {
     if (spaces.stream().anyMatch(Space::hasRemains)) {
       long last = Math.max(nextBatch, lastNamed);
@@ -88,17 +86,17 @@ final class Gaps implements SegmentScan.Visitor {
     return List.copyOf(patches);
   }
 
-  /** The last batch there is or was. */
+  /** The last batch number, readable or not. */
   long lastBatch() {
     return nextBatch - 1;
   }
 
-  /** Whole batches that no other calls synced. */
+  /** Intact batches above the sync watermark. */
   List<Replay.Taken> unsynced() {
     return unsynced;
   }
 
-  /** The space that was begun last ends at {@code to}, or where it began. */
+  /** Extends the open region to {@code to}; it never shrinks below its start. */
   private Segment reach(int to) {
     Space space = spaces.remove(spaces.size() - 1);
     spaces.add(new Space(space.segment, space.from, Math.max(space.from, to)));
@@ -106,8 +104,8 @@ final class Gaps implements SegmentScan.Visitor {
   }
 
   /**
-   * A whole batch follows {@code last}, or nothing does. How many of the missing ones stood in
-   * which of several segments cannot be told: the first gets what the others leave.
+   * Closes the gap that ends with batch {@code last}. If it spans segments, the split is unknown:
+   * each later segment gets one number, and the first gets the rest.
    */
   private void close(long last, long records) {
     boolean isBeginning = spaces.size() == 1 && !spaces.get(0).hasRemains();

@@ -7,12 +7,12 @@ import io.flotilla.raft.core.log.HardState;
 import java.util.Optional;
 
 /**
- * Where the live records of one group stand: its {@linkplain EntryRuns entries}, and one place each
- * for the hard state, the compaction mark and the mark of a loss.
+ * The locations of one group's live records: its {@linkplain EntryRuns entries}, hard state,
+ * compaction mark and loss mark.
  *
- * <p>Every place pins its segment; a segment without pins holds nothing of any group. Recovery and
- * appending change it by the same calls, so a restart cannot come to another view. Bounded by what
- * the groups leave uncompacted. Log loop only.
+ * <p>Each location pins its segment; an unpinned segment holds no live record. Recovery and
+ * appending use the same methods, so a restart rebuilds the same index. Its size is bounded by the
+ * uncompacted log. Log loop only.
  */
 final class GroupIndex {
   private final GroupId group;
@@ -22,10 +22,10 @@ final class GroupIndex {
   private Optional<Segment> compactedAt = Optional.empty();
   private Optional<Loss> lost = Optional.empty();
 
-  /** Set from the mark of a loss to the next reset: entries may be missing between those here. */
+  /** Set from a loss mark until the next reset: the entries may have gaps. */
   private boolean isBroken;
 
-  /** Entries behind this one are live though the compaction mark covers them. */
+  /** Entries after this index stay live even if the compaction mark covers them. */
   private long keptAfter = Wal.NOTHING_KEPT;
 
   private final EntryRuns runs = new EntryRuns();
@@ -35,7 +35,7 @@ final class GroupIndex {
   private int slot;
   private long firstInBatch;
 
-  /** Entries up to some position may be missing, says a mark in {@code segment}. */
+  /** A loss mark and its location: entries up to {@code upTo} may be missing. */
   record Loss(LogPosition upTo, Segment segment, int offset) {}
 
   GroupIndex(GroupId group) {
@@ -54,12 +54,12 @@ final class GroupIndex {
     return compacted;
   }
 
-  /** Up to where this group may have promised entries that are not here. */
+  /** The loss mark, if acknowledged entries may be missing. */
   Optional<Loss> lost() {
     return lost;
   }
 
-  /** Whether the entries here are what is left of a log and not to be used. */
+  /** Whether the entries are the unusable remains of a damaged log. */
   boolean isBroken() {
     return isBroken;
   }
@@ -69,7 +69,7 @@ final class GroupIndex {
     return runs;
   }
 
-  /** Index of the last entry; of the compaction mark if there is none behind it. */
+  /** Index of the last entry, or of the compaction mark if no entry follows it. */
   long lastIndex() {
     return Math.max(compacted.index(), runs.lastIndex(0));
   }
@@ -93,7 +93,7 @@ final class GroupIndex {
     return removed;
   }
 
-  /** Where the batch that touched this group last lists it. */
+  /** This group's position in the group table of the last batch that included it. */
   int slot() {
     return slot;
   }
@@ -139,7 +139,7 @@ final class GroupIndex {
     insert(run);
   }
 
-  /** Live entries were copied to where {@code run} says; what stands behind them stays. */
+  /** Live entries were copied to {@code run}; later entries stay. */
   void carried(EntryRuns.Run run) {
     runs.cut(run.first(), run.last());
     insert(run);
@@ -157,7 +157,7 @@ final class GroupIndex {
     runs.cut(0, forgotten());
   }
 
-  /** Index of the last entry that nobody needs. */
+  /** Index of the last entry that is no longer needed. */
   private long forgotten() {
     return Math.min(compacted.index(), keptAfter);
   }
@@ -181,8 +181,8 @@ final class GroupIndex {
   }
 
   /**
-   * Entries may be missing; they are back if {@code upTo} is zero. What is left stays until a
-   * leader sends something in its place: it may be all there is.
+   * Records a loss mark; position zero clears it. The remaining entries stay until a leader
+   * replaces them, because they may be the only copy.
    */
   void lost(Loss loss) {
     stillLost(loss);
@@ -197,7 +197,7 @@ final class GroupIndex {
     lost.ifPresent(now -> now.segment.pin());
   }
 
-  /** Lets go of every segment, and forgets all: the group may be created again in one batch. */
+  /** Unpins all segments and resets all state: the same batch may create the group again. */
   void removed() {
     removed = true;
     isBroken = false;
@@ -214,8 +214,8 @@ final class GroupIndex {
   }
 
   /**
-   * Whether entries follow the compaction mark without a gap. So do the records themselves, except
-   * before the mark of a loss.
+   * Whether the entries after the compaction mark have no gap, and neither have the record numbers
+   * since the last loss mark.
    */
   boolean isWhole() {
     return !hasHole && runs.follow(compacted.index());

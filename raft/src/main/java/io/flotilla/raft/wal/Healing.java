@@ -6,24 +6,21 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.log.HardState;
 
 /**
- * Makes a log whole again in which batches have rotted: first writes down, behind everything else,
- * which groups may have lost something; then puts empty batches where the damaged ones stood. Log
- * loop only.
+ * Repairs a log with corrupt batches. It first appends a mark for each group that may have lost
+ * records, then overwrites the damaged batches with empty ones. Log loop only.
  *
- * <p>A replica that has lost entries must not vote before it has them again (5.4.1), and one that
- * has lost its vote must not vote again in that term (5.2), but which term was that? Hearing a
- * leader does not tell: it may lead an earlier term than the one in which this replica has voted
- * for a candidate that is still waiting for others. But every batch names the highest term that any
- * group of this log has written down, and rot is told from a torn end only by a later batch. So the
- * term of a lost vote is at most what the surviving batches say. The replica enters the term after
- * it, in which it cannot have promised anything, with its vote unspent.
+ * <p>A replica that has lost entries must not vote until it has them again (5.4.1). A replica that
+ * has lost its vote must not vote again in that term (5.2). The current leader's term is no bound
+ * for it: the replica may have voted in a later, undecided election. But every batch records the
+ * highest term of all groups, and damage counts as corruption only if a later batch survives. That
+ * bounds the term of a lost vote. The replica enters the next term, in which it cannot have voted.
  *
- * <p>That also deposes a leader that counts on what is gone and would never send it again. Entries
- * committed in a later term are of a leader elected without this replica; when one of them is
- * durable here, nothing promised is missing any more.
+ * <p>The new term also deposes a leader that relies on the lost entries and would never resend
+ * them. Entries committed in a later term come from a leader elected without this replica. Once one
+ * of them is durable here, no acknowledged entry is missing.
  *
- * <p>Damage is never taken for known: for as long as it can be seen, a start heals it. Cut short by
- * a crash at any point, all of this is done again, and it hurts nobody to be marked twice.
+ * <p>Every start repairs all damage that it sees. After a crash at any point the repair is
+ * repeated; marking a group twice is harmless.
  */
 final class Healing {
   private final WalConfig config;
@@ -52,11 +49,11 @@ final class Healing {
       LogPosition upTo = new LogPosition(term, WalRecord.Lost.UNKNOWN_INDEX);
       // SAFETY lost-votes-are-outlived: no vote is given in a term in which one may be forgotten
       batch.add(group, RecordKind.HARD, new WalRecord.Hard(suspect, unspent));
-      // SAFETY lost-entries-are-told: who has forgotten entries elects nobody before they are back
+      // SAFETY lost-entries-are-told: a replica that lost entries must not vote without them
       batch.add(group, RecordKind.LOST, new WalRecord.Lost(suspect, upTo));
     }
     write(batch, index);
-    // Else rot in the marks themselves could pass for a torn end once the damage is out of sight.
+    // Otherwise corruption of the marks would look like a torn write once the damage is gone.
     tail.confirm();
   }
 
@@ -70,8 +67,8 @@ final class Healing {
   }
 
   /**
-   * Puts a batch that holds nothing where others are missing. Torn by a crash it is damage like
-   * what it replaces, in which by now nothing is lost that is not marked.
+   * Writes an empty batch over a damaged region. A torn write here is harmless: the region stays
+   * damaged, and all its losses are already marked.
    */
   void fill(Gaps.Patch patch) throws DiskException {
     Segment segment = patch.segment();

@@ -5,9 +5,7 @@ import io.flotilla.raft.GroupId;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Reads a log from end to end and says what is wrong with it; changes nothing. Log loop or a tool.
- */
+/** Scans a whole log and diagnoses it without changing it. Log loop or a tool. */
 final class LogReading {
   private final WalHome home;
   private final SegmentFiles files;
@@ -19,10 +17,10 @@ final class LogReading {
   }
 
   /**
-   * Reads up to the first batch that is missing, and what all of them say. Leaves in {@code
-   * segments} those that are needed: the deletion of others may have been cut short.
+   * Replays up to the first missing batch, and collects the watermarks of all batches. Removes
+   * obsolete segments from {@code segments}; a crash may have interrupted their deletion.
    *
-   * @throws WalDamage if one of them is gone
+   * @throws WalDamage if a needed segment is missing
    */
   Replay replay(List<Segment> segments) throws DiskException, WalDamage {
     Replay replay = readAll(segments);
@@ -42,7 +40,7 @@ final class LogReading {
     return replay;
   }
 
-  /** Who may have lost something in what is known to have been synced. */
+  /** Finds the groups that may have lost synced records. */
   SuspectGroups suspects(List<Segment> segments, LogWatermarks watermarks)
       throws DiskException, WalDamage {
     List<GroupId> elsewhere = home.roster().groups();
@@ -69,7 +67,7 @@ final class LogReading {
     }
   }
 
-  /** Refuses a log of which a whole file is gone, or nothing of the last one is left. */
+  /** Refuses a log with a missing file or a completely unreadable last file. */
   private void refuseMissing(List<Segment> segments, Replay replay) throws WalDamage {
     LogWatermarks watermarks = replay.watermarks();
     Segment newest = segments.get(segments.size() - 1);
@@ -80,7 +78,7 @@ final class LogReading {
         throw lostWhole(id, "segment missing");
       }
     }
-    // It has had a durable batch, and no later one says in which terms votes were given there.
+    // It once held a durable batch, and no later batch bounds the terms of its lost votes.
     if (replay.lastHeard().filter(newest::equals).isEmpty()) {
       throw lostWhole(newest.id(), "nothing of the last segment can be read");
     }
@@ -90,7 +88,7 @@ final class LogReading {
     return new WalDamage(files.path(segment), 0, List.of(), what);
   }
 
-  /** Refuses a log that reads well and lacks something all the same. */
+  /** Refuses a log whose batches are intact but whose records or entries have gaps. */
   void refuseHoles(List<Segment> segments, LogIndex index) throws WalDamage {
     for (GroupIndex group : index.all()) {
       // SAFETY no-record-missing: records and entries of a group are numbered without gaps
@@ -101,14 +99,14 @@ final class LogReading {
     }
   }
 
-  /** The first batch that was synced and cannot be read, and who may have lost something. */
+  /** Describes the first synced batch that is unreadable, and the affected groups. */
   WalDamage rot(Replay replay, List<GroupId> groups) {
     String what = "batch " + replay.nextBatch() + " was synced and cannot be read back";
     Replay.Break broke = replay.broke();
     return new WalDamage(files.path(broke.segment()), broke.offset(), groups, what);
   }
 
-  /** What earlier damage has taken and no leader has sent again yet. */
+  /** Describes earlier losses that no leader has repaired yet. */
   Optional<WalDamage> lost(LogIndex index) {
     List<GroupIndex> groups =
         index.all().stream().filter(group -> group.lost().isPresent()).toList();

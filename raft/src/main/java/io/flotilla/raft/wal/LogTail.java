@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The end of the log, where batches are written: the segments there are, the one that is written
- * to, and the next one, prepared before it is needed. Log loop only.
+ * The writing end of the log: the existing segments, the current one, and the next, which is
+ * prepared in advance. Log loop only.
  */
 final class LogTail {
   private static final int EMPTY_BYTES = BatchHeader.ALIGN;
@@ -27,7 +27,7 @@ final class LogTail {
   private long carriedThrough;
   private LogWatermarks watermarks;
 
-  /** Segments below this one may go: a durable batch says that nobody needs them. */
+  /** Segments below this one may be deleted: a durable batch marks them as obsolete. */
   private long firstKept;
 
   /**
@@ -42,9 +42,9 @@ final class LogTail {
   }
 
   /**
-   * Where a recovered log goes on: everything up to {@code lastBatch} is durable.
+   * Continues a recovered log that is durable up to {@code lastBatch}.
    *
-   * @param found what its batches say
+   * @param found the watermarks of its batches
    */
   LogTail(
       WalConfig config,
@@ -62,7 +62,7 @@ final class LogTail {
     this.watermarks = found.endingWith(current().id()).synced(lastBatch, firstKept);
   }
 
-  /** The segment the next batch goes to, once there is room. */
+  /** The segment for the next batch, once space is claimed. */
   Segment current() {
     return segments.getLast();
   }
@@ -84,14 +84,14 @@ final class LogTail {
     return lastBatch;
   }
 
-  /** What the next batch will say of the rest of the log. */
+  /** The watermarks for the next batch. */
   LogWatermarks watermarks() {
     return watermarks;
   }
 
   /**
-   * Claims space for a batch, and behind it what {@link #hasReserve} promises; after a full disk it
-   * may be asked again, after {@link #finish}.
+   * Claims space for a batch plus the {@linkplain #hasReserve reserve}. After a full disk, call
+   * {@link #finish} before retrying.
    */
   void makeRoom(int batchLength) throws DiskException {
     int length = batchLength + config.carryBytes();
@@ -101,14 +101,14 @@ final class LogTail {
     claim(current(), current().position() + length);
   }
 
-  /** Whether a batch can be written without claiming anything, and {@link #confirm} behind it. */
+  /** Whether the claimed space holds a batch and a following {@link #confirm}. */
   boolean hasReserve(int length) {
     return isClaimed(length + EMPTY_BYTES);
   }
 
   /**
-   * Writes a batch into the room made for it, syncs it and clears it. After a full disk it is
-   * durable once {@link #finish} succeeds.
+   * Writes a batch into claimed space, syncs it and clears it. After a full disk it is durable once
+   * {@link #finish} succeeds.
    */
   void write(Batch batch, LogIndex index) throws DiskException {
     batch.enter(index, current());
@@ -147,7 +147,7 @@ final class LogTail {
     return files.isFreeSpaceBelow(config.spareBytes() + config.aheadBytes());
   }
 
-  /** Says, durably, that all that was written is durable. */
+  /** Writes and syncs an empty batch that records the sync watermark. */
   void confirm() throws DiskException {
     if (!isClaimed(EMPTY_BYTES)) {
       makeRoom(EMPTY_BYTES);
@@ -157,8 +157,9 @@ final class LogTail {
   }
 
   /**
-   * Writes an empty batch that says what is synced, unless that is on disk already. It is not
-   * synced itself: if it survives, damage to the batch before it is told from a torn write.
+   * Writes an empty batch with the sync watermark, unless that is on disk already. It is not
+   * synced. If it survives, corruption of the previous batch can be distinguished from a torn
+   * write.
    */
   void writeIdle() throws DiskException {
     if (carriedThrough < watermarks.syncedThrough() && hasReserve(EMPTY_BYTES)) {
@@ -166,7 +167,7 @@ final class LogTail {
     }
   }
 
-  /** Claims what the next batches will need; a full disk is met when it is really needed. */
+  /** Claims space for the next batches, unless the disk is full. */
   void claimAhead() throws DiskException {
     try {
       int ahead = config.aheadBytes();
@@ -175,19 +176,19 @@ final class LogTail {
         prepareNext(ahead);
       }
     } catch (DiskException.Full full) {
-      // Asked again by makeRoom, which has somebody to keep waiting.
+      // Reported when a batch actually needs the space.
     }
   }
 
-  /** Something is not needed any more though nothing was written that says so. */
+  /** Updates the watermarks after records were unpinned without a write. */
   void unpinned() {
-    // The sync of a stalled batch must find the claims that the batch was sealed with.
+    // The sync of a stalled batch must see the watermarks that it was sealed with.
     if (!isStalled()) {
       watermarks = watermarks.synced(watermarks.syncedThrough(), firstPinned());
     }
   }
 
-  /** Lets go of the segments that hold nothing of any group, once that is written down. */
+  /** Releases unpinned segments, once a durable batch marks them as obsolete. */
   void deleteUnneeded() throws DiskException {
     if (firstKept < watermarks.firstSegment() && isClaimed(EMPTY_BYTES)) {
       confirm();
@@ -208,9 +209,9 @@ final class LogTail {
   }
 
   /**
-   * Goes on in {@code next}, which gets its name with a durable batch in it; and the last batch of
-   * the segment before says that there is another. So a last segment that is gone, or of which
-   * nothing can be read, is missed.
+   * Switches to {@code next}. The file gets its name only with a durable batch in it, and the old
+   * segment's last batch points to it. So recovery detects a missing or empty last segment instead
+   * of silently forgetting its votes.
    */
   private void goOnIn(Segment next) throws DiskException {
     Segment full = current();
@@ -249,8 +250,8 @@ final class LogTail {
   }
 
   /**
-   * Makes the last batch durable, and only then counts on it: what it has copied out of a segment
-   * would be lost with it if the segment went first.
+   * Syncs the last batch, and only then advances the watermarks. A batch must not mark a segment
+   * obsolete that it copies records from: if it were torn, both copies would be lost.
    */
   private void sync(Segment segment) throws DiskException {
     long told = watermarks.firstSegment();
@@ -280,7 +281,8 @@ final class LogTail {
 
   private void claim(Segment segment, int needed) throws DiskException {
     if (segment.claimed() < needed) {
-      // With one segment no checkpoint could free anything: only a second one lets the first go.
+      // No checkpoint can free the only segment, so the log may use the spare space until it has
+      // two.
       long spare = segments.size() > 1 ? config.spareBytes() : 0;
       files.leave(spare + needed - segment.claimed());
     }

@@ -1,14 +1,14 @@
 package io.flotilla.raft.wal;
 
 /**
- * What a batch says about the rest of the log. Every batch repeats it, so what one of them has
- * taken with it is known from any later one; and it holds whether the batch itself is kept or not.
+ * State of the whole log that every batch repeats, so any later batch can replace a damaged one's.
+ * It holds even if the batch that carries it is dropped.
  *
- * @param syncedThrough the last batch known durable when this one was written
- * @param firstSegment segments below this one hold nothing that is needed as of that batch
- * @param lastSegment there are segments up to this one
+ * @param syncedThrough the last batch known to be durable when this one was written
+ * @param firstSegment lower segments are obsolete as of that batch
+ * @param lastSegment the highest existing segment
  * @param highestTerm the highest term in any record so far, this batch included
- * @param records how many records there were so far, this batch included
+ * @param records the number of records so far, this batch included
  */
 record LogWatermarks(
     long syncedThrough, long firstSegment, long lastSegment, long highestTerm, long records) {
@@ -41,7 +41,7 @@ record LogWatermarks(
         syncedThrough, firstSegment, lastSegment, Math.max(highestTerm, term), records + more);
   }
 
-  /** What could be said before batch {@code number}, when there were {@code count} records. */
+  /** The watermarks before batch {@code number}, when there were {@code count} records. */
   LogWatermarks before(long number, long count) {
     return new LogWatermarks(number - 1, firstSegment, lastSegment, highestTerm, count);
   }

@@ -23,10 +23,10 @@ final class RecordCodec {
   private RecordCodec() {}
 
   /**
-   * A record as it stands in a buffer.
+   * An encoded record in a buffer.
    *
-   * @param number the group's own number of the record
-   * @param at where in the buffer it begins
+   * @param number the record's number within its group
+   * @param at position in the buffer
    * @param bytes its length, header included
    */
   record View(RecordKind kind, GroupId group, long number, int at, int bytes) {}
@@ -76,7 +76,7 @@ final class RecordCodec {
     out.putInt(at + 4, BatchHeader.crc(out, at + CRC_FROM, end));
   }
 
-  /** The record at {@code at}, which must end by {@code limit}; empty if it is not as written. */
+  /** The record at {@code at}, which must end by {@code limit}; empty if it is corrupt. */
   static Optional<View> view(ByteBuffer in, int at, int limit) {
     if (limit - at < HEADER_BYTES) {
       return Optional.empty();
@@ -162,7 +162,7 @@ final class RecordCodec {
     }
   }
 
-  /** No copy: the array is nobody else's. */
+  /** No copy: the array is not shared. */
   private static ByteString wrap(byte[] data) {
     return UnsafeByteOperations.unsafeWrap(data);
   }

@@ -2,7 +2,7 @@ package io.flotilla.raft.wal;
 
 import java.util.Optional;
 
-/** What a record on disk is; the codes are part of the format and never reused. */
+/** The type of a record on disk; the codes are part of the format and never reused. */
 enum RecordKind {
   ENTRIES(1),
   HARD(2),
@@ -10,12 +10,12 @@ enum RecordKind {
   RESET(4),
   REMOVED(5),
   /**
-   * Entries that were in the log already, copied so that the segment they stood in can go. Unlike
-   * {@link #ENTRIES} they never cut what follows them.
+   * Existing entries, copied so that their old segment can be deleted. Unlike {@link #ENTRIES} they
+   * never truncate later entries.
    */
   CARRIED(6),
   LOST(7),
-  /** A mark like {@link #LOST}, copied: what was written since the first one is not lost. */
+  /** A copied {@link #LOST} mark; it does not invalidate entries written since the original. */
   STILL_LOST(8);
 
   private static final RecordKind[] KINDS = values();

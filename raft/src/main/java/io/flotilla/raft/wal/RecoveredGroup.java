@@ -32,12 +32,11 @@ public record RecoveredGroup(
     this(group, hardState, compacted, entries, Optional.empty());
   }
 
-  /**
-   * The last entry this replica may have promised anything about, and the last term it did so in.
-   */
+  /** The last index this replica may have acknowledged, and the last term in which it may have. */
   public LogPosition promised() {
     if (lost.isPresent() && entries.isEmpty() && compacted.equals(LogPosition.ZERO)) {
-      // In the term it was given with the mark of its loss it has promised nothing.
+      // Not the hard state's term: the replica entered that with the loss mark and acknowledged
+      // nothing in it. Using it would keep the replica suspect until the next election.
       return lost.get();
     }
     int count = entries.size();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Takes batches into an index for as long as their numbers continue, and notes what every batch
- * says, also behind a gap: what it calls synced decides what the gap means.
+ * Indexes batches while their numbers are consecutive. Collects the watermarks of all batches, also
+ * after a gap: they decide whether the gap is a torn write or corruption.
  */
 final class Replay implements SegmentScan.Visitor {
   private static final long UNKNOWN = 0;
@@ -24,13 +24,13 @@ final class Replay implements SegmentScan.Visitor {
   private LogWatermarks watermarks = LogWatermarks.NONE;
   private boolean sawGap;
 
-  /** Whether the last batch taken says that the log goes on in another segment. */
+  /** Whether the last replayed batch points to a following segment. */
   private boolean isFull;
 
-  /** A segment and where the last batch ends of which anything is known. */
+  /** A segment and the end of its last batch with an intact header. */
   private record Scanned(Segment segment, int end) {}
 
-  /** A batch that was taken, and where it stands. */
+  /** The location of a replayed batch. */
   record Taken(Segment segment, int offset, int length, long number) {}
 
   /** Where the batch that was not found should begin. */
@@ -87,7 +87,7 @@ final class Replay implements SegmentScan.Visitor {
 
   @Override
   public void broken(BatchHeader header) {
-    hear(header); // That it is damaged is found by the number that is missing.
+    hear(header); // The missing batch number reveals the damage.
   }
 
   private void hear(BatchHeader header) {
@@ -99,23 +99,23 @@ final class Replay implements SegmentScan.Visitor {
     return index;
   }
 
-  /** What all batches found say together. */
+  /** The merged watermarks of all batches found. */
   LogWatermarks watermarks() {
     return watermarks;
   }
 
-  /** What can be said once all that was not taken is dropped. */
+  /** The watermarks after all batches that were not replayed are dropped. */
   LogWatermarks watermarksOfTaken() {
     return watermarks.before(nextBatch, records);
   }
 
-  /** Batches taken that no batch calls synced: the last one or two. */
+  /** Replayed batches above the sync watermark: the last one or two. */
   List<Taken> unsynced() {
     unsynced.removeIf(taken -> taken.number() <= watermarks.syncedThrough());
     return unsynced;
   }
 
-  /** The last segment in which any batch says something. */
+  /** The last segment with an intact batch header. */
   Optional<Segment> lastHeard() {
     return lastHeard;
   }
@@ -133,12 +133,12 @@ final class Replay implements SegmentScan.Visitor {
     return lastTaken.orElseThrow();
   }
 
-  /** Whether only segments that the log has moved past are not as they were written. */
+  /** Whether the first gap is in an obsolete segment. */
   boolean isUnneeded() {
     return watermarks.firstSegment() > brokeIn();
   }
 
-  /** The segment behind whose last batch taken something is missing, if anything is. */
+  /** The segment in which replay stopped at a gap, if it did. */
   private long brokeIn() {
     return sawGap ? lastTaken().id() : Long.MAX_VALUE;
   }
@@ -171,7 +171,9 @@ final class Replay implements SegmentScan.Visitor {
     return false;
   }
 
-  /** Behind the last batch taken, or at the start of the next segment if that was the last. */
+  /**
+   * The position after the last replayed batch, or the next segment's start if that one is full.
+   */
   Break broke() {
     Segment last = lastTaken();
     boolean isBegun = endOf(last) > last.position();

@@ -7,11 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 
 /**
- * One file of the log: batches from the start, behind them zeros or what an earlier segment has
- * left in the file.
+ * One file of the log: batches, followed by zeros or by stale data of a reused file.
  *
- * <p>Space is claimed and synced ahead of the writes, so that the sync of a batch finds no change
- * of length or allocation to write down besides the batch itself. Log loop only.
+ * <p>Space is allocated and synced ahead of the writes, so syncing a batch writes no file metadata.
+ * Log loop only.
  */
 final class Segment {
   private static final String SUFFIX = ".log";
@@ -36,7 +35,7 @@ final class Segment {
     return String.format(Locale.ROOT, "%0" + ID_DIGITS + "d", id) + SUFFIX;
   }
 
-  /** Whether {@code name} is one this class gives. */
+  /** Whether {@code name} is a segment's file name. */
   static boolean isName(String name) {
     return name.length() == ID_DIGITS + SUFFIX.length()
         && name.endsWith(SUFFIX)
@@ -56,7 +55,7 @@ final class Segment {
     return position;
   }
 
-  /** Nothing of it was taken yet; an index built from an earlier reading does not count. */
+  /** Resets position and pins for a new scan, which discards the earlier index. */
   void readAgain() {
     position = 0;
     pins = 0;
@@ -67,7 +66,7 @@ final class Segment {
     position = end;
   }
 
-  /** For scanning; whoever holds it does not close it. */
+  /** For scanning; the caller must not close it. */
   DiskFile file() {
     return file;
   }
@@ -89,12 +88,12 @@ final class Segment {
     }
   }
 
-  /** Writes a batch behind the last one; not durable before {@link #sync}. */
+  /** Appends a batch; not durable before {@link #sync}. */
   void write(ByteBuffer batch) throws DiskException {
     write(batch, batch.remaining());
   }
 
-  /** Writes a batch of {@code length} bytes, and the zeros that stand behind it in the buffer. */
+  /** Appends a batch of {@code length} bytes, and the zeros that follow it in the buffer. */
   void write(ByteBuffer batch, int length) throws DiskException {
     Check.that(position + length <= claimed, "batch beyond claimed space of segment %d", id);
     dirty = true;
@@ -119,13 +118,13 @@ final class Segment {
     }
   }
 
-  /** Makes durable also what an earlier process left in the page cache. */
+  /** Also syncs data that an earlier process left in the page cache. */
   void syncAlways() throws DiskException {
     file.datasync();
     dirty = false;
   }
 
-  /** Writes what can be read in {@code [offset, offset + length)} again, so that a sync counts. */
+  /** Rewrites {@code [offset, offset + length)}, so that its pages are dirty for the next sync. */
   void rewrite(int offset, int length) throws DiskException {
     ByteBuffer bytes = ByteBuffer.allocateDirect(length);
     Check.that(read(offset, bytes), "batch beyond segment %d", id);
@@ -148,7 +147,7 @@ final class Segment {
     syncAlways();
   }
 
-  /** Something live stands here: the file must stay. */
+  /** Counts a live record, which keeps the file from being deleted. */
   void pin() {
     pins++;
   }

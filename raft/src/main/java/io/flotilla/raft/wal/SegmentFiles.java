@@ -8,16 +8,16 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The directory of a log: the names of its segments and their durability. Log loop only.
+ * The directory of a log: creates, renames and deletes segments durably. Log loop only.
  *
- * <p>Files of segments that nobody needs are written again as later ones. A new file would have to
- * be filled with zeros first, and the disk would get every byte twice.
+ * <p>Files of obsolete segments are reused. A new file would have to be filled with zeros first,
+ * which writes every byte twice.
  */
 final class SegmentFiles {
   private static final String UNINITIALIZED = "next";
   private static final String OLD = ".old";
 
-  /** A checkpoint often lets go of several segments at once. */
+  /** A checkpoint often frees several segments at once. */
   private static final int OLD_MAX = 2;
 
   private final Disk disk;
@@ -29,7 +29,7 @@ final class SegmentFiles {
     this.directory = directory;
   }
 
-  /** Makes the directory, durably; drops what is not part of the log any more, or not yet. */
+  /** Creates the directory durably, and deletes obsolete and unfinished files. */
   void prepare() throws DiskException {
     disk.createDirectories(directory);
     int slash = directory.lastIndexOf('/');
@@ -81,8 +81,8 @@ final class SegmentFiles {
   }
 
   /**
-   * Makes the segment of {@link #createUninitialized} part of the log. Its name is durable before
-   * its first batch is: a batch acknowledged in a file that a power loss can unname would be lost.
+   * Adds the segment from {@link #createUninitialized} to the log. The rename is durable before any
+   * batch in it is acknowledged; otherwise a power loss could remove that batch.
    */
   void bear(Segment segment) throws DiskException {
     disk.rename(path(UNINITIALIZED), path(segment.id()));
@@ -98,9 +98,8 @@ final class SegmentFiles {
   }
 
   /**
-   * Takes segments nobody needs out of the log; a few of their files stay to be written again, for
-   * as long as the disk has {@code spare} bytes besides. After a full disk, {@code segments} holds
-   * those that remain.
+   * Removes obsolete segments from the log. A few files are kept for reuse while the disk has
+   * {@code spare} free bytes. After a full disk, {@code segments} holds the remaining ones.
    */
   void release(Deque<Long> segments, long spare) throws DiskException {
     List<String> kept = new ArrayList<>();
@@ -114,7 +113,7 @@ final class SegmentFiles {
       }
       segments.remove();
     }
-    // Before one is written again: else it could come back under its name with a later segment.
+    // Before any reuse, or a crash could restore the old name with the new contents.
     disk.dirSync(directory);
     old.addAll(kept);
     giveBackBelow(spare);

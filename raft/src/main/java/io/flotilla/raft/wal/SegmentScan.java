@@ -7,12 +7,11 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Finds every batch in one segment file, also beyond damage.
+ * Finds every batch in one segment file, also after damage.
  *
- * <p>Where no batch begins the next 512 bytes are tried. What counts as a batch names this store,
- * this segment and its own offset under its checksum, so neither a value that looks like a batch
- * nor what an earlier segment has left in the same file is taken for one. Blocks; log loop or a
- * tool.
+ * <p>If no batch starts at an offset, the scan moves on by 512 bytes. A batch must name this store,
+ * this segment and its own offset under its checksum. So neither a user's value nor stale data in a
+ * reused file passes as a batch. Blocks; log loop or a tool.
  */
 final class SegmentScan {
   private static final int WINDOW_BYTES = 1 << 20;
@@ -23,28 +22,27 @@ final class SegmentScan {
 
   /** Receives what is found, in the order of the file. */
   interface Visitor {
-    /** What follows stands in {@code segment}. */
+    /** The scan of {@code segment} starts. */
     default void begin(Segment segment) {}
 
-    /** A whole batch; it begins at {@code at} in {@code buffer}, which is good during the call. */
+    /** An intact batch at {@code at} in {@code buffer}, which is valid only during the call. */
     void batch(BatchHeader header, ByteBuffer buffer, int at) throws WalDamage;
 
-    /** A batch whose header is as written and whose body is not. */
+    /** A batch with an intact header and a corrupt body. */
     void broken(BatchHeader header);
 
-    /** The segment is over; nothing behind {@code end} was ever written as part of it. */
+    /** The scan ends; nothing after {@code end} belongs to this segment. */
     default void end(int end) {}
   }
 
-  /** What {@link #run} should take for a batch. */
+  /** The identity that batches must have. */
   record Expected(String file, long segment, long store) {}
 
   /**
    * Scans {@code file}.
    *
-   * @return where the last batch ends of which at least the header is as written
-   * @throws WalDamage if a batch in its place belongs to another store, another segment or a format
-   *     of another time
+   * @return the end of the last batch with an intact header
+   * @throws WalDamage if a batch at an expected offset has another store, segment or format version
    */
   int run(DiskFile file, Expected expected, Visitor visitor) throws DiskException, WalDamage {
     long size = file.size();
@@ -86,7 +84,7 @@ final class SegmentScan {
     return (int) end;
   }
 
-  /** Whether the file was an earlier segment, which stood here; its first batch is overwritten. */
+  /** Whether the batch is stale data of a reused file. Offset 0 is always overwritten. */
   private static boolean isRemainder(BatchHeader header, Expected expected) {
     return header.offset() > 0
         && header.store() == expected.store

@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds out which groups may have had a record in batches that are damaged.
+ * Finds the groups that may have had records in damaged batches.
  *
- * <p>If only the body of a damaged batch is unreadable, its header names them. If a header is gone
- * too, the next batch still says how many records there were, and a group whose record numbers have
- * a hole there has lost as many. If that explains them all, nobody else has lost anything.
- * Otherwise a group is suspect too when it has no record behind the damage, or none before it: then
- * one may be missing without leaving a hole.
+ * <p>An intact header lists them. If the header is damaged too, the next batch's record count shows
+ * how many records are missing. If gaps in the groups' record numbers explain them all, no other
+ * group is suspect; otherwise one flipped bit in an empty batch would make every idle group
+ * suspect. If some are unexplained, groups without a record after the damage, or before it, are
+ * suspect too, because their loss leaves no gap.
  */
 final class SuspectGroups implements SegmentScan.Visitor {
   private static final long UNKNOWN = -1;
@@ -24,7 +24,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
   private final TreeMap<GroupId, Last> last = new TreeMap<>();
   private final TreeSet<GroupId> suspects = new TreeSet<>();
 
-  /** Seen behind damage first, and not with their first record. */
+  /** Groups first seen after the damage, with a record that is not their first. */
   private final TreeSet<GroupId> late = new TreeSet<>();
 
   private long expected;
@@ -44,11 +44,11 @@ final class SuspectGroups implements SegmentScan.Visitor {
   }
 
   /**
-   * Looks for damage in what was synced.
+   * Looks for damage in synced batches.
    *
-   * @param firstSegment where the log begins, with whatever number
-   * @param watermarks what all of its batches say together
-   * @param elsewhere groups known from other places: all their records may have been in one batch
+   * @param firstSegment the log's first segment
+   * @param watermarks merged from all of its batches
+   * @param elsewhere groups known from other files; all their records may have been in one batch
    */
   SuspectGroups(long firstSegment, LogWatermarks watermarks, List<GroupId> elsewhere) {
     this.firstSegment = firstSegment;
@@ -92,7 +92,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
     return last.getOrDefault(group, Last.NONE);
   }
 
-  /** A damaged batch that does not say whose records it held may have held the last of a group. */
+  /** A batch with an unreadable header may have held a group's last record. */
   private void suspectUnlessBehind(GroupId group) {
     if (lastOf(group).batch < lastNameless) {
       suspects.add(group);
@@ -103,7 +103,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
     long through = Math.min(header.first() - 1, watermarks.syncedThrough());
     boolean isFirst = expected == 0 && header.offset() == 0 && header.segment() == firstSegment;
     if (!isFirst) {
-      // What went with damage that is healed is counted too: its holes are still there.
+      // Records lost to earlier, repaired damage count too: their gaps are still there.
       long missing = header.recordsBefore() - records;
       unexplained += missing;
       isUncounted |= records == UNKNOWN || missing < 0;

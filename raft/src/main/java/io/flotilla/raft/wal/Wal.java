@@ -16,23 +16,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The write-ahead log of a node: what every group must not forget, in one file at a time.
+ * The write-ahead log that all groups of a node share.
  *
- * <p>Appends of all groups that wait while the disk is busy become one batch: one write, one sync.
- * One batch is in flight at a time. All work is done on the log loop; the public methods only hop
- * there, from any loop. Appends become durable in the order in which one loop made them; a power
- * loss keeps whole batches, and an append that does not fit one batch may survive in part, always a
- * prefix of its records.
+ * <p>Appends that arrive while the disk is busy form one batch: one write, one sync. One batch is
+ * in flight at a time. All work runs on the log loop; the public methods dispatch to it from any
+ * loop. Appends from one loop become durable in order. A power loss keeps whole batches, so of an
+ * append that spans batches a prefix may survive.
  *
- * <p>On a full disk appends wait, in memory, until space returns or checkpoints have made some
- * ({@link FullDiskCompaction}). After any other failure nothing is known about what reached the
- * disk: the log is latched, its listener is told once, and no callback is called ever after.
+ * <p>On a full disk appends wait in memory until space returns or {@link FullDiskCompaction} frees
+ * some. After any other failure the disk's state is unknown: the log latches, notifies its listener
+ * once, and never runs a callback again.
  */
 public final class Wal {
   /** See {@link #keepAfter}. */
   public static final long NOTHING_KEPT = Long.MAX_VALUE;
 
-  /** How long nothing is written before the log is taken for idle. */
+  /** The log counts as idle after this long without a write. */
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final WalConfig config;
@@ -48,7 +47,10 @@ public final class Wal {
   private final Batch batch;
   private final AppendQueue appends;
 
-  /** One for each reader: on a full disk they wait for days, and who waits asks again and again. */
+  /**
+   * One pending read per peer. Leaders keep retrying while a full disk stalls the reads, so a queue
+   * would grow without bound.
+   */
   private final Map<Reader, Runnable> reads = new LinkedHashMap<>();
 
   private boolean flushQueued;
@@ -61,7 +63,7 @@ public final class Wal {
 
   private volatile long durableBatch;
 
-  /** Whom entries are read for. */
+  /** The peer that a read is for. */
   private record Reader(GroupId group, int peer) {}
 
   private Wal(
@@ -86,19 +88,18 @@ public final class Wal {
   }
 
   /**
-   * Makes an empty log at {@code home} if there is none. On the log loop, before anything says that
-   * there should be one: a log that is gone is no new beginning.
+   * Creates an empty log at {@code home} if there is none. On the log loop, and before anything
+   * records that the log exists: {@link #open} refuses a missing log.
    */
   public static void create(WalHome home, WalConfig config) throws DiskException {
     new WalRecovery(home, config).create();
   }
 
   /**
-   * Opens the log at {@code home}. On the log loop; blocks until everything that was read is also
-   * synced.
+   * Opens the log at {@code home}. On the log loop; blocks until everything read is also synced.
    *
-   * @param listener hears when the disk is full or has failed
-   * @throws WalDamage if this is not the log of that store, or not all of it
+   * @param listener notified when the disk is full or has failed
+   * @throws WalDamage if the log is incomplete or belongs to another store
    */
   public static WalRecovery.Result open(
       WalHome home, WalConfig config, EventLoop logLoop, Meter meter, WalListener listener)
@@ -120,10 +121,10 @@ public final class Wal {
   }
 
   /**
-   * Reads back what {@code wanted} asks for, without a gap; about so many bytes at most, but at
-   * least one entry. Empty if the first is not in the log any more, or not yet. Any loop; sees
-   * every append made before from there. A later request for the same peer of {@code group} takes
-   * the place of one that still waits; only the later one is answered.
+   * Reads contiguous entries for {@code wanted}, up to about its byte limit but at least one. Empty
+   * if the first is not in the log. Any loop; sees all earlier appends from that loop. A later
+   * request for the same peer and {@code group} replaces a waiting one, which is then never
+   * answered.
    */
   public void read(
       GroupId group, FetchRequest wanted, EventLoop replyTo, Consumer<List<Entry>> onRead) {
@@ -142,9 +143,9 @@ public final class Wal {
   }
 
   /**
-   * Keeps the entries of {@code group} behind {@code last} from now on, though a {@link
-   * WalRecord.Compacted} says that a checkpoint covers them; with {@link #NOTHING_KEPT} they go. A
-   * restart forgets this, so it has no more to read back. Any loop.
+   * Retains the entries of {@code group} after {@code last}, even if a {@link WalRecord.Compacted}
+   * covers them; {@link #NOTHING_KEPT} releases them. Not persisted, so it does not lengthen a
+   * restart. Any loop.
    */
   public void keepAfter(GroupId group, long last) {
     logLoop.execute(
@@ -158,8 +159,8 @@ public final class Wal {
   }
 
   /**
-   * The number of a durable batch, at or behind all appends that were answered. No crash and no
-   * healing takes it back. Any loop.
+   * A durable batch number that covers all acknowledged appends. Neither a crash nor a repair
+   * lowers it. Any loop.
    */
   public long durableBatch() {
     return durableBatch;
@@ -170,7 +171,7 @@ public final class Wal {
     return config.maxWaitingBytes();
   }
 
-  /** Stops for good: closes the files, forgets what waits. On the log loop. */
+  /** Closes the files and drops pending work. On the log loop. */
   public void close() {
     Check.that(logLoop.inLoop(), "the log is closed on its loop");
     latched = true;
@@ -191,7 +192,7 @@ public final class Wal {
     }
   }
 
-  /** Behind every append that is queued by now, which all go into the same batch. */
+  /** Queues a flush after the appends already queued on the loop, so they share its batch. */
   private void queueFlush() {
     if (!flushQueued) {
       flushQueued = true;
@@ -296,7 +297,7 @@ public final class Wal {
     meter.observe("flotilla_wal_sync_seconds", (logLoop.nanoTime() - begin) / 1e9);
   }
 
-  /** What need not hold up an answer: space for later, old segments. */
+  /** Housekeeping that need not delay acknowledgements: claims space and deletes old segments. */
   private void settle() {
     if (latched || tail.isStalled()) {
       return;
@@ -318,8 +319,8 @@ public final class Wal {
   }
 
   /**
-   * An idle log says what is synced. Said after each of the batches that come one by one, it would
-   * be half of the log, and the disk busy with it when the next one comes.
+   * Writes the sync watermark once the log is idle. After every batch, these marks would make up
+   * half of the log and delay the next write.
    */
   private void awaitIdle() {
     if (!isIdleAwaited) {
@@ -341,13 +342,13 @@ public final class Wal {
     try {
       tail.writeIdle();
     } catch (DiskException.Full full) {
-      // The next batch says the same.
+      // The next batch carries the same watermark.
     } catch (DiskException broken) {
       latch(broken);
     }
   }
 
-  /** Reads wait for the appends before them: what they ask for may be on its way to the disk. */
+  /** Reads wait for earlier appends, which may contain the requested entries. */
   private void serveReads() {
     while (!latched
         && appends.isEmpty()

@@ -7,11 +7,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Copies what cold groups still need out of the oldest segment, so that it can go.
+ * Copies the live records of cold groups out of the oldest segment, so that it can be deleted.
  *
- * <p>The copies ride in batches that are written anyway, and no more bytes are copied than are
- * appended: the log is written at most twice as much as it is asked to, whatever pins it. Log loop
- * only.
+ * <p>The copies join batches that are written anyway, and never exceed the appended bytes. So write
+ * amplification is at most two. Log loop only.
  */
 final class WalCleaner {
   private final WalConfig config;
@@ -25,7 +24,7 @@ final class WalCleaner {
     this.reader = reader;
   }
 
-  /** This much was appended, and pays for as much to be carried. */
+  /** Each appended byte earns the credit to copy one byte. */
   void earn(int bytes) {
     credit = Math.min(config.segmentBytes(), credit + bytes);
   }
@@ -62,7 +61,7 @@ final class WalCleaner {
     return true;
   }
 
-  /** Returns whether nothing of the group stays behind. */
+  /** Returns whether all of the group's live records in the segment were copied. */
   private boolean carry(GroupIndex group, Segment from, Batch batch) throws DiskException {
     boolean fits = true;
     if (group.hardPins(from)) {

@@ -3,22 +3,21 @@ package io.flotilla.raft.wal;
 import io.flotilla.base.check.Check;
 
 /**
- * Sizes and bounds of a node's log; one record, defaults in one place.
+ * Sizes and limits of a node's log.
  *
  * @param segmentBytes length of a segment file
- * @param aheadBytes space kept claimed and zeroed ahead of the next write, also the step it grows
- *     by
- * @param maxBatchBytes longest batch, padding included; bounds the write buffer, and with it the
- *     largest entry
- * @param maxRecordBytes entries longer than this together are split over records, so that a read of
- *     a few entries never loads many; one larger entry still has a record of its own
- * @param carryBytes records of cold groups carried forward in one batch, at most; as much claimed
- *     space is kept for what makes room on a full disk
- * @param spareBytes free space of the disk that the log leaves alone: without room for checkpoints
- *     it could never let go of a segment
- * @param maxSegments segments kept before the cold groups that pin the oldest are carried forward
- * @param maxWaitingBytes appends waiting for the disk; beyond it the log gives up
- * @param fullRetryNanos pause before space is asked for again on a full disk
+ * @param aheadBytes space kept allocated and zeroed ahead of the next write; also the allocation
+ *     step
+ * @param maxBatchBytes longest batch, padding included; bounds the write buffer and the largest
+ *     entry
+ * @param maxRecordBytes longer runs of entries are split, so that a small read stays small; a
+ *     single larger entry gets its own record
+ * @param carryBytes maximum bytes of cold groups copied in one batch; also the reserve for
+ *     compaction on a full disk
+ * @param spareBytes free space left for checkpoints, without which no segment could be freed
+ * @param maxSegments segments kept before live records are copied out of the oldest
+ * @param maxWaitingBytes limit of appends waiting for the disk; above it the log fails
+ * @param fullRetryNanos retry interval on a full disk
  */
 public record WalConfig(
     int segmentBytes,
@@ -38,7 +37,7 @@ public record WalConfig(
       new WalConfig(
           64 * MIB, MIB, 8 * MIB, 256 * KIB, 512 * KIB, 64L * MIB, 8, 256L * MIB, 100_000_000);
 
-  /** Segments of 64 KiB, so that a short life sees every step of a long one. */
+  /** Segments of 64 KiB, so that short tests exercise every mechanism. */
   public static final WalConfig SMALL =
       new WalConfig(
           64 * KIB, 8 * KIB, 16 * KIB, 4 * KIB, 4 * KIB, 32L * KIB, 3, 4L * MIB, 10_000_000);

@@ -4,11 +4,11 @@ import io.flotilla.raft.GroupId;
 import java.util.List;
 
 /**
- * The log on disk cannot be what this node wrote, and what is wrong was promised to others.
+ * Damage to a log that affects acknowledged data.
  *
- * <p>Rot in the middle is healed from the peers; thrown, it is a log on which the node must not
- * start: it is not this store's, or a file of it is missing. The message is one line that names
- * file, offset and groups.
+ * <p>Corruption in the middle is only reported, and repaired from the peers. If this is thrown, the
+ * node must not start: the log belongs to another store or lacks a file. The message is one line
+ * with file, offset and groups.
  */
 public final class WalDamage extends Exception {
   private static final long serialVersionUID = 1;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lists what stands in a log, checksums verified, and judges it, without changing anything.
+ * Lists and verifies a log without changing it.
  *
  * <p>For tools, while no node has the log open. Blocks; memory is bounded by the longest batch.
  */
@@ -18,16 +18,16 @@ public final class WalDump {
   private WalDump() {}
 
   /**
-   * A batch as found.
+   * A batch on disk.
    *
    * @param file its file, relative to the node's directory
-   * @param offset where in the file
-   * @param first the same as its number, or the first of several that it stands for
-   * @param number its number; consecutive unless something is missing
+   * @param offset position in the file
+   * @param first equals {@code number}, unless the batch replaces several damaged ones
+   * @param number consecutive unless batches are missing
    * @param bytes its length on disk
-   * @param syncedThrough the last batch it calls durable
-   * @param readable false if only its header is as written; then no records are given
-   * @param records what it holds, in order
+   * @param syncedThrough its sync watermark
+   * @param readable false if only its header is intact; then no records are given
+   * @param records its records, in order
    */
   public record Batch(
       String file,
@@ -40,11 +40,11 @@ public final class WalDump {
       List<Item> records) {}
 
   /**
-   * A record as found.
+   * A record on disk.
    *
-   * @param number the group's own number of the record
-   * @param isCarried whether it repeats live entries of an older segment, which cuts nothing
-   * @param record what it says
+   * @param number the record's number within its group
+   * @param isCarried whether it copies live entries of an older segment, which truncates nothing
+   * @param record its content
    */
   public record Item(long number, boolean isCarried, WalRecord record) {}
 
@@ -66,10 +66,10 @@ public final class WalDump {
   }
 
   /**
-   * Says what a start would make of the log in {@code directory}.
+   * Checks the log in {@code directory} as a start would.
    *
-   * @return the end that would be dropped, because nobody was promised anything in it
-   * @throws WalDamage if a start would be refused, because it would take back promises
+   * @return the torn, unacknowledged tail that a start would drop
+   * @throws WalDamage if acknowledged data is damaged or missing
    */
   public static Optional<WalRecovery.TornTail> judge(Disk disk, String directory, long storeId)
       throws DiskException, WalDamage {

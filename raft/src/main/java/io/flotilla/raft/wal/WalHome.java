@@ -6,15 +6,15 @@ import io.flotilla.raft.GroupId;
 import java.util.List;
 
 /**
- * Where a log is kept and whose it is.
+ * The location and owner of a log.
  *
  * @param disk the node's disk
- * @param directory the log's own directory on it
- * @param store names the store; a log written by another one is refused
- * @param roster asked only if damage may have taken every trace of a group
+ * @param directory the log's directory on it
+ * @param store the owner's store id; another store's log is refused
+ * @param roster consulted only if damage may have erased all records of a group
  */
 public record WalHome(Disk disk, String directory, long store, Roster roster) {
-  /** Knows of groups from elsewhere than the log. */
+  /** Lists groups from sources other than the log. */
   public interface Roster {
     /** Every group that may have promised something from this store. Blocks; on the log loop. */
     List<GroupId> groups() throws DiskException;

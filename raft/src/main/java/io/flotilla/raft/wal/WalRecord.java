@@ -7,9 +7,9 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.log.HardState;
 import java.util.List;
 
-/** One thing a group wants remembered. Immutable. */
+/** One immutable log record of a group. */
 public sealed interface WalRecord {
-  /** Whose it is. */
+  /** The record's group. */
   GroupId group();
 
   /**
@@ -37,12 +37,11 @@ public sealed interface WalRecord {
   record Reset(GroupId group, LogPosition position) implements WalRecord {}
 
   /**
-   * Of this group's log entries may be missing that were promised, none of them beyond {@code
-   * upTo}: what the log holds of it until the next {@link Reset} is not to be used. {@link
-   * LogPosition#ZERO} says that all of it is back.
+   * Acknowledged entries up to {@code upTo} may be missing. The group's entries must not be used
+   * until the next {@link Reset}. {@link LogPosition#ZERO} clears the mark.
    */
   record Lost(GroupId group, LogPosition upTo) implements WalRecord {
-    /** An index that no log comes to: how far promises went is not known. */
+    /** An unreachable index, used when the last acknowledged one is unknown. */
     public static final long UNKNOWN_INDEX = Long.MAX_VALUE / 2;
   }
 

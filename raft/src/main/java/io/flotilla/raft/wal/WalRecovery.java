@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a log back after a start and decides what an unreadable batch means.
+ * Recovers a log at a start, and distinguishes torn writes from corruption. Log loop only.
  *
- * <p>Batches are numbered without gaps, and each says which one was synced before it. So a batch
- * that cannot be read is torn if no other calls it synced: nobody was promised anything that stands
- * in it, and it is dropped with what follows. If one does, it is rot, and the log is never cut
- * there: every group it may have told of is marked as one that has lost something ({@link
- * Healing}), the others go on. Log loop only.
+ * <p>Batches are numbered without gaps, and each records the last synced one. An unreadable batch
+ * above that watermark is torn: it was never acknowledged, and is dropped with all later ones. At
+ * or below the watermark it is corrupt, and the log is never truncated there. {@link Healing} marks
+ * the groups that may be affected; the others continue.
  */
 public final class WalRecovery {
   private final WalConfig config;
@@ -24,10 +23,10 @@ public final class WalRecovery {
    * An opened log.
    *
    * @param wal ready to append
-   * @param groups what it holds, in the order of their ids; all of it synced
-   * @param torn what was dropped, if the end was not as a clean stop leaves it
-   * @param damage what was found to be rotten, if that is new or some group has not yet got back
-   *     what it has lost; names those groups
+   * @param groups its synced content, by group id
+   * @param torn the dropped tail, if any
+   * @param damage new corruption, or earlier corruption from which the named groups have not
+   *     recovered yet
    */
   public record Result(
       Wal wal, List<RecoveredGroup> groups, Optional<TornTail> torn, Optional<WalDamage> damage) {}
@@ -41,7 +40,7 @@ public final class WalRecovery {
    */
   public record TornTail(String file, long offset, long batch) {}
 
-  /** What {@link Wal} goes on with. */
+  /** The initial state of a {@link Wal}. */
   record Found(
       LogTail tail,
       LogIndex index,
@@ -67,7 +66,7 @@ public final class WalRecovery {
     }
   }
 
-  /** Makes a log if there is none; one is never without a batch. */
+  /** Creates a log, with its first batch, if there is none. */
   void create() throws DiskException {
     files.prepare();
     if (files.ids().isEmpty()) {
@@ -115,7 +114,7 @@ public final class WalRecovery {
     Replay replay = reading.replay(segments);
     delete(opened.subList(0, opened.size() - segments.size()));
     Optional<WalDamage> rot = Optional.empty();
-    // SAFETY rot-is-never-cut: what was promised is not dropped
+    // SAFETY rot-is-never-cut: acknowledged batches are never dropped as torn
     if (replay.isRot()) {
       rot = Optional.of(heal(segments, replay));
       replay = reading.replay(segments);
@@ -134,14 +133,14 @@ public final class WalRecovery {
     return new Found(tail, replay.index(), groups, torn, rot.or(() -> lost));
   }
 
-  /** Makes the log whole again, and {@code segments} what it consists of then. */
+  /** Repairs the log and updates {@code segments}. */
   private WalDamage heal(List<Segment> segments, Replay replay) throws DiskException, WalDamage {
     SuspectGroups suspects = reading.suspects(segments, replay.watermarks());
     WalDamage rot = reading.rot(replay, suspects.found());
     Gaps gaps = reading.gaps(segments, replay.watermarks());
     List<Gaps.Patch> patches = gaps.found();
     sync(segments, gaps.unsynced());
-    // None of them may be called unneeded before the log is read again.
+    // No segment may be marked obsolete before the log is replayed again.
     segments.forEach(Segment::pin);
     LogTail tail =
         new LogTail(config, home.store(), files, segments, gaps.lastBatch(), replay.watermarks());
@@ -155,11 +154,11 @@ public final class WalRecovery {
     return rot;
   }
 
-  /** Makes durable what was read: nothing is promised before that. */
+  /** Syncs the recovered data before anything relies on it. */
   private void sync(List<Segment> segments, List<Replay.Taken> unsynced) throws DiskException {
     for (Replay.Taken taken : unsynced) {
-      // The sync that should have made it durable may have failed in an earlier process: the kernel
-      // then calls its pages clean, and no sync would ever write them again.
+      // An earlier process may have failed to sync this batch. The kernel then marks its pages
+      // clean, and no later sync would write them.
       // SAFETY unsynced-is-written-again: a failed sync leaves pages clean that are not on disk
       taken.segment().rewrite(taken.offset(), taken.length());
     }
@@ -189,8 +188,8 @@ public final class WalRecovery {
   }
 
   /**
-   * Removes every trace of what follows the last batch taken. Were it left, a batch dropped now
-   * could line up behind a shorter one written later and come back to life.
+   * Erases everything after the last replayed batch. Otherwise a dropped batch could line up after
+   * a shorter new one and be replayed later.
    */
   private Optional<TornTail> dropTorn(List<Segment> segments, Replay replay) throws DiskException {
     Segment last = replay.lastTaken();

@@ -1,5 +1,5 @@
 /**
- * The write-ahead log of a node: every group's entries and promises, one sync for all of them.
+ * The write-ahead log of a node: every group's entries and votes, one sync for all of them.
  *
  * <pre>
  * Wal                                   appends, syncs and reads entries
@@ -21,11 +21,12 @@
  * WalDump                               lists a log for tools
  * </pre>
  *
- * <p>The log is a row of files {@code <20 digits>.log}, numbered without gaps; numbers on disk are
- * little-endian. A file is a row of batches, each starting on 512 bytes, then zeros. A batch is
+ * <p>The log is a sequence of files {@code <20 digits>.log}, numbered without gaps; numbers on disk
+ * are little-endian. A file is a sequence of batches, each starting on 512 bytes, then zeros. A
+ * batch is
  *
  * <pre>
- *  0 magic "FWAL"      4 version (2), 0 (2)   8 CRC32C of the body     12 CRC32C of the header
+ *  0 magic "FWAL"      4 version, 104 (2, 2)  8 CRC32C of the body     12 CRC32C of the header
  * 16 length            20 groups              24 records               28 segments that follow
  * 32 batch number (8)  40 store id (8)        48 segment id (8)        56 offset in the file (8)
  * 64 synced through: the last batch known durable when this one was written (8)
@@ -49,10 +50,10 @@
  *    group removed 5: nothing
  * </pre>
  *
- * <p>Batch numbers go up by one through all files, record numbers by one through each group. What
- * is above the highest "synced through" and unreadable was torn by a crash; at or below it, it is
- * rot: the log is never cut there, groups that may have lost something are marked, and batches
- * without records take the damaged ones' place. {@code docs/formats/log.md} tells how a log is
- * recovered.
+ * <p>Batch numbers are consecutive across all files, and record numbers within each group. An
+ * unreadable batch above the highest "synced through" was torn by a crash. At or below it, the
+ * batch is corrupt, and the log is never truncated there: the groups that may be affected are
+ * marked, and empty batches replace the damaged ones. {@code docs/formats/log.md} describes
+ * recovery.
  */
 package io.flotilla.raft.wal;

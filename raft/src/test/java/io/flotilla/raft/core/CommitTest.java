@@ -32,13 +32,13 @@ class CommitTest {
     List<Entry> shared = entries(1, 1);
     List<Entry> withTwo = entries(1, 1, 2);
     List<Entry> withThree = entries(1, 1, 3);
-    // (b): S1 led term 2 and reached S2; S5 led term 3 and reached nobody.
+    // (b): S1 led term 2 and reached S2; S5 led term 3 and reached no peer.
     cluster.node(1).restartWith(new HardState(3, 0, 1), withTwo);
     cluster.node(2).restartWith(new HardState(3, 0, 1), withTwo);
     cluster.node(3).restartWith(new HardState(3, 5, 1), shared);
     cluster.node(4).restartWith(new HardState(3, 5, 1), shared);
     cluster.node(5).restartWith(new HardState(3, 5, 1), withThree);
-    // (c): S1 leads again and brings its entry of term 2 to S3, but its own no-op to nobody.
+    // (c): S1 leads again and replicates its entry of term 2 to S3, but not its no-op.
     cluster.block(
         (from, out) ->
             out.to() == 5
@@ -90,7 +90,7 @@ class CommitTest {
     assertThat(one.ready().committed()).hasSize(1);
   }
 
-  @Test // what it had of that term may have been replaced since
+  @Test // the acknowledged entries may have been replaced since
   void lateAcknowledgementOfAnEarlierTermCountsForNothing() {
     OneCore one = new OneCore(3, 7, 1, 7).elect();
     one.readyAndPersist();
@@ -101,7 +101,7 @@ class CommitTest {
     assertThat(one.core().status().commitIndex()).isEqualTo(3);
   }
 
-  @Test // a write that comes true after its entry was replaced
+  @Test // a write that completes after its entry was replaced
   void lateReportOfAReplacedEntryIsIgnored() {
     OneCore one = new OneCore(3, 2);
     one.step(2, new AppendEntries(2, LogPosition.ZERO, entries(1, 2, 2), 0));
@@ -157,7 +157,7 @@ class CommitTest {
   }
 
   @Test
-  void aCommitIndexAloneAsksForNoWriteButRidesAlong() {
+  void commitIndexIsPersistedOnlyWithOtherWrites() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.readyAndPersist();
     assertThat(one.core().hasReady()).isFalse();
@@ -168,7 +168,7 @@ class CommitTest {
   }
 
   @Test
-  void nothingOfAnEarlierTermIsSaidAfterTheTermHasMovedOn() {
+  void termChangeDropsUnsentMessages() {
     OneCore one = new OneCore(3, 2);
     one.step(2, new AppendEntries(2, LogPosition.ZERO, entries(1, 2), 0));
     one.step(3, new AppendEntries(3, LogPosition.ZERO, entries(1, 3), 0));

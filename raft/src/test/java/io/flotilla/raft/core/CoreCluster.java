@@ -92,7 +92,7 @@ final class CoreCluster {
     return nodes.get(id - 1);
   }
 
-  /** A replica with an empty disk and a number that nobody has had. */
+  /** A replica with an empty disk and an unused number. */
   CoreNode newcomer() {
     CoreNode node = new CoreNode(this, nodes.size() + 1, SnapshotHeader.NONE);
     nodes.add(node);
@@ -116,7 +116,7 @@ final class CoreCluster {
     return nowNanos;
   }
 
-  /** Loses and doubles messages, and delays each by its own time, so that they overtake. */
+  /** Drops, duplicates and reorders messages. */
   void unreliable(double drop, double duplicate, long delayMillis) {
     dropRate = drop;
     duplicateRate = duplicate;
@@ -132,7 +132,7 @@ final class CoreCluster {
     blocked = rule;
   }
 
-  /** How many things have happened. */
+  /** The number of events so far. */
   long eventsRun() {
     return eventsRun;
   }
@@ -142,7 +142,7 @@ final class CoreCluster {
     afterEvent = action;
   }
 
-  /** Only nodes of the same side hear each other; those not named hear nobody. */
+  /** Only nodes on the same side can communicate; unlisted nodes are isolated. */
   void partition(List<List<Integer>> sides) {
     block(
         (from, out) ->
@@ -154,7 +154,7 @@ final class CoreCluster {
     block((from, out) -> cut.contains(from) || cut.contains(out.to()));
   }
 
-  /** The network and the disks are well from now on, and everybody is up. */
+  /** Ends all network and disk faults and restarts crashed nodes. */
   void heal() {
     unreliable(0, 0, 0);
     slowDisks(1);
@@ -196,7 +196,7 @@ final class CoreCluster {
     return leader().orElseThrow();
   }
 
-  /** Whether {@code id} wins before anybody else; the others' clocks stand still. */
+  /** Elects {@code id} by advancing only its clock. */
   CoreNode electLeader(int id) {
     for (int i = 0; i < 100 && !node(id).leads(); i++) {
       nowNanos += config.heartbeatNanos();
@@ -215,7 +215,7 @@ final class CoreCluster {
     runMillis(5);
   }
 
-  /** The logs of all members end alike and everybody of them has applied all of it. */
+  /** Whether all members have the same log and have applied all of it. */
   boolean converged() {
     return leader().filter(this::isFollowed).isPresent();
   }
@@ -328,7 +328,7 @@ final class CoreCluster {
     }
   }
 
-  /** A sign of life that hosts give each other, whatever their groups have to say. */
+  /** A liveness signal between hosts, independent of their groups. */
   private void pulse(CoreNode from, CoreNode to) {
     Outbound sign = new Outbound(to.id(), new Wake(from.core().status().term()));
     int life = from.lives();

@@ -17,14 +17,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random faults against everything figure 3 promises, then peace, in which the group must get on
- * with its work.
+ * Checks the safety properties of figure 3 under random faults, and liveness after the faults end.
  */
 class CoreFuzzTest {
   private static final int NODES_MAX = 9;
   private static final TreeMap<String, Integer> SEEN = new TreeMap<>();
 
-  /** A storm in which nothing of a kind happens would show less than it says. */
+  /** Checks that the seeds covered every kind of event. */
   @AfterAll
   static void everyKindOfThingHappened() {
     if (!Seeds.isReplay()) {
@@ -52,7 +51,7 @@ class CoreFuzzTest {
       this.cluster = new CoreCluster(start(), random.nextInt(4), seed, config());
     }
 
-    /** Most groups are new; some have counted so far that an int or a careless sum overflows. */
+    /** Most groups are new; some start at numbers where an int or a careless sum overflows. */
     private SnapshotHeader start() {
       long counted =
           switch (random.nextInt(8)) {
@@ -127,7 +126,7 @@ class CoreFuzzTest {
       changesInPeace();
     }
 
-    /** With everybody up, any membership can be reached, and any voter can be made to lead. */
+    /** With all nodes up, any membership can be reached, and any voter can become the leader. */
     private void changesInPeace() {
       Membership target = members();
       assertThat(changeTo(target)).isEqualTo(new ChangeResult.Done(target));
@@ -143,8 +142,8 @@ class CoreFuzzTest {
     }
 
     /**
-     * Whoever was left out may have tried to lead, and comes back in a later term that deposes the
-     * leader. That can happen once with each; then the next leader is asked.
+     * A removed replica may have campaigned, and return with a term that deposes the leader. That
+     * can happen once per replica; the request is then retried at the next leader.
      */
     private ChangeResult changeTo(Membership target) {
       for (int deposed = 0; deposed <= cluster.nodes().size(); deposed++) {
@@ -164,7 +163,7 @@ class CoreFuzzTest {
       throw new AssertionError("one leader after the other is deposed");
     }
 
-    /** Some of the nodes vote, some of the others learn. */
+    /** A random membership of voters and learners. */
     private Membership members() {
       List<Integer> voters = new ArrayList<>();
       List<Integer> learners = new ArrayList<>();
@@ -202,7 +201,7 @@ class CoreFuzzTest {
       }
     }
 
-    /** Nobody asks for anything, so that the group may sleep; what happens to it is rare. */
+    /** Rare faults and no requests, so that the group can go quiescent. */
     private void disturb() {
       boolean isAsleep = cluster.nodes().stream().anyMatch(this::sleeps);
       CoreNode node = cluster.node(anyNode());
@@ -231,7 +230,7 @@ class CoreFuzzTest {
       return sleeps;
     }
 
-    /** Sooner than anybody could notice that it was away. */
+    /** Restarts the leader faster than any timeout. */
     private void comeBackAtOnce(CoreNode leader) {
       leader.crash(random.nextInt(3));
       leader.restart();
@@ -242,7 +241,7 @@ class CoreFuzzTest {
         if (!node.up() && random.nextInt(8) == 0) {
           node.restart();
         }
-        // A deposed leader that does not know it yet is the one to ask.
+        // Reads at a deposed leader that has not noticed yet are the critical case.
         if (node.leads()) {
           node.read();
         } else if (node.up()) {
@@ -270,7 +269,7 @@ class CoreFuzzTest {
       }
     }
 
-    /** Whoever was taken out comes back as somebody else: no number is given twice. */
+    /** A removed replica returns under a new number. */
     private void takeIn(CoreNode leader) {
       if (cluster.nodes().size() < NODES_MAX) {
         saw("came back with nothing");

@@ -39,7 +39,7 @@ final class CoreNode {
   private final List<ChangeResult> changes = new ArrayList<>();
   private final List<TransferResult> transfers = new ArrayList<>();
 
-  /** What is known of another node. */
+  /** The last signal from another node. */
   private record Life(int number, long heardNanos) {}
 
   CoreNode(CoreCluster cluster, int id, SnapshotHeader first) {
@@ -107,7 +107,7 @@ final class CoreNode {
     return accepted;
   }
 
-  /** The same wherever this replica stands; the question or the answer may get lost. */
+  /** The same in any role; the request or the response may be lost. */
   boolean readAnywhere() {
     long readId = ++lastRead;
     boolean accepted = core.readAnywhere(readId);
@@ -138,7 +138,7 @@ final class CoreNode {
     return transfers;
   }
 
-  /** The time is shown to who is awake; for who sleeps, its host watches the leader's node. */
+  /** Ticks an active replica; for a quiescent one, watches the leader's node. */
   void tick() {
     if (!core.isAsleep()) {
       core.tick(cluster.nowNanos());
@@ -151,7 +151,7 @@ final class CoreNode {
     turn();
   }
 
-  /** A sign of life from another node; false if that life is over. */
+  /** Records a signal from another node; false if it was sent before that node's last restart. */
   boolean hears(int from, int life) {
     Life before = heard.get(from);
     if (before != null && life < before.number()) {
@@ -180,7 +180,7 @@ final class CoreNode {
       for (ReadGrant grant : ready.readGrants()) {
         Long floor = readsInFlight.remove(grant.readId());
         if (forwarded.containsKey(grant.readId())) {
-          // Kept: an answer may come twice, or after the life that asked has ended.
+          // Kept: a response may arrive twice, or after a restart.
           floor = forwarded.get(grant.readId());
         }
         assertThat(floor).as("read %d granted twice or unasked", grant.readId()).isNotNull();
@@ -199,7 +199,7 @@ final class CoreNode {
     }
   }
 
-  /** Checkpoints what is applied and lets the log before it go. */
+  /** Checkpoints the applied state and compacts the log. */
   void checkpoint() {
     SnapshotHeader header = core.appliedHeader();
     if (header.membership().voters().isEmpty()) {

@@ -13,8 +13,8 @@ class CrashPointTest {
   private static final int NODES = 3;
   private static final long NEVER = 1_000_000;
 
-  @Test // a vote or an acknowledgement that left was durable; so was what it led to
-  void nothingPromisedIsLostWhereverANodeCrashes() {
+  @Test // votes and acknowledgements are durable before they are sent
+  void acknowledgedStateSurvivesACrashAtAnyPoint() {
     long events = history(NEVER, 1, 0);
     assertThat(events).isGreaterThan(100);
     for (long cut = 1; cut <= events; cut++) {

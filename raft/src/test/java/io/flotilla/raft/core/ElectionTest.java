@@ -29,7 +29,7 @@ class ElectionTest {
   private static final LogPosition LONG_LOG = new LogPosition(4, 9);
 
   @Test // 5.2
-  void startsAsFollowerAndCampaignsWhenNobodyIsHeard() {
+  void startsAsFollowerAndCampaignsAfterTheTimeout() {
     OneCore one = new OneCore(3, 0);
     assertThat(one.core().status().role()).isEqualTo(Role.FOLLOWER);
 
@@ -40,7 +40,7 @@ class ElectionTest {
   }
 
   @Test // a busy leader may be silent for a while, but its process has not ended
-  void aLeaderThatCannotBeReachedIsNotWaitedFor() {
+  void unreachableLeaderShortensTheElectionTimeout() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
 
@@ -57,7 +57,7 @@ class ElectionTest {
   }
 
   @Test // the connection alone has broken, and another was made
-  void aLeaderThatIsHeardAgainIsStoodBy() {
+  void followerStaysLoyalAfterItsLeaderReconnects() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
     one.core().unreachable(2);
@@ -72,7 +72,7 @@ class ElectionTest {
         .containsExactly(new PreVoteReply(4, 5, false));
   }
 
-  @Test // 9.6: a pre-vote spends nothing
+  @Test // 9.6: a pre-vote changes no state
   void preVoteRaisesNoTermAndSpendsNoVote() {
     OneCore one = new OneCore(3, 4);
 
@@ -82,7 +82,7 @@ class ElectionTest {
     assertThat(one.core().status().term()).isEqualTo(4);
   }
 
-  @Test // 9.6: a node that is ahead in term takes nobody along by asking
+  @Test // 9.6: a pre-vote does not spread its sender's term
   void preVoteOfALaterTermRaisesNothingAtTheVoter() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
@@ -95,7 +95,7 @@ class ElectionTest {
         .containsExactly(new PreVoteReply(4, 10, false));
   }
 
-  @Test // 5.2: one vote per term, on disk before anybody is asked
+  @Test // 5.2: one vote per term, on disk before any request
   void candidateAsksOnlyAfterItsOwnVoteIsDurable() {
     OneCore one = new OneCore(3, 4);
     one.passElectionTimeout();
@@ -128,7 +128,7 @@ class ElectionTest {
   }
 
   @Test // the vote set is by node
-  void doubledVoteReplyCountsOnce() {
+  void duplicateVoteReplyCountsOnce() {
     OneCore one = new OneCore(5, 0);
     one.passElectionTimeout();
     one.step(2, new PreVoteReply(0, 1, true));
@@ -218,7 +218,7 @@ class ElectionTest {
   }
 
   @Test // 4.2.3
-  void voterThatHearsALeaderIgnoresCampaignsUnlessTheyAreATransfer() {
+  void voterWithALiveLeaderIgnoresCampaignsExceptTransfers() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
     one.ready();
@@ -236,8 +236,8 @@ class ElectionTest {
     assertThat(sent(one.ready(), VoteReply.class)).containsExactly(new VoteReply(5, true));
   }
 
-  @Test // it would only forget whom it follows: others have elected the leader of this term
-  void whoeverFollowsALeaderVotesForNobodyElseInItsTerm() {
+  @Test // the term already has a leader; voting would only make the follower forget it
+  void followerWithALeaderGrantsNoVoteInThatTerm() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
     one.ready();
@@ -248,7 +248,7 @@ class ElectionTest {
     assertThat(one.core().status().leader()).isEqualTo(2);
   }
 
-  @Test // 6.2: the leader is its own witness
+  @Test // 6.2: the leader knows that a leader is alive
   void leaderIgnoresCampaignsAndRefusesPreVotes() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
 
@@ -261,7 +261,7 @@ class ElectionTest {
   }
 
   @Test // CheckQuorum
-  void leaderThatNobodyAnswersStepsDownWithinAnElectionTimeout() {
+  void leaderWithoutAQuorumStepsDownWithinAnElectionTimeout() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
 
     one.passElectionTimeout();
@@ -272,7 +272,7 @@ class ElectionTest {
   }
 
   @Test
-  void leaderThatAQuorumAnswersStays() {
+  void leaderWithAQuorumStays() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
 
     for (int i = 0; i < 50; i++) {
@@ -284,7 +284,7 @@ class ElectionTest {
   }
 
   @Test
-  void oldLeaderLearnsTheTermFromWhomeverItDisturbs() {
+  void staleLeaderIsSentTheCurrentTerm() {
     OneCore one = new OneCore(3, 7);
 
     one.step(2, new AppendEntries(5, LogPosition.ZERO, List.of(), 0));
@@ -297,7 +297,7 @@ class ElectionTest {
   }
 
   @Test // 3.10
-  void timeoutNowCampaignsAtOnceButOnlyForTheOwnLeader() {
+  void timeoutNowStartsACampaignOnlyIfTheLeaderSentIt() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new Heartbeat(4, 0, 0));
     one.step(3, new TimeoutNow(4, LogPosition.ZERO));
@@ -344,7 +344,7 @@ class ElectionTest {
   }
 
   @Test // it elects itself before its vote is on disk; a crash could let it lead the term twice
-  void loneVoterSaysNothingToLearnersBeforeItsTermIsDurable() {
+  void loneVoterSendsNothingToLearnersBeforeItsTermIsDurable() {
     Membership membership = new Membership(List.of(1), List.of(), List.of(2));
     SnapshotHeader first = new SnapshotHeader(LogPosition.ZERO, membership);
     CoreStart start = new CoreStart(HardState.NONE, first, List.of());
@@ -359,7 +359,7 @@ class ElectionTest {
     assertThat(sent(core.ready(), AppendEntries.class)).hasSize(1);
   }
 
-  @Test // 9.6 with CheckQuorum: nobody is stuck for ever
+  @Test // 9.6 with CheckQuorum: no replica is stuck forever
   void nodeAheadInTermButBehindInLogNeitherLeadsNorBlocks() {
     CoreCluster cluster = new CoreCluster(3, 1);
     cluster.node(1).restartWith(new HardState(3, 0, 0), OneCore.entries(1, 1, 2, 3));
@@ -372,7 +372,7 @@ class ElectionTest {
     assertThat(cluster.leader().map(CoreNode::id)).isEqualTo(Optional.of(2));
   }
 
-  @Test // 9.6: a node that comes back disturbs nobody
+  @Test // 9.6: a returning node causes no disruption
   void nodeThatWasCutOffReturnsWithoutAnElection() {
     CoreCluster cluster = new CoreCluster(3, 2);
     CoreNode leader = cluster.electLeader();
@@ -389,7 +389,7 @@ class ElectionTest {
     assertThat(leader.core().status().term()).isEqualTo(term);
   }
 
-  @Test // every ordered pair of nodes may be deaf one way, and the rest goes on
+  @Test // each link may fail in one direction
   void oneWayLossOfAnyPairLeavesALeaderAndCommits() {
     for (int deaf = 1; deaf <= 3; deaf++) {
       for (int mute = 1; mute <= 3; mute++) {
@@ -415,7 +415,7 @@ class ElectionTest {
   }
 
   @Test // 5.4.1: the restriction protects what a voter has acknowledged only while it still has it
-  void whoHasLostItsLogGivesNoVoteAndWantsNone() {
+  void replicaWithALostLogNeitherVotesNorCampaigns() {
     OneCore one = suspect();
     one.passElectionTimeout();
 
@@ -434,7 +434,7 @@ class ElectionTest {
   }
 
   @Test
-  void aLogIsTrustedAgainOnceWhatALaterLeaderCommittedIsDurable() {
+  void lostLogIsTrustedOnceALaterLeadersCommitIsDurable() {
     OneCore one = suspect();
     one.step(2, new AppendEntries(5, LogPosition.ZERO, OneCore.entries(1, 3, 5), 1));
     one.readyAndPersist();
@@ -448,7 +448,7 @@ class ElectionTest {
   }
 
   @Test
-  void aLogIsTrustedAgainOnceItIsCommittedAsFarAsAnythingAcknowledged() {
+  void lostLogIsTrustedOnceCommittedUpToTheLostIndex() {
     OneCore one = suspect();
     one.step(2, new AppendEntries(5, LogPosition.ZERO, OneCore.entries(1, 1, 1, 1), 3));
     one.ready();

@@ -28,7 +28,7 @@ final class FakeDisk {
   /** One turn's write; {@code after} runs once it and all before it are durable. */
   record Write(Optional<HardState> hardState, List<Entry> entries, boolean reset, Runnable after) {}
 
-  /** As an earlier life has left it. */
+  /** Sets the content that an earlier run left. */
   void hold(HardState found, List<Entry> entries) {
     hardState = found;
     entries.forEach(entry -> log.put(entry.index(), entry));
@@ -49,7 +49,7 @@ final class FakeDisk {
     write.after().run();
   }
 
-  /** Power goes: the first {@code kept} waiting writes had made it, nobody was told. */
+  /** A power loss: the first {@code kept} waiting writes survive, without callbacks. */
   void crash(int kept) {
     for (int i = 0; i < kept && !waiting.isEmpty(); i++) {
       carryOut(waiting.removeFirst());
@@ -108,7 +108,7 @@ final class FakeDisk {
     LogPosition base = snapshot.position();
     Entry atBase = log.get(base.index());
     if (atBase != null && atBase.term() != base.term()) {
-      // The snapshot came in, the note that it replaces the log did not get to the disk.
+      // The snapshot was installed, but the log's reset did not reach the disk.
       log.clear();
     }
     log.headMap(base.index(), true).clear();

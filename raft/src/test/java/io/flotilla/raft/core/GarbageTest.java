@@ -35,7 +35,7 @@ class GarbageTest {
       List.of(0L, 1L, 2L, 3L, 4L, 7L, 100L, 1L << 31, 1L << 61, MessageCheck.MAX, Long.MAX_VALUE);
 
   @Test
-  void whatIsRefusedChangesNothingAndIsNotAnswered() {
+  void invalidMessageChangesNothingAndGetsNoReply() {
     SplittableRandom random = new SplittableRandom(1);
     for (OneCore one : inEveryRole()) {
       one.readyAndPersist();
@@ -53,7 +53,7 @@ class GarbageTest {
   }
 
   @Test
-  void nothingThatArrivesBreaksAReplica() {
+  void noMessageCrashesAReplica() {
     for (long seed = 1; seed <= 300; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<OneCore> cores = inEveryRole();

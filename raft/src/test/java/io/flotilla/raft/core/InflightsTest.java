@@ -25,7 +25,7 @@ class InflightsTest {
   }
 
   @Test
-  void keepsItsOrderWhenItNeedsMoreRoom() {
+  void keepsItsOrderWhenItGrows() {
     Inflights inflights = new Inflights(100, 1_000);
     for (long index = 1; index <= 3; index++) {
       inflights.add(index, 1);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What must hold at every step of every run (figure 3), over all lives of all replicas. */
+/** The invariants of figure 3, checked at every step and across restarts. */
 final class Invariants {
   private final CoreCluster cluster;
   private final TreeMap<Long, Integer> leaderOfTerm = new TreeMap<>();
@@ -46,7 +46,7 @@ final class Invariants {
     return leaderOfTerm.size();
   }
 
-  /** Lets a vote leave at any time; what it leads to is still judged. */
+  /** Allows sending a vote at any time; only its consequences are checked. */
   void judgeVotesByConsequence() {
     byConsequence = true;
   }
@@ -65,7 +65,7 @@ final class Invariants {
     }
   }
 
-  /** A vote leaves; after any number of crashes it may only ever go to the same candidate. */
+  /** Records a sent vote. Even after crashes, a term's vote may only go to the same candidate. */
   void voted(int voter, int candidate, long term) {
     Integer before = votes.putIfAbsent(voter + "/" + term, candidate);
     assertThat(before == null || before == candidate)
@@ -99,7 +99,7 @@ final class Invariants {
     highestCommit = Math.max(highestCommit, status.commitIndex());
   }
 
-  /** State machine safety: nobody applies another entry at this index. */
+  /** State machine safety: no replica applies another entry at this index. */
   void applied(CoreNode node, Entry entry, long state) {
     Entry before = committed.putIfAbsent(entry.index(), entry);
     assertThat(before == null || before.equals(entry))
@@ -137,8 +137,8 @@ final class Invariants {
   }
 
   /**
-   * Whatever was committed in an earlier term is in the log of every later leader. A vote may come
-   * so late that its candidate leads when a later term has committed things already.
+   * Leader completeness: a leader has all entries committed in earlier terms. A delayed vote may
+   * elect a leader after a later term has already committed entries.
    */
   private void checkLeaderCompleteness(CoreNode leader) {
     for (Entry entry : committed.values()) {
@@ -153,8 +153,8 @@ final class Invariants {
   }
 
   /**
-   * Nothing counts as committed that a crash of everybody could undo. A commit may bring the next
-   * membership in the same step, so what was in force before it decides as well.
+   * Committed entries survive a crash of all nodes. A commit may append the next membership in the
+   * same step, so the previous membership counts too.
    */
   private void checkDurableOnQuorum(CoreNode leader, GroupStatus status, Membership before) {
     LogPosition position = leader.entry(status.commitIndex()).orElseThrow().position();
@@ -168,7 +168,7 @@ final class Invariants {
         == 1;
   }
 
-  /** Checkpoints of the same position say the same of the members. */
+  /** Checkpoints of the same position have the same membership. */
   void checkpointed(SnapshotHeader header) {
     Membership other = checkpointed.putIfAbsent(header.position().index(), header.membership());
     assertThat(other == null || other.equals(header.membership()))

@@ -18,15 +18,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ways in which other implementations have failed, over many events (docs/catalogue.md). */
+/** Long-running scenarios in which other implementations have failed. */
 final class KnownBugsTest {
   static IntStream mixes() {
     return IntStream.range(0, 64);
   }
 
-  @ParameterizedTest // whoever asks first and whoever steps down must not block each other
+  @ParameterizedTest // pre-vote and CheckQuorum must not block each other
   @MethodSource("mixes")
-  void anyMixOfTermsAndLogsComesToALeader(int mix) {
+  void anyMixOfTermsAndLogsElectsALeader(int mix) {
     CoreCluster cluster = new CoreCluster(3, 40 + mix);
     for (CoreNode node : cluster.nodes()) {
       int kind = mix >> (2 * (node.id() - 1)) & 3;
@@ -39,10 +39,9 @@ final class KnownBugsTest {
     assertThat(cluster.runUntil(10 * election, cluster::converged)).isTrue();
   }
 
-  @ParameterizedTest // a follower that gets no entries, and only every other heartbeat, asks for
-  // ever
+  @ParameterizedTest // a follower without entries and with few heartbeats keeps campaigning
   @ValueSource(longs = {1, 2, 3})
-  void aHopelessCandidateDeposesNobody(long seed) {
+  void staleCandidateDoesNotDeposeTheLeader(long seed) {
     CoreCluster cluster = new CoreCluster(5, seed);
     CoreNode leader = cluster.electLeader();
     int slow = leader.id() % 5 + 1;
@@ -60,13 +59,13 @@ final class KnownBugsTest {
       leader.propose("c" + at);
       cluster.runMillis(100);
     }
-    assertThat(asked[0]).as("questions whether others would vote for it").isGreaterThan(20);
+    assertThat(asked[0]).as("pre-votes").isGreaterThan(20);
     assertThat(cluster.invariants().termsLed()).as("terms with a leader").isEqualTo(1);
     assertThat(leader.core().status().commitIndex()).isEqualTo(301);
   }
 
-  @Test // a word to campaign that was meant for an earlier term
-  void aWordToCampaignFromAnEarlierTermDoesNothing() {
+  @Test // a delayed message of an earlier transfer
+  void timeoutNowOfAnEarlierTermIsIgnored() {
     OneCore one = new OneCore(3, 1, 1);
     one.step(2, new Heartbeat(1, 0, 0));
     one.step(3, new Heartbeat(2, 0, 0));
@@ -78,7 +77,7 @@ final class KnownBugsTest {
     assertThat(one.term()).isEqualTo(2);
   }
 
-  @ParameterizedTest // what is in flight is counted down again, however messages fare
+  @ParameterizedTest // the in-flight count must not leak, whatever happens to messages
   @ValueSource(longs = {1, 2, 3})
   void everyFollowerIsServedAgainAfterALongLoss(long seed) {
     CoreCluster cluster = new CoreCluster(3, seed);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What the course's lab 3B allows in messages and bytes. A question and its answer count as one, as
- * the lab counts them; asking first (pre-vote) is part of an election.
+ * The message and byte limits of the course's lab 3B. As in the lab, a request and its response
+ * count as one; pre-votes are part of an election.
  */
 final class LabCostTest {
   private static final int SERVERS = 3;
@@ -31,7 +31,7 @@ final class LabCostTest {
   void count(long seed) {
     CoreCluster cluster = counting(seed);
     CoreNode leader = cluster.electLeader();
-    assertThat(questions).as("questions of an election").isBetween(1L, 30L);
+    assertThat(questions).as("requests of an election").isBetween(1L, 30L);
     assertThat(cluster.runUntil(1_000, cluster::converged)).isTrue();
 
     questions = 0;
@@ -39,11 +39,11 @@ final class LabCostTest {
       leader.propose("c" + at);
     }
     assertThat(cluster.runUntil(1_000, cluster::converged)).isTrue();
-    assertThat(questions).as("questions for ten entries").isLessThanOrEqualTo((10 + 1 + 3) * 3);
+    assertThat(questions).as("requests for ten entries").isLessThanOrEqualTo((10 + 1 + 3) * 3);
 
     questions = 0;
     cluster.runMillis(1_000);
-    assertThat(questions).as("questions of an idle second").isBetween(1L, 3L * 20);
+    assertThat(questions).as("requests of an idle second").isBetween(1L, 3L * 20);
   }
 
   @ParameterizedTest

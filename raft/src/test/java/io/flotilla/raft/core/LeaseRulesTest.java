@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What leases of leaders rest on: voters that hold back, and one quorum at a time (6.4.1). */
+/** The rules that leases depend on: loyal voters, and one quorum at a time (6.4.1). */
 class LeaseRulesTest {
   private static final long MILLI = 1_000_000;
   private static final CoreConfig USUAL = CoreCluster.CONFIG;
@@ -38,8 +38,8 @@ class LeaseRulesTest {
           USUAL.tailBytes(),
           true);
 
-  @Test // node 4 tells of term 5, in which it lost; node 3 asks for that term's vote
-  void aVoterHoldsBackThoughALaterTermHasMadeItForgetItsLeader() {
+  @Test // node 4 reveals term 5, in which it lost; node 3 requests that term's vote
+  void voterKeepsItsLeasePromiseAfterATermChange() {
     OneCore voter = voter();
     voter.step(2, new Heartbeat(4, 0, 1));
     voter.step(4, new PreVoteReply(5, 5, false));
@@ -54,7 +54,7 @@ class LeaseRulesTest {
   }
 
   @Test // it may have confirmed a leader the moment before it went down
-  void aVoterThatStartsHoldsBackAsIfItHadHeardALeader() {
+  void voterKeepsItsLeasePromiseAfterARestart() {
     SnapshotHeader first = new SnapshotHeader(LogPosition.ZERO, Membership.of(List.of(1, 2, 3)));
     CoreStart start = new CoreStart(new HardState(4, 0, 0), first, List.of());
     RaftCore core = new RaftCore(LEASES, 1, new SplittableRandom(7), start);
@@ -73,7 +73,7 @@ class LeaseRulesTest {
   }
 
   @Test // the leader may be cut off from this voter alone, and answer reads
-  void aVoterHoldsBackThoughItsLeaderCannotBeReached() {
+  void voterKeepsItsLeasePromiseWhenTheLeaderIsUnreachable() {
     OneCore voter = voter();
     voter.step(2, new Heartbeat(4, 0, 1));
     voter.core().unreachable(2);
@@ -83,8 +83,8 @@ class LeaseRulesTest {
     assertThat(isGranted(voter, new RequestVote(5, LogPosition.ZERO, false))).isFalse();
   }
 
-  @Test // who hands over has let go of its lease
-  void aVoterDoesNotHoldBackFromWhomItsLeaderHasSent() {
+  @Test // a leader gives up its lease when it starts a transfer
+  void leasePromiseDoesNotBlockALeadershipTransfer() {
     OneCore voter = voter();
     voter.step(2, new Heartbeat(4, 0, 1));
 
@@ -92,7 +92,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void aTermIsABasisOnceItsNoOpIsCommitted() {
+  void leaseNeedsTheCommittedNoOp() {
     OneCore one = new OneCore(LEASES, 3, HardState.NONE, List.of());
     one.elect();
     one.readyAndPersist();
@@ -103,8 +103,8 @@ class LeaseRulesTest {
     assertThat(one.core().leaseBasis()).isEqualTo(1);
   }
 
-  @Test // the word may arrive at any time, and then everybody votes for the target
-  void afterATransferNothingIsABasisUntilTheTargetCouldNotWin() {
+  @Test // TimeoutNow may arrive at any time, and all voters then accept the target
+  void noLeaseAfterATransferUntilTheTargetCannotWin() {
     OneCore one = new OneCore(LEASES, 3, HardState.NONE, List.of()).electAndCommitNoOp();
     one.core().transferTo(3);
     assertThat(one.core().leaseBasis()).isZero();
@@ -112,7 +112,7 @@ class LeaseRulesTest {
       one.passHeartbeat();
       one.step(2, new HeartbeatReply(1, 0));
     }
-    assertThat(one.core().leaseBasis()).as("given up, but the word is out").isZero();
+    assertThat(one.core().leaseBasis()).as("aborted, but TimeoutNow was sent").isZero();
 
     one.propose("a");
     one.readyAndPersist();
@@ -122,8 +122,8 @@ class LeaseRulesTest {
     assertThat(one.core().leaseBasis()).isEqualTo(2);
   }
 
-  @Test // what the old quorum has said binds nobody in the new one
-  void eachMembershipIsABasisOfItsOwn() {
+  @Test // the old quorum's confirmation does not bind the new one
+  void eachMembershipHasItsOwnLeaseBasis() {
     CoreCluster cluster = new CoreCluster(3, 5, LEASES);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(100);

@@ -26,7 +26,7 @@ class MembershipChangeTest {
   private static final Membership OTHERS = Membership.of(List.of(2, 3));
 
   @Test
-  void newVotersLearnFirstThenBothMajoritiesDecideThenTheNewOneAlone() {
+  void changePassesThroughLearnersAndJointConsensus() {
     CoreCluster cluster = withSpares(2);
     CoreNode leader = cluster.electLeader();
     leader.propose("a");
@@ -48,7 +48,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void aMembershipIsInForceOnceAppendedAndGoesWithItsEntry() {
+  void membershipAppliesOnAppendAndRevertsOnTruncation() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new AppendEntries(4, LogPosition.ZERO, List.of(change(4, 1, OTHERS)), 0));
     assertThat(one.core().status().membership()).isEqualTo(OTHERS);
@@ -82,7 +82,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void nonsenseIsRefusedAndWhatHoldsAlreadyIsDone() {
+  void invalidTargetIsRefusedAndCurrentMembershipIsDone() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     for (Membership bad :
         List.of(
@@ -96,7 +96,7 @@ class MembershipChangeTest {
         .contains(new ChangeResult.NotLeader(0));
   }
 
-  @Test // it would take back a replica that has left, and may be deleting what it has
+  @Test // it would bring back a removed replica that may be deleting its data
   void aDecisionThatComesAfterALaterOneHasNoEffect() {
     CoreCluster cluster = withSpares(1);
     CoreNode leader = cluster.electLeader();
@@ -127,7 +127,7 @@ class MembershipChangeTest {
     one.readyAndPersist();
 
     one.step(2, AppendReply.accepted(1, 3));
-    assertThat(one.core().status().commitIndex()).as("its own vote is none").isEqualTo(2);
+    assertThat(one.core().status().commitIndex()).as("its own vote does not count").isEqualTo(2);
     one.step(3, AppendReply.accepted(1, 3));
     Ready last = one.ready();
 
@@ -163,7 +163,7 @@ class MembershipChangeTest {
     assertThat(one.core().status().membership()).isEqualTo(OTHERS);
   }
 
-  @Test // its log is the longest: nobody else can win, so it must
+  @Test // its log is the longest, so no other replica can win
   void aVoterWhoseRemovalIsNotCommittedMayCampaignAndDoesNotCountItself() {
     OneCore one =
         new OneCore(CoreCluster.CONFIG, 3, new HardState(1, 0, 0), List.of(change(1, 1, OTHERS)));
@@ -191,7 +191,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void replicasThatWereTakenOutAreToldAndCampaignNoMore() {
+  void removedReplicasAreInformedAndStopCampaigning() {
     CoreCluster cluster = withSpares(0);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(200);
@@ -212,8 +212,8 @@ class MembershipChangeTest {
     assertThat(leader.leads()).isTrue();
   }
 
-  @Test // thesis 4.2.3: pre-vote and stickiness make up for what it was not told
-  void aReplicaTakenOutWhileAwayDisturbsNobody() {
+  @Test // thesis 4.2.3: pre-vote and leader stickiness protect the group
+  void replicaRemovedWhileOfflineCausesNoDisruption() {
     CoreCluster cluster = withSpares(0);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(200);
@@ -231,7 +231,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void aJointMembershipIsLeftByWhoeverLeadsNext() {
+  void nextLeaderCompletesAJointMembership() {
     CoreCluster cluster = withSpares(0);
     CoreNode first = cluster.electLeader();
     cluster.runMillis(200);
@@ -261,7 +261,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void aNewcomerThatCannotBeReachedChangesNoVote() {
+  void unreachableNewReplicaLeavesTheVotersUnchanged() {
     CoreCluster cluster = withSpares(1);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(200);
@@ -279,8 +279,8 @@ class MembershipChangeTest {
     assertThat(leader.changes()).last().isInstanceOf(ChangeResult.Done.class);
   }
 
-  @Test // it may stand where an earlier replica of the same node has voted
-  void aReplicaThatKnowsNoMembersVotesForNobodyUntilItHearsALeader() {
+  @Test // it may replace a replica of the same node that has voted
+  void replicaWithoutAMembershipDoesNotVote() {
     OneCore one = OneCore.withoutMembers();
     one.passElectionTimeout();
     one.step(2, new PreVote(4, LogPosition.ZERO));
@@ -296,7 +296,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void aCheckpointNamesTheMembersAsOfWhatIsAppliedNotTheNewest() {
+  void checkpointRecordsTheAppliedMembership() {
     OneCore one = new OneCore(3, 4);
     List<Entry> log = List.of(change(4, 1, OTHERS), change(4, 2, THREE));
     one.step(2, new AppendEntries(4, LogPosition.ZERO, log, 1));
@@ -309,7 +309,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void aSnapshotBringsTheMembersAndLeavesThoseAfterItInForce() {
+  void snapshotSetsTheMembershipAndKeepsLaterOnes() {
     OneCore behind = new OneCore(3, 4);
     behind.core().snapshotInstalled(new SnapshotHeader(new LogPosition(3, 9), OTHERS));
     assertThat(behind.core().status().membership()).isEqualTo(OTHERS);
@@ -323,7 +323,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void entriesWithoutALegibleMembershipAreRefusedWhole() {
+  void appendWithAMalformedMembershipIsRefused() {
     OneCore one = new OneCore(3, 4);
     Entry bad = new Entry(4, 1, Entry.Kind.MEMBERSHIP, entries(1, 1).get(0).data());
 
@@ -333,8 +333,8 @@ class MembershipChangeTest {
     assertThat(one.core().hasReady()).isFalse();
   }
 
-  @Test // it lives, so it is waited for; whoever decides about the group may have thought again
-  void aNewcomerThatNeverCatchesUpDoesNotHoldUpTheNextDecision() {
+  @Test // the learner responds, so the first change never times out
+  void stalledLearnerDoesNotBlockALaterDecision() {
     CoreCluster cluster = withSpares(1);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(200);

@@ -8,13 +8,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Who was a member as of which entry, against a plain map that forgets nothing. */
+/** Compares the membership history with a plain map that keeps everything. */
 final class MembershipHistoryTest {
   private static final int RUNS = 300;
   private static final int STEPS = 60;
 
   @Test
-  void itAnswersAsAMapWouldWhateverIsAppendedTruncatedAndForgotten() {
+  void matchesAMapUnderAppendTruncateAndForget() {
     for (int run = 0; run < RUNS; run++) {
       SplittableRandom random = new SplittableRandom(run);
       Membership first = Membership.of(List.of(1));

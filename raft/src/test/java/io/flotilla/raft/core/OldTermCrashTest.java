@@ -8,9 +8,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Figure 8 by chance: five replicas, entries that travel one by one, leaders that crash while they
- * bring the others up to date, and just enough replicas up to go on. An entry of an earlier term
- * that counts as committed because a majority has it is sooner or later overwritten.
+ * A randomized figure 8: five replicas, one entry per message, leaders that crash while
+ * replicating, and a bare majority up. If entries of earlier terms were committed by counting, one
+ * would eventually be overwritten.
  */
 class OldTermCrashTest {
   private static final int NODES = 5;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** One core under a test's hand: node 1 of a group, its messages, its clock and its disk. */
+/** One core, node 1 of a group. The test controls its messages, clock and disk. */
 final class OneCore {
   private final CoreConfig config;
   private final RaftCore core;

@@ -48,7 +48,7 @@ final class PaperElectionTest {
 
   @ParameterizedTest // 5.1
   @MethodSource("messagesOfTermNine")
-  void whoeverSeesALaterTermAdoptsItAndFollows(Message message) {
+  void higherTermMakesALeaderStepDown(Message message) {
     OneCore leader = new OneCore(3, 1).electAndCommitNoOp();
     leader.step(2, message);
     assertThat(leader.term()).isEqualTo(9);
@@ -83,7 +83,7 @@ final class PaperElectionTest {
   }
 
   @Test // 5.2
-  void aLeaderSpeaksToEverybodyOnceAHeartbeat() {
+  void leaderSendsEachPeerOneHeartbeatPerInterval() {
     OneCore one = new OneCore(5, 0).electAndCommitNoOp();
     one.ready();
 
@@ -100,7 +100,7 @@ final class PaperElectionTest {
   }
 
   @Test // 5.2
-  void aFollowerThatHearsItsLeaderNeverCampaigns() {
+  void followerThatReceivesHeartbeatsNeverCampaigns() {
     OneCore one = new OneCore(3, 1);
     for (int at = 0; at < 100; at++) {
       one.step(2, new Heartbeat(1, 0, 0));
@@ -124,7 +124,7 @@ final class PaperElectionTest {
   }
 
   @Test // 5.2
-  void aCandidateThatHearsALeaderOfItsTermFollowsIt() {
+  void candidateFollowsALeaderOfItsTerm() {
     OneCore one = candidate(3);
     one.step(2, new Heartbeat(1, 0, 0));
     assertThat(one.core().status().role()).isEqualTo(Role.FOLLOWER);
@@ -133,7 +133,7 @@ final class PaperElectionTest {
   }
 
   @Test // 5.2
-  void aCandidateStaysOneWhenALeaderOfAnEarlierTermSpeaks() {
+  void candidateIgnoresALeaderOfAnEarlierTerm() {
     OneCore one = new OneCore(3, 3);
     one.passElectionTimeout();
     one.step(2, new PreVoteReply(3, 4, true));
@@ -227,8 +227,8 @@ final class PaperElectionTest {
     assertThat(sent(one.ready(), VoteReply.class)).containsExactly(new VoteReply(3, granted));
   }
 
-  @Test // 5.6: a lost heartbeat must not look like a death
-  void anElectionTimeoutBelowThreeHeartbeatsIsNoSetting() {
+  @Test // 5.6: one lost heartbeat must not cause an election
+  void electionTimeoutBelowThreeHeartbeatsIsRefused() {
     CoreConfig usual = CoreConfig.from(RaftConfig.FAST);
     assertThatThrownBy(
             () ->

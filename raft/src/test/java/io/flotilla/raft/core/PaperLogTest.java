@@ -56,7 +56,7 @@ final class PaperLogTest {
   }
 
   @Test // 5.3
-  void committingAnEntryCommitsAllBeforeItThoseOfEarlierLeadersToo() {
+  void commitIncludesAllEarlierEntries() {
     OneCore one = new OneCore(3, 4, 1, 2, 4).elect();
     one.readyAndPersist();
 
@@ -99,7 +99,7 @@ final class PaperLogTest {
   }
 
   @Test // 5.3, 5.5
-  void appendingTheSameTwiceChangesNothingTheSecondTime() {
+  void duplicateAppendChangesNothing() {
     OneCore one = new OneCore(3, 2);
     AppendEntries append = new AppendEntries(2, LogPosition.ZERO, entries(1, 1, 2, 2), 1);
     one.step(2, append);
@@ -163,7 +163,7 @@ final class PaperLogTest {
 
   @ParameterizedTest // 2f+1 servers: f may fail, f+1 may not, and nothing is lost by it
   @ValueSource(ints = {1, 2, 3})
-  void fFailuresOfTwoFPlusOneAreSurvivedAndOneMoreIsWaitedFor(int failures) {
+  void groupToleratesFFailuresAndStallsSafelyAtOneMore(int failures) {
     int size = 2 * failures + 1;
     CoreCluster cluster = new CoreCluster(size, failures);
     CoreNode leader = cluster.electLeader();
@@ -184,7 +184,7 @@ final class PaperLogTest {
   }
 
   @Test // 5.5
-  void aFollowerThatIsDownIsAskedUntilItIsBack() {
+  void leaderRetriesUntilACrashedFollowerReturns() {
     CoreCluster cluster = new CoreCluster(3, 4);
     CoreNode leader = cluster.electLeader();
     cluster.node(leader.id() % 3 + 1).crash(0);

@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** When a group without work falls silent, and all that wakes it. */
+/** When an idle group goes quiescent, and what wakes it. */
 class QuiescenceTest {
   private static final LogPosition LAST = new LogPosition(3, 2);
 
   @Test
-  void leaderSleepsOnceAllFollowersDo() {
+  void leaderGoesQuiescentAfterAllFollowers() {
     OneCore one = idleLeader();
     Sleep offer = offered(one);
     assertThat(offer.commit()).isEqualTo(1);
@@ -41,7 +41,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void loneVoterSleepsByItself() {
+  void loneVoterGoesQuiescent() {
     OneCore one = new OneCore(1, 0);
     one.passElectionTimeout();
     one.readyAndPersist();
@@ -53,7 +53,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void leaderStaysAwakeWhileOneFollowerLags() {
+  void leaderStaysActiveWhileOneFollowerLags() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     for (int beat = 0; beat < 20; beat++) {
       one.passHeartbeat();
@@ -63,7 +63,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void leaderStaysAwakeWhileTheMembershipChanges() {
+  void leaderStaysActiveWhileTheMembershipChanges() {
     OneCore one = idleLeader();
     one.core().changeMembers(Membership.of(List.of(1, 2, 3, 4)));
     one.readyAndPersist();
@@ -89,7 +89,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void followerThatStandsElsewhereStaysAwake() {
+  void followerWithADifferentLogDeclinesQuiescence() {
     OneCore one = new OneCore(3, 3, 1, 3);
     one.step(2, new Sleep(3, 3, 1));
     assertThat(sent(one.ready(), HeartbeatReply.class)).hasSize(1);
@@ -101,7 +101,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void whoIsNotWatchedOverNeverSleeps() {
+  void replicaGoesQuiescentOnlyIfItsHostAllowsIt() {
     SnapshotHeader first = new SnapshotHeader(LogPosition.ZERO, Membership.of(List.of(1, 2, 3)));
     RaftCore alone =
         new RaftCore(
@@ -116,7 +116,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void noTimePassesForWhoSleeps() {
+  void timersStopWhileQuiescent() {
     OneCore leader = sleepingLeader();
     leader.passElectionTimeout();
     leader.passElectionTimeout();
@@ -125,7 +125,7 @@ class QuiescenceTest {
     leader.ready();
     leader.passElectionTimeout();
     leader.ready();
-    assertThat(leader.core().status().isLeader()).as("it has not listened, so it waits").isTrue();
+    assertThat(leader.core().status().isLeader()).as("its timer was paused, so it waits").isTrue();
 
     OneCore follower = sleepingFollower();
     follower.passElectionTimeout();
@@ -169,7 +169,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void followerWokenByACandidateCallsItsLeaderBeforeItAnswers() {
+  void followerWokenByACandidateWakesItsLeaderBeforeReplying() {
     OneCore one = sleepingFollower();
     one.step(3, new PreVote(3, LAST));
     List<Message> sent = one.ready().sendNow().stream().map(Outbound::message).toList();
@@ -178,7 +178,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void leaderWokenByACandidateIsHeardByEverybody() {
+  void leaderWokenByACandidateSendsHeartbeatsToAll() {
     OneCore one = sleepingLeader();
     one.step(3, new PreVote(1, new LogPosition(1, 1)));
     Ready ready = one.ready();
@@ -187,7 +187,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void whoDoesNotHearItsLeaderAsksForItAndVotesForOthers() {
+  void followerOfASilentLeaderSendsWakeAndGrantsVotes() {
     OneCore one = sleepingFollower();
     one.core().leaderSilent();
     assertThat(sentTo(2, one.ready(), Wake.class)).hasSize(1);
@@ -196,7 +196,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void whoDoesNotHearItsLeaderCampaignsUnlessItAnswers() {
+  void followerOfASilentLeaderCampaignsUnlessItResponds() {
     OneCore one = sleepingFollower();
     one.core().leaderSilent();
     one.pass(1);
@@ -208,7 +208,7 @@ class QuiescenceTest {
   }
 
   @Test
-  void leaderThatStepsDownWakesWhoeverSleepsInItsCare() {
+  void leaderThatStepsDownWakesQuiescentFollowers() {
     OneCore one = idleLeader();
     offered(one);
     one.passElectionTimeout();
@@ -220,9 +220,9 @@ class QuiescenceTest {
     assertThat(sent(deposed.ready(), Wake.class)).containsOnly(new Wake(2));
   }
 
-  /** It came back after its group fell asleep, and pre-votes are not for it to ask. */
+  /** A learner may restart after its group went quiescent, and it cannot send pre-votes. */
   @Test
-  void learnerThatHearsNobodyCalls() {
+  void learnerWithoutALeaderWakesTheGroup() {
     OneCore one = new OneCore(3, 3, 1, 3);
     one.step(2, new AppendEntries(3, LAST, List.of(learning()), 3));
     one.readyAndPersist();
@@ -235,7 +235,7 @@ class QuiescenceTest {
     return new Entry(3, 3, Entry.Kind.MEMBERSHIP, membership.toBytes());
   }
 
-  /** Node 1 of three leads term 1; everybody has its no-op. */
+  /** Node 1 of three leads term 1; all replicas have its no-op. */
   private static OneCore idleLeader() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.step(3, AppendReply.accepted(1, 1));
@@ -259,7 +259,7 @@ class QuiescenceTest {
     return one;
   }
 
-  /** What the leader offers once it has been quiet for long enough. */
+  /** Runs idle heartbeats until the leader offers quiescence. */
   private static Sleep offered(OneCore one) {
     for (int beat = 0; beat < 20; beat++) {
       one.passHeartbeat();

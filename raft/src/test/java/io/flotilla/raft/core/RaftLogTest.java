@@ -28,7 +28,7 @@ class RaftLogTest {
   }
 
   @Test
-  void keepsATailBehindWhatIsAppliedAndNoMore() {
+  void keepsABoundedTailOfAppliedEntries() {
     long size = entries(1, 1).get(0).sizeBytes();
     RaftLog log = log(2 * size, 1, 1, 1, 1, 1);
 
@@ -41,7 +41,7 @@ class RaftLogTest {
   }
 
   @Test
-  void muchIsKeptForATickAndNotForTwoButTheLastFewStay() {
+  void tailShrinksToTheLastFewEntriesAfterTwoTicks() {
     RaftLog log = log(Long.MAX_VALUE);
     ByteString data = ByteString.copyFrom(new byte[10_000]);
     for (int i = 1; i <= 4; i++) {
@@ -61,7 +61,7 @@ class RaftLogTest {
   }
 
   @Test
-  void whatIsNotDurableStaysInMemoryHoweverFarApplied() {
+  void appliedEntriesStayInMemoryUntilDurable() {
     RaftLog log = log(0);
     entries(1, 1, 1, 1).forEach(log::append);
     log.takeToPersist();

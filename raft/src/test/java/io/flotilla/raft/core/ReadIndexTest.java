@@ -142,7 +142,7 @@ class ReadIndexTest {
     assertThat(one.ready().readGrants()).contains(new ReadGrant(2, 1));
   }
 
-  @Test // the seed of many stale reads
+  @Test // a common source of stale reads
   void deposedLeaderInAMinorityGrantsNothing() {
     CoreCluster cluster = new CoreCluster(5, 4);
     CoreNode old = cluster.electLeader();
@@ -183,7 +183,7 @@ class ReadIndexTest {
     assertThat(follower.ready().readGrants()).containsExactly(new ReadGrant(9, 7));
   }
 
-  @Test // else a leader that was deposed would vouch for what it has
+  @Test // otherwise a deposed leader would return a stale index
   void aLeaderAnswersAFollowerOnlyAfterAQuorumHasAnsweredIt() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.step(3, new ReadRequest(1, 9));

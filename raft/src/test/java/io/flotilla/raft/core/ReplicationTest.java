@@ -40,7 +40,7 @@ class ReplicationTest {
   }
 
   @Test
-  void followerTellsWhereItsLogEndsOrWhereAConflictingTermBegins() {
+  void refusalReportsTheLogEndOrTheStartOfTheConflictingTerm() {
     assertThat(refusal(new LogPosition(3, 9), 1, 2)).isEqualTo(new LogPosition(0, 3));
     assertThat(refusal(new LogPosition(3, 4), 1, 2, 2, 2, 2)).isEqualTo(new LogPosition(2, 2));
   }
@@ -68,7 +68,7 @@ class ReplicationTest {
     assertThat(sent(ready, AppendReply.class)).containsExactly(AppendReply.accepted(3, 3));
   }
 
-  @Test // a message that was overtaken must not cut off what the later one brought
+  @Test // a delayed message must not remove the entries of a later one
   void olderShorterMessageTruncatesNothing() {
     OneCore one = new OneCore(3, 3);
     one.step(2, new AppendEntries(3, LogPosition.ZERO, entries(1, 3, 3, 3), 0));
@@ -80,7 +80,7 @@ class ReplicationTest {
   }
 
   @Test
-  void commitIndexFollowsOnlyToTheLastEntryThatIsVouchedFor() {
+  void followerCommitsOnlyUpToTheLastMatchedEntry() {
     OneCore one = new OneCore(3, 3, 1, 2, 2);
     one.step(2, new AppendEntries(3, new LogPosition(1, 1), List.of(), 1));
     assertThat(one.core().status().commitIndex()).isEqualTo(1);
@@ -103,8 +103,8 @@ class ReplicationTest {
     assertThat(one.ready().sendAfterPersist()).isEmpty();
   }
 
-  @Test // it is asked again with every heartbeat, as after any loss
-  void aFollowerWhoseMachineIsFarBehindTakesNothingMore() {
+  @Test // the leader retries with every heartbeat, as after any loss
+  void followerWithAFullApplyBacklogDropsEntries() {
     byte[] bytes = new byte[(int) CoreCluster.CONFIG.maxUnappliedBytes()];
     Entry large = new Entry(3, 1, Entry.Kind.COMMAND, ByteString.copyFrom(bytes));
     AppendEntries next = new AppendEntries(3, new LogPosition(3, 1), entries(2, 3), 1);
@@ -133,7 +133,7 @@ class ReplicationTest {
   }
 
   @Test
-  void everythingProposedInATurnLeavesInOneMessageAPeer() {
+  void proposalsOfATurnShareOneMessagePerPeer() {
     OneCore one = replicating(CoreCluster.CONFIG);
 
     for (int i = 0; i < 64; i++) {
@@ -148,7 +148,7 @@ class ReplicationTest {
   }
 
   @Test
-  void messagesFollowEachOtherWithoutWaitingUpToTheWindow() {
+  void messagesArePipelinedUpToTheWindow() {
     OneCore one = replicating(bounds(10, 1 << 20, 3, 1 << 20));
 
     for (int i = 0; i < 5; i++) {
@@ -238,7 +238,7 @@ class ReplicationTest {
     assertThat(one.core().probe().peers().get(0).match()).isEqualTo(2);
   }
 
-  @Test // reordered, doubled, seconds late
+  @Test // reordered, duplicated, seconds late
   void oldAcknowledgementsAndRefusalsMoveNothingBack() {
     OneCore one = replicating(CoreCluster.CONFIG);
     one.propose("a");
@@ -276,13 +276,13 @@ class ReplicationTest {
   }
 
   @Test // end of 5.3
-  void leaderGoesOnAfterItsOwnLastEntryOfTheConflictingTerm() {
+  void leaderResumesAfterItsLastEntryOfTheConflictingTerm() {
     assertThat(retryAfter(new LogPosition(4, 4), 1, 1, 1, 4, 4, 5, 5, 6)).isEqualTo(5);
     assertThat(retryAfter(new LogPosition(2, 4), 1, 1, 1, 4, 4, 5, 5, 6)).isEqualTo(3);
     assertThat(retryAfter(new LogPosition(0, 6), 1, 1, 1, 4, 4, 5, 5, 6)).isEqualTo(5);
   }
 
-  /** Where a leader of this log looks for a match once its last entry was refused so. */
+  /** Where a leader with this log probes next after this conflict. */
   private static long retryAfter(LogPosition conflict, long... terms) {
     OneCore one = new OneCore(3, 7, terms).elect();
     one.ready();
@@ -346,8 +346,8 @@ class ReplicationTest {
     assertThat(one.core().propose(bytes(size))).isInstanceOf(ProposeOutcome.Busy.class);
   }
 
-  @Test // others commit, the own disk is behind: what waits for it is bounded all the same
-  void proposalsAreRefusedWhileTheOwnDiskIsTooFarBehind() {
+  @Test // the followers commit without the leader's disk, but its backlog must stay bounded
+  void proposalsAreRefusedWhileTheLeadersDiskLags() {
     OneCore one = replicating(CoreCluster.CONFIG);
     long size = CoreCluster.CONFIG.maxUnappliedBytes() / 2;
     for (int i = 0; i < 2; i++) {
@@ -388,7 +388,7 @@ class ReplicationTest {
   }
 
   @Test // what a message costs: each entry is sent to each peer once
-  void entriesAreSentOnceAPeerWhenNothingIsLost() {
+  void entriesAreSentOncePerPeerWhenNothingIsLost() {
     CoreCluster cluster = new CoreCluster(3, 5);
     CoreNode leader = cluster.electLeader();
     cluster.runMillis(500);

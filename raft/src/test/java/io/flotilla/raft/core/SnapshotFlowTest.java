@@ -66,7 +66,7 @@ class SnapshotFlowTest {
   }
 
   @Test
-  void fetchInTheMiddleBringsThePositionBeforeItAlong() {
+  void fetchIncludesThePreviousEntry() {
     OneCore one = leaderOfALongLog();
     one.ready();
     one.core().fetched(2, 1, entries(1, 1, 1));
@@ -74,7 +74,7 @@ class SnapshotFlowTest {
     one.step(2, AppendReply.accepted(2, 2));
     assertThat(one.ready().fetches()).containsExactly(new FetchRequest(2, 2, 6, 1 << 20));
 
-    // Only the entry before the one wanted fits: the next question starts after it.
+    // Only the previous entry fits, so the next fetch starts after it.
     one.core().fetched(2, 2, entries(2, 1));
     assertThat(one.ready().fetches()).containsExactly(new FetchRequest(2, 3, 6, 1 << 20));
     one.core().fetched(2, 3, entries(3, 1));
@@ -85,7 +85,7 @@ class SnapshotFlowTest {
   }
 
   @Test
-  void aFetchThatIsNeverAnsweredIsAskedForAgain() {
+  void lostFetchIsRetried() {
     OneCore one = leaderOfALongLog();
     FetchRequest wanted = new FetchRequest(2, 1, 6, 1 << 20);
     assertThat(one.ready().fetches()).containsExactly(wanted);
@@ -141,7 +141,7 @@ class SnapshotFlowTest {
   }
 
   @Test
-  void failedSnapshotIsTriedAgainOnceThePeerIsHeard() {
+  void failedSnapshotIsRetriedWhenThePeerResponds() {
     OneCore one = snapshotUnderWay();
     one.core().snapshotFailed(2);
     one.passHeartbeat();
@@ -171,7 +171,7 @@ class SnapshotFlowTest {
   }
 
   @Test
-  void chunksOfTheLeaderArePassedOnAndCountAsHearingIt() {
+  void chunksArePassedOnAndCountAsLeaderContact() {
     OneCore one = new OneCore(3, 2);
     SnapshotChunk chunk = chunk(2, new LogPosition(1, 5));
 
@@ -212,7 +212,7 @@ class SnapshotFlowTest {
   }
 
   @Test
-  void aSnapshotThatTheLogHasOvertakenWhileItWasInstalledTakesNothingBack() {
+  void snapshotOvertakenDuringInstallationRollsNothingBack() {
     OneCore one = leaderOfALongLog();
     GroupStatus before = one.core().status();
 
@@ -249,7 +249,7 @@ class SnapshotFlowTest {
     return new SnapshotChunk(term, new SnapshotHeader(position, THREE), 4, 0, bytes, 0);
   }
 
-  @Test // entries are applied as soon as others have committed them, the own disk may be behind
+  @Test // entries are applied once committed, even if the local disk lags
   void aSnapshotOvertakenByTheLogIsReportedOnlyWhenTheLogIsDurable() {
     OneCore one = new OneCore(3, 1);
     one.step(2, new AppendEntries(2, LogPosition.ZERO, entries(1, 2, 2), 2));

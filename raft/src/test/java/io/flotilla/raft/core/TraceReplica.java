@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** One core of a script: says in words what it wants done, and has it done at once. */
+/** One core of a script. Its effects are written to the trace and carried out at once. */
 final class TraceReplica {
   /** Every timeout is the longest: only the script lets one run out. */
   private static final RandomGenerator LONGEST =
@@ -73,7 +73,7 @@ final class TraceReplica {
     return core;
   }
 
-  /** Takes what it wants sent. */
+  /** Drains its outgoing messages. */
   List<Outbound> takeOutbox() {
     List<Outbound> taken = List.copyOf(outbox);
     outbox.clear();
@@ -96,14 +96,14 @@ final class TraceReplica {
     turn();
   }
 
-  /** Its clock, and nobody else's, goes on. */
+  /** Advances only this replica's clock. */
   void pass(long nanos) {
     nowNanos += nanos;
     core.tick(nowNanos);
     turn();
   }
 
-  /** Checkpoints everything it has applied and lets the log before it go. */
+  /** Checkpoints the applied state and compacts the log. */
   void compact() {
     snapshot = core.appliedHeader();
     disk.headMap(applied.index(), true).clear();

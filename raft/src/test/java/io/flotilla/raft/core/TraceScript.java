@@ -19,29 +19,29 @@ import java.util.stream.IntStream;
  * <pre>
  * group N                        N empty replicas
  * replica I term=T log=1,1,2     replica I as this disk has it (before anything is sent)
- * silence                        nobody who follows has heard a leader for the shortest timeout
+ * silence                        the shortest election timeout passes on all followers
  * timeout I                      the election timeout of I runs out
  * heartbeat I                    the heartbeat of I is due
  * idle I                         I leads, and nothing else happens for a while; nothing is written
- * lost I                         I no longer hears the node of its leader
+ * lost I                         the node of I's leader goes silent
  * newcomer I                     an empty replica that knows no members
- * members I 1,2,3 [learners 4]   I is asked to change who takes part
- * transfer I to                  I is asked to hand leadership over
+ * members I 1,2,3 [learners 4]   I is asked to change the membership
+ * transfer I to                  I is asked to transfer leadership
  * propose I text                 a command at I
  * read I number                  a linearizable read at I
- * deliver [I ...]                all messages (to these) arrive, and what they bring about, too
+ * deliver [I ...]                all messages (to these) arrive, and so do those they cause
  * drop [I ...]                   all messages waiting (to these) are lost
  * cut I ... / heal               messages from and to these are lost; everything passes again
  * crash I / restart I            without and with what is on disk
- * checkpoint I                   I lets go of the log it has applied
- * logs                           everybody's log and commit index
+ * checkpoint I                   I compacts its applied log
+ * logs                           each replica's log and commit index
  * </pre>
  */
 final class TraceScript {
   private static final CoreConfig CONFIG = patient();
   private static final int DELIVERIES_MAX = 10_000;
 
-  /** After so many heartbeats with nothing else to say a leader offers to sleep. */
+  /** Idle heartbeats before a leader offers quiescence. */
   private static final int QUIET_BEATS = 5;
 
   private final List<String> lines = new ArrayList<>();
@@ -52,7 +52,7 @@ final class TraceScript {
 
   private record Waiting(int from, Outbound out) {}
 
-  /** Everything the replicas said while these commands were carried out. */
+  /** Runs the commands and returns the trace. */
   List<String> play(List<String> commands) {
     lines.clear();
     for (String command : commands) {
@@ -135,7 +135,7 @@ final class TraceScript {
 
   private void idle(TraceReplica leader) {
     int written = lines.size();
-    leader.pass(0); // For who has slept, the first sight of the clock is a beginning.
+    leader.pass(0); // The first tick after quiescence only resumes the clock.
     for (int beat = 0; beat < QUIET_BEATS; beat++) {
       leader.pass(CONFIG.heartbeatNanos());
       deliver(List.of());
@@ -240,7 +240,7 @@ final class TraceScript {
     return ids;
   }
 
-  /** So that time passes where the script says so and nowhere else; a tail of nothing in memory. */
+  /** Timeouts fire only where the script says so; no applied entries stay in memory. */
   private static CoreConfig patient() {
     CoreConfig usual = CoreConfig.from(RaftConfig.FAST);
     return new CoreConfig(

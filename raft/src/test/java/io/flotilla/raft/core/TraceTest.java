@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Scripts in, full protocol traces out: a change of what replicas say to each other shows up as a
- * change of a text. A file is paragraphs of commands, each followed by a line of dashes and by what
- * was said; {@code -Dflotilla.traces.rewrite=true} writes the present answers into the files.
+ * Compares full protocol traces with golden files, so a protocol change shows as a text diff. A
+ * file has paragraphs of commands, each followed by a line of dashes and the expected trace. {@code
+ * -Dflotilla.traces.rewrite=true} updates the files.
  */
 final class TraceTest {
   private static final Path TRACES = Path.of("src/test/resources/traces");
@@ -28,7 +28,7 @@ final class TraceTest {
 
   @ParameterizedTest
   @MethodSource("traces")
-  void replicasSayWhatTheTraceHas(String name) throws IOException {
+  void traceMatchesTheGoldenFile(String name) throws IOException {
     Path file = TRACES.resolve(name);
     String before = Files.readString(file);
     String after = replayed(before);

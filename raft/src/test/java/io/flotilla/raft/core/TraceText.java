@@ -73,7 +73,7 @@ final class TraceText {
         };
   }
 
-  /** As the thesis writes them: old and new half of a joint one, then who only listens. */
+  /** As in the thesis: the old and new half of a joint membership, then the learners. */
   static String of(Membership members) {
     return "members="
         + (members.isJoint() ? members.outgoing() + "&" : "")

@@ -15,12 +15,12 @@ import io.flotilla.raft.core.message.Message.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leadership handed over (thesis 3.10). */
+/** Leadership transfer (thesis 3.10). */
 class TransferTest {
   private static final ByteString COMMAND = ByteString.copyFromUtf8("c");
 
   @Test
-  void theTargetGetsWhatItLacksBeforeItIsToldToCampaign() {
+  void targetCatchesUpBeforeItIsToldToCampaign() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.propose("a");
     one.readyAndPersist();
@@ -33,7 +33,7 @@ class TransferTest {
         .containsExactly(new TimeoutNow(1, new LogPosition(1, 2)));
   }
 
-  @Test // else the target would never have it all
+  @Test // otherwise the target would never catch up
   void proposalsAreRefusedMeanwhileWithTheTargetAsTheHint() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.core().transferTo(3);
@@ -42,7 +42,7 @@ class TransferTest {
   }
 
   @Test
-  void aLostWordIsSaidAgainWhenTheTargetIsHeard() {
+  void lostTimeoutNowIsResentWhenTheTargetResponds() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.core().transferTo(2);
     assertThat(sentTo(2, one.ready(), TimeoutNow.class)).hasSize(1);
@@ -53,7 +53,7 @@ class TransferTest {
   }
 
   @Test
-  void atTheDeadlineTheLeaderGoesOnAsBefore() {
+  void leaderResumesAtTheDeadline() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.core().transferTo(3);
     for (int i = 0; i < 20 && one.core().status().isLeader(); i++) {
@@ -69,8 +69,8 @@ class TransferTest {
     throw new AssertionError("the transfer does not end");
   }
 
-  @Test // whoever asked for the next would take it for its own
-  void theNextTransferBeginsOnlyOnceTheEndOfTheLastIsTold() {
+  @Test // the next caller would receive the previous result
+  void nextTransferWaitsUntilTheLastResultIsReported() {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     one.core().transferTo(3);
     boolean isTold = false;
@@ -84,8 +84,8 @@ class TransferTest {
     assertThat(one.core().transferTo(2)).isEmpty();
   }
 
-  @Test // of a transfer given up meanwhile
-  void aWordThatComesLateFindsALogThatHasMovedOnAndIsRefused() {
+  @Test // from an aborted transfer
+  void lateTimeoutNowIsIgnoredOnceTheLogHasGrown() {
     OneCore one = new OneCore(3, 4);
     one.step(2, new AppendEntries(4, LogPosition.ZERO, OneCore.entries(1, 4, 4), 0));
 
@@ -127,7 +127,7 @@ class TransferTest {
     assertThat(leader.read()).as("it still leads").isTrue();
     assertThat(cluster.runUntil(1_000, () -> cluster.node(target).leads())).isTrue();
 
-    // That none is below what was committed when it was asked is checked at every grant.
+    // Every grant is checked against the commit index at the time of its request.
     assertThat(leader.grants().size() - grants).isLessThanOrEqualTo(1);
     assertThat(cluster.node(target).propose("b")).isInstanceOf(ProposeOutcome.Accepted.class);
     assertThat(cluster.runUntil(1_000, cluster::converged)).isTrue();

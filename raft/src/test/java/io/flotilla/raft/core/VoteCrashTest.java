@@ -10,9 +10,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Voters lose power at the worst moment: right after a vote has left, with whatever is not durable
- * by then forgotten. Elections are many and collide, so a vote that was forgotten is soon asked for
- * again by somebody else in the same term (5.2).
+ * Voters lose power right after sending a vote. Elections are frequent and collide, so another
+ * candidate would soon get a forgotten vote in the same term (5.2).
  */
 class VoteCrashTest {
   private static final int STEPS = 1_500;

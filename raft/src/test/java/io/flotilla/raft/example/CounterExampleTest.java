@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Raft used without the rest of the house: three counters that survive each other's death. */
+/** The raft module used alone: a counter replicated on three nodes. */
 final class CounterExampleTest {
   private static final long SECOND = 1_000_000_000L;
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Groups share the time to apply; what one does not need is for those that come after it. */
+/** Groups share the time to apply; a group's unused time goes to the following ones. */
 class BacklogOrderTest {
   private static final int MANY = 10;
 
@@ -21,8 +21,8 @@ class BacklogOrderTest {
       new SimRaftCluster(simulation, 1, RaftConfig.FAST, List.of(busy, quiet), 100);
   private final List<LedgerGroup> answered = new ArrayList<>();
 
-  @Test // or the first group of a node would have the least time, however much it has to do
-  void whoHasMuchToApplyComesLast() {
+  @Test // otherwise the first group would always get the least time
+  void largestBacklogIsAppliedLast() {
     assertThat(
             simulation.runUntil(
                 () -> cluster.leader(busy).isPresent() && cluster.leader(quiet).isPresent(),

@@ -21,7 +21,7 @@ class BootFileTest {
   }
 
   @Test
-  void aPowerLossAtAnyCallTakesNoNumberBack() throws DiskException {
+  void powerLossNeverLowersTheNumber() throws DiskException {
     long used = 0;
     for (int call = 1; call <= 40; call++) {
       node.disk().crashBefore(call % 8 + 1, true);
@@ -38,7 +38,7 @@ class BootFileTest {
   }
 
   @Test
-  void whatTheLastLifeHasPromisedIsRemembered() throws DiskException {
+  void leasePromiseOfTheLastRunIsStored() throws DiskException {
     BootFile file = new BootFile(node.disk());
     assertThat(file.promisedNanos()).isZero();
     for (long promise : new long[] {400, 400, 0, 150, 0}) {
@@ -49,14 +49,14 @@ class BootFileTest {
   }
 
   @Test
-  void aFullDiskHasRoomForTheNextNumber() throws DiskException {
+  void nextNumberIsWrittenOnAFullDisk() throws DiskException {
     long first = new BootFile(node.disk()).next(0);
     node.disk().capacity(node.disk().used());
     assertThat(new BootFile(node.disk()).next(0)).isGreaterThan(first);
   }
 
   @Test
-  void aFlippedBitTakesNoNumberBack() throws DiskException {
+  void flippedBitNeverLowersTheNumber() throws DiskException {
     long used = 0;
     for (long bit = 0; bit < 2 * 4_096 * 8; bit += bit % 32_768 < 16 * 8 ? 1 : 997) {
       used = next(used);

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a node that was away may be relied on again. */
+/** When a restarted node counts as caught up. */
 final class CatchUpTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final ByteString COMMAND = ByteString.copyFrom(new byte[500]);
@@ -20,11 +20,11 @@ final class CatchUpTest {
   private final SimRaftCluster cluster =
       new SimRaftCluster(simulation, 3, RaftConfig.DEFAULT, List.of(ledger), 8);
 
-  /** What the returned node had applied when it was said to have caught up. */
+  /** The node's applied index when it reported that it had caught up. */
   private final List<Long> appliedThen = new ArrayList<>();
 
   @Test // or the next node is stopped while the majority still waits for this one
-  void whenItHasAppliedWhatItsGroupsDecidedWithoutIt() {
+  void caughtUpAfterApplyingTheMissedEntries() {
     simulation.runUntil(() -> cluster.leader(ledger).isPresent(), 5 * SECOND);
     SimRaftNode leader = cluster.leader(ledger).orElseThrow();
     SimRaftNode away = cluster.node(1 + leader.id() % 3);
@@ -43,8 +43,8 @@ final class CatchUpTest {
     assertThat(appliedThen.get(0)).isGreaterThanOrEqualTo(decided);
   }
 
-  @Test // or nodes that are started one after the other would never all be
-  void orWhenNobodyLeadsThatItCouldBeBehind() {
+  @Test // otherwise starting nodes one at a time would never finish
+  void leaderlessGroupsAreNotAwaitedForever() {
     simulation.runFor(SECOND);
     cluster.nodes().forEach(node -> node.crash(true));
 

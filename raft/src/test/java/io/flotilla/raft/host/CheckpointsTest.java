@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a machine is written out, and what happens if that fails. */
+/** When checkpoints are written and retried. */
 class CheckpointsTest {
   static final DiskException FULL = new DiskException.Full("no space left");
 
@@ -28,7 +28,7 @@ class CheckpointsTest {
   private long last;
 
   @Test
-  void oneIsWrittenWhenTheLogHasGrownAndOnlyOneAtATime() {
+  void logGrowthStartsOneCheckpointAtATime() {
     grow();
     grow();
     assertThat(machine.asked).hasSize(1);
@@ -39,7 +39,7 @@ class CheckpointsTest {
   }
 
   @Test
-  void aFailedOneIsTriedAgainEvenIfNothingIsWrittenAnyMore() {
+  void failedCheckpointIsRetriedWithoutNewWrites() {
     grow();
     machine.asked.get(0).failed(FULL);
     passTicks();
@@ -53,7 +53,7 @@ class CheckpointsTest {
   }
 
   @Test
-  void oneIsWrittenEarlyIfMemoryAsksForItButAFullDiskIsNotAskedAllTheTime() {
+  void lowMemoryStartsACheckpointButRespectsTheBackoff() {
     machine.isShort = true;
     grow(1);
     assertThat(machine.asked).hasSize(1);
@@ -63,7 +63,7 @@ class CheckpointsTest {
   }
 
   @Test // a restart would apply all of it again
-  void aGroupThatHasBecomeQuietIsWrittenOutMuchEarlier() {
+  void quietGroupIsCheckpointedEarly() {
     grow(10);
     assertThat(machine.asked).isEmpty();
     assertThat(checkpoints.isDueInQuiet()).isTrue();
@@ -75,7 +75,7 @@ class CheckpointsTest {
   }
 
   @Test // under load a checkpoint costs throughput
-  void aBusyGroupIsNot() {
+  void busyGroupIsNotCheckpointedEarly() {
     for (int i = 0; i < 3; i++) {
       grow(0);
       for (int tick = 0; tick < 60; tick++) {
@@ -86,7 +86,7 @@ class CheckpointsTest {
   }
 
   @Test
-  void aFailedOneIsTriedAgainSoonerIfWritesWaitForIt() {
+  void failedCheckpointIsRetriedSoonerIfWritesWait() {
     grow();
     machine.asked.get(0).failed(FULL);
     int ticks = 0;
@@ -99,7 +99,7 @@ class CheckpointsTest {
   }
 
   @Test
-  void nothingIsAppliedWithoutRoomForIt() {
+  void nothingIsAppliedWithoutFreeMemory() {
     machine.room = StateMachine.Room.NONE;
     applier.commit(List.of(new Entry(1, 1, Entry.Kind.COMMAND, ByteString.EMPTY)));
     assertThat(applier.applySome(new TurnBudget(new SteppingLoop(0), 100_000_000))).isFalse();
@@ -108,14 +108,14 @@ class CheckpointsTest {
   }
 
   @Test
-  void noneBeginsWhileAReceivedOneIsBeingInstalled() {
+  void noCheckpointStartsDuringSnapshotInstallation() {
     applier.hold();
     checkpoints.start();
     assertThat(machine.asked).isEmpty();
   }
 
   @Test
-  void whoWaitsForQuietIsCalledWhenTheCheckpointHasEndedEitherWay() {
+  void idleCallbacksRunAfterSuccessOrFailure() {
     List<String> called = new ArrayList<>();
     checkpoints.whenIdle(() -> called.add("idle"));
     grow();

@@ -10,14 +10,14 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Stopping on purpose loses no more than a crash: nothing that was answered. */
+/** A clean stop, like a crash, loses no acknowledged write. */
 final class CleanStopTest {
   private static final long SECOND = LabRaft.SECOND;
 
   private long answered;
 
   @Test
-  void whatWasAnsweredBeforeAStopUnderLoadIsThereAfterIt() {
+  void acknowledgedWritesSurviveAStopUnderLoad() {
     LedgerGroup ledger = new LedgerGroup(new GroupId(1, 1));
     Simulation simulation = new Simulation(12);
     SimRaftCluster cluster =
@@ -32,7 +32,7 @@ final class CleanStopTest {
             .propose(ByteString.copyFromUtf8(round + " " + i), this::heard);
         simulation.runFor(SECOND / 10_000);
       }
-      // All at once, so that what they hold together is all there is.
+      // Stop all at once, so that only the disks hold the data.
       cluster.nodes().forEach(SimRaftNode::stop);
       simulation.runFor(SECOND / 1_000);
       cluster.nodes().forEach(node -> node.crash(true));

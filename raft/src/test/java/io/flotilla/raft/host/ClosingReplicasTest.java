@@ -17,8 +17,8 @@ class ClosingReplicasTest {
   private final ScantMachine second = new ScantMachine(2);
   private final SimRaftNode node = new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, Both::new);
 
-  @Test // as when a node stops because the last of its groups has been handed over
-  void nothingIsAppliedByAReplicaThatAnotherOnesAnswerHasClosed() {
+  @Test // for example, a node stops after its last leadership transfer
+  void replicaClosedDuringATurnAppliesNothing() {
     SimBootstrap.bear(simulation, List.of(node));
     simulation.runUntil(() -> node.isStarted() && second.group.status().isLeader(), SECOND);
     node.process()

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Rot in the middle of a node's log. Replicas that may have lost something say nothing that could
- * elect a leader until their peers have sent it again; then their votes count like any other.
+ * Corruption in the middle of a node's log. Affected replicas do not vote until their peers have
+ * resent the lost data.
  */
 final class DamagedLogTest {
   private static final long SECOND = LabRaft.SECOND;
@@ -75,7 +75,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void withoutAMajorityThatRemembersNobodyLeadsAndTheOperatorIsTold() {
+  void groupWithoutAnIntactMajorityStaysLeaderlessAndIsReported() {
     begin(7, 3);
     rot(cluster.node(1), 40);
     rot(cluster.node(2), 40);
@@ -97,9 +97,9 @@ final class DamagedLogTest {
         .doesNotContain("\n");
   }
 
-  @ParameterizedTest // it has promised nothing in the term that the mark of its loss has given it
+  @ParameterizedTest // it acknowledged nothing in the term of its loss mark
   @MethodSource("seeds")
-  void whoHasLostLogAndCheckpointIsTrustedUnderTheLeaderItFinds(long seed) {
+  void replicaThatLostLogAndCheckpointHealsUnderTheCurrentLeader(long seed) {
     begin(seed, 3);
     SimRaftNode damaged = cluster.leader(ledgers.get(0)).orElseThrow();
     for (LedgerGroup ledger : ledgers) {
@@ -119,8 +119,8 @@ final class DamagedLogTest {
     until("everything back", () -> damaged.host().suspects().isEmpty());
   }
 
-  @Test // with nobody to send it again, what is left of a log is all there is
-  void aGroupOfOneKeepsWhatItHas() {
+  @Test // without peers, the remains of the log are the only copy
+  void singleReplicaKeepsTheRemainsOfItsLog() {
     begin(3, 1);
     SimRaftNode node = cluster.node(1);
     rot(node, 40);
@@ -136,7 +136,7 @@ final class DamagedLogTest {
     }
   }
 
-  /** Flips bits of the dead node's log in what a durable batch calls synced. */
+  /** Flips bits in synced batches of the stopped node's log. */
   private void rot(SimRaftNode node, int flips) {
     List<WalDump.Batch> batches = batchesOf(node);
     long synced = batches.stream().mapToLong(WalDump.Batch::syncedThrough).max().orElse(0);

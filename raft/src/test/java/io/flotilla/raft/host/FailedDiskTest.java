@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Disks that fail, lose power or come back empty, under whole nodes (docs/catalogue.md). */
+/** Whole nodes on disks that fail, lose power or come back empty. */
 final class FailedDiskTest {
   private static final long SECOND = LabRaft.SECOND;
   private static final long MILLI = LabRaft.MILLI;
@@ -24,7 +24,7 @@ final class FailedDiskTest {
     return LabRaft.seeds();
   }
 
-  @ParameterizedTest // the result of writing a vote counts: without it there is no vote
+  @ParameterizedTest // a failed write of a vote must not be ignored
   @EnumSource(names = {"WRITE", "SYNC"})
   void aVoteThatCannotBeWrittenIsNotGiven(IoKind kind) {
     LedgerGroup ledger = new LedgerGroup(new GroupId(1, 1));
@@ -48,7 +48,7 @@ final class FailedDiskTest {
     assertThat(simulation.runUntil(() -> cluster.leader(ledger).isPresent(), 5 * SECOND)).isTrue();
   }
 
-  @ParameterizedTest // alone, it is its own majority, and its own disk is the only one there is
+  @ParameterizedTest // a lone voter's disk is the only copy
   @MethodSource("seeds")
   void aGroupOfOneAcknowledgesNothingItCouldLose(long seed) {
     LabRaft lab = new LabRaft(seed, 1);
@@ -67,8 +67,8 @@ final class FailedDiskTest {
     assertThat(lab.acknowledged()).hasSizeGreaterThan(30);
   }
 
-  @Test // open files go on taking writes that nobody will ever find
-  void aNodeWhoseDirectoryIsTakenAwayPromisesNothingMore() throws DiskException {
+  @Test // open files still accept writes that no restart can find
+  void nodeWhoseDirectoryIsRemovedAcknowledgesNothing() throws DiskException {
     LedgerGroup ledger = new LedgerGroup(new GroupId(1, 1));
     Simulation simulation = new Simulation(8);
     SimRaftCluster cluster =
@@ -82,8 +82,8 @@ final class FailedDiskTest {
     assertThat(cluster.leader(ledger).orElseThrow()).isNotEqualTo(leader);
   }
 
-  @Test // with the old identity it would count as the one that has voted
-  void aNodeThatHasLostItsLogAndNotItsIdentityDoesNotStart() throws DiskException {
+  @Test // it could vote twice under its old identity
+  void nodeWithAnIdentityButNoLogDoesNotStart() throws DiskException {
     LedgerGroup ledger = new LedgerGroup(new GroupId(1, 1));
     Simulation simulation = new Simulation(8);
     SimRaftCluster cluster =
@@ -102,7 +102,7 @@ final class FailedDiskTest {
     assertThat(robbed.failures()).singleElement().asString().contains("there is no log");
   }
 
-  @Test // an empty disk has forgotten its votes: whoever has it is not the old member
+  @Test // a wiped node has forgotten its votes, so it is not the old member
   void aWipedNodeNeitherVotesNorCounts() {
     LedgerGroup ledger = new LedgerGroup(new GroupId(1, 1));
     Simulation simulation = new Simulation(8);
@@ -114,7 +114,7 @@ final class FailedDiskTest {
     wiped.process().disk().wipe();
     wiped.restart();
     simulation.runFor(2 * SECOND);
-    assertThat(wiped.isStarted()).as("it waits to be told what it is").isFalse();
+    assertThat(wiped.isStarted()).as("it waits to be initialized").isFalse();
     assertThat(cluster.leader(ledger)).isPresent();
 
     SimRaftNode other = cluster.leader(ledger).orElseThrow();

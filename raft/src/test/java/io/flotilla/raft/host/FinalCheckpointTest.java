@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that is told to stop first writes out what its next start would have to apply again. */
+/** A graceful shutdown writes checkpoints to shorten the next start. */
 class FinalCheckpointTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final ByteString KILOBYTES = ByteString.copyFrom(new byte[8_000]);
 
-  /** Applied again, so many take longer than to write them out. */
+  /** Enough commands that replaying them takes longer than a checkpoint. */
   private static final int MANY = 600;
 
   private final Simulation simulation = new Simulation(3);
@@ -43,7 +43,7 @@ class FinalCheckpointTest {
   }
 
   @Test
-  void aCheckpointThatFailsOrNeverEndsKeepsNobody() {
+  void failedOrStalledCheckpointDoesNotBlockShutdown() {
     propose(MANY);
     retire();
     simulation.runFor(5 * SECOND);
@@ -54,7 +54,7 @@ class FinalCheckpointTest {
   }
 
   @Test
-  void whatIsQuicklyAppliedAgainIsNotWrittenOut() {
+  void shortLogIsNotCheckpointed() {
     propose(1);
     retire();
     assertThat(machine.asked).isEmpty();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** How a checkpoint and a log that a crash left at different places come together. */
+/** Reconciling a checkpoint and a log that a crash left at different positions. */
 class GroupRecoveryTest {
   private static final GroupId GROUP = new GroupId(3, 1);
   private static final Membership VOTERS = Membership.of(List.of(1, 2, 3));
@@ -24,8 +24,8 @@ class GroupRecoveryTest {
   private static final Optional<LogPosition> NOTHING_LOST = Optional.empty();
   private static final HardState VOTED = new HardState(7, 2, 0);
 
-  @Test // a leader of the present term may count on what is gone, and would never send it again
-  void aLogWhoseBeginningWasGivenUpGoesTooAndItsTermWithIt() {
+  @Test // the current leader may rely on the lost entries and would never resend them
+  void logWithoutItsCheckpointIsDiscardedAndTheTermRaised() {
     RecoveredGroup cut = new RecoveredGroup(GROUP, VOTED, new LogPosition(4, 9), List.of());
     Optional<LogPosition> lost = Optional.of(new LogPosition(7, 9));
     GroupRecovery recovery = GroupRecovery.of(SPEC, SnapshotHeader.NONE, cut, lost);
@@ -39,7 +39,7 @@ class GroupRecoveryTest {
   }
 
   @Test
-  void aLogThatBeginsAtTheBeginningNeedsNoCheckpoint() {
+  void uncompactedLogNeedsNoCheckpoint() {
     GroupRecovery recovery =
         GroupRecovery.of(
             SPEC, SnapshotHeader.NONE, log(entries(4, 1, 10)), Optional.of(new LogPosition(7, 10)));
@@ -82,7 +82,7 @@ class GroupRecoveryTest {
   }
 
   @Test // on a full disk the mark of a checkpoint overtakes the entries that replace others
-  void whatACheckpointHasReplacedDoesNotFollowIt() {
+  void entriesOfALowerTermAfterTheCheckpointAreDiscarded() {
     RecoveredGroup marked =
         new RecoveredGroup(GROUP, VOTED, new LogPosition(5, 3), entries(4, 4, 10));
     GroupRecovery recovery = GroupRecovery.of(SPEC, checkpoint(5, 3), marked, NOTHING_LOST);

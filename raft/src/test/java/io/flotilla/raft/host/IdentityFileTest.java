@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Whose directory this is: read as it was written, or refused in one line. */
+/** An identity file is read back unchanged or refused in one line. */
 class IdentityFileTest {
   private final SimNode node = new Simulation(1).node("node1");
   private final IdentityFile file = new IdentityFile(node.disk());

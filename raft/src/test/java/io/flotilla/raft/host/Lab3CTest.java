@@ -154,7 +154,7 @@ final class Lab3CTest {
       }
     }
     lab.connectAll();
-    // What is still under way may be two seconds old.
+    // Messages in flight may be two seconds old.
     lab.reliable();
     lab.oneWithRetry(5);
   }

@@ -30,7 +30,7 @@ final class Lab3DTest {
   void snapshotBasic(long seed) {
     LabRaft lab = lab(seed);
     rounds(lab, Away.NOT_AT_ALL);
-    assertThat(lab.counted(INSTALLED)).as("nobody was ever behind").isZero();
+    assertThat(lab.counted(INSTALLED)).as("no follower ever lagged").isZero();
   }
 
   @ParameterizedTest

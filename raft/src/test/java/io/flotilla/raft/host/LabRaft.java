@@ -81,7 +81,7 @@ final class LabRaft {
     return simulation.meter().counted(counter);
   }
 
-  // --- what happens to servers ---
+  // --- faults ---
 
   void sleep(long nanos) {
     simulation.runFor(nanos);
@@ -143,7 +143,7 @@ final class LabRaft {
     simulation.faults(FaultPlan.NONE);
   }
 
-  // --- what is asked of them ---
+  // --- requests and checks ---
 
   GroupStatus status(int id) {
     return cluster.replica(id, ledger).status();
@@ -222,7 +222,7 @@ final class LabRaft {
             .count();
   }
 
-  /** Proposes wherever somebody leads until this many servers have applied it; its index. */
+  /** Proposes at any leader until this many servers have applied the command; returns its index. */
   long agree(ByteString command, int servers, boolean retry) {
     long end = simulation.now() + AGREE_MAX;
     while (simulation.now() < end) {
@@ -271,14 +271,14 @@ final class LabRaft {
         });
   }
 
-  /** Proposes at whoever believes to lead, without waiting. */
+  /** Proposes at every server that considers itself the leader, without waiting. */
   void shoot(ByteString command) {
     for (int id : servers().filter(id -> cluster.leads(cluster.node(id), ledger)).toArray()) {
       cluster.onLoop(cluster.node(id), () -> proposeInLoop(id, command));
     }
   }
 
-  /** Everything a client was told is done. */
+  /** All acknowledged commands. */
   TreeSet<ByteString> acknowledged() {
     return acknowledged;
   }

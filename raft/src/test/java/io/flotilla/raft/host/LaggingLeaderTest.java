@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A leader without room for what is committed: its followers are ahead of it. */
+/** A leader without the memory to apply committed entries, so its followers are ahead of it. */
 final class LaggingLeaderTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;
@@ -27,8 +27,8 @@ final class LaggingLeaderTest {
           .mapToObj(i -> new SimRaftNode(simulation, i + 1, CONFIG, () -> machines.get(i)))
           .toList();
 
-  @Test // a client may have read at a follower what this leader would not show it
-  void itAnswersNoReadAloneUntilItHasAppliedWhatOthersWereTold() {
+  @Test // a client may already have read newer state at a follower
+  void noLeaseUntilTheSentCommitIndexIsApplied() {
     SimBootstrap.bear(simulation, nodes);
     simulation.runFor(2 * SECOND);
     ScantMachine leader =
@@ -51,7 +51,7 @@ final class LaggingLeaderTest {
   }
 
   @Test
-  void withLittleRoomItTakesOnlyWhatIsUrgent() {
+  void lowMemoryAdmitsOnlyUrgentCommands() {
     SimBootstrap.bear(simulation, nodes);
     simulation.runFor(2 * SECOND);
     ScantMachine leader =
@@ -69,7 +69,7 @@ final class LaggingLeaderTest {
         .containsExactly(false, false, true, false, true, true);
   }
 
-  /** Whether it would, a moment after a quorum has confirmed that it leads. */
+  /** Whether the leader holds a lease right after a quorum has confirmed it. */
   private boolean answersAlone(ScantMachine leader) {
     AtomicBoolean holds = new AtomicBoolean();
     onLoop(leader, () -> leader.group.readIndex(result -> {}));

@@ -49,7 +49,7 @@ class LateFollowerTest {
     return IntStream.rangeClosed(1, Integer.getInteger("flotilla.lateSeeds", 1));
   }
 
-  /** A run in which everybody is always near proves nothing about those who are not. */
+  /** Checks that followers really fell far behind. */
   @AfterAll
   static void followersWereFedFromDiskAndBySnapshots() {
     assertThat(fetchedFromDisk).isPositive();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leaders that hand over by themselves: away from bad disks, and home. */
+/** Automatic leadership transfers: away from bad disks, and to the home node. */
 class LeaderMovesTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;
@@ -31,7 +31,7 @@ class LeaderMovesTest {
   private long read;
 
   @Test
-  void aLeaderWithAFullDiskMakesRoomForOneThatCanWrite() {
+  void leaderWithAFullDiskTransfersLeadership() {
     SimRaftNode full = begin();
     disk(full).capacity(disk(full).used());
 
@@ -43,7 +43,7 @@ class LeaderMovesTest {
   }
 
   @Test
-  void aLeaderWhoseDiskIsSlowForLongMakesRoomForAFasterOne() {
+  void leaderWithAPersistentlySlowDiskTransfersLeadership() {
     SimRaftNode slow = begin();
     disk(slow).slow(SLOW);
     load(SECOND / 5);
@@ -57,7 +57,7 @@ class LeaderMovesTest {
   }
 
   @Test // on one shared disk, leadership would go round for ever
-  void whereAllDisksAreSlowNobodyMoves() {
+  void leaderStaysIfAllDisksAreSlow() {
     SimRaftNode leader = begin();
     cluster.nodes().forEach(node -> disk(node).slow(SLOW));
     int terms = ledger.terms();
@@ -69,7 +69,7 @@ class LeaderMovesTest {
   }
 
   @Test
-  void whereAllDisksAreFullTheLeaderStaysReadsAndGoesOnWhenThereIsSpace() {
+  void leaderStaysAndServesReadsWhileAllDisksAreFull() {
     SimRaftNode leader = begin();
     cluster.nodes().forEach(node -> disk(node).capacity(disk(node).used()));
     load(5 * SECOND);
@@ -107,8 +107,8 @@ class LeaderMovesTest {
     assertThat(leader()).isSameAs(home);
   }
 
-  @Test // without a word, the group would wait for an election timeout
-  void aNodeThatStopsHandsOverFirst() {
+  @Test // otherwise the group would wait for an election timeout
+  void stoppingNodeTransfersLeadershipFirst() {
     SimRaftNode leaving = begin();
     List<String> seen = new ArrayList<>();
     leaving.retire(() -> seen.add("it has stopped"));
@@ -116,7 +116,7 @@ class LeaderMovesTest {
     assertThat(isLedByOtherThan(leaving)).isTrue();
   }
 
-  @Test // or an operator's transfer would be undone behind his back
+  @Test // otherwise an operator's transfer would be undone
   void aLeaderThatWasAskedToLeadStays() {
     ledger.at(2);
     begin();
@@ -137,7 +137,7 @@ class LeaderMovesTest {
     assertThat(leader()).isSameAs(target);
   }
 
-  /** Somebody has led for a while. */
+  /** Starts a cluster and runs load until its leader is established. */
   private SimRaftNode begin() {
     cluster = new SimRaftCluster(simulation, 3, RaftConfig.DEFAULT, List.of(ledger), 8);
     load(15 * SECOND);

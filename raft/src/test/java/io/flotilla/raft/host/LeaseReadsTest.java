@@ -23,9 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads that a leader answers by its lease, while clocks run as wrong as they may, processes stand
- * still for half a lease to ten of them, leaders are cut off or hand over, and voters restart: none
- * is older than anything that was written or read anywhere before.
+ * Lease reads are never older than an earlier write or read. Tested with maximum clock drift,
+ * pauses of half a lease to ten leases, partitions, leadership transfers and restarts.
  */
 class LeaseReadsTest {
   private static final long SECOND = SimRaftCluster.SECOND;
@@ -39,7 +38,7 @@ class LeaseReadsTest {
   private LedgerGroup ledger;
   private SimRaftCluster cluster;
 
-  /** The last entry that anybody was shown. */
+  /** The highest index that any client has seen. */
   private long shown;
 
   static LongStream seeds() {
@@ -72,8 +71,8 @@ class LeaseReadsTest {
     }
   }
 
-  @Test // or it could make another leader while the one it has heard still answers reads
-  void aNodeThatRestartsWithoutLeasesFirstLetsItsPromiseRunOut() {
+  @Test // otherwise it could elect a leader while the old one still holds a lease
+  void nodeRestartedWithoutLeasesWaitsOutItsPromise() {
     simulation = new Simulation(1);
     ledger = new LedgerGroup(new GroupId(1, 1));
     cluster = new SimRaftCluster(simulation, 3, CONFIG, List.of(ledger), 8);
@@ -85,7 +84,7 @@ class LeaseReadsTest {
     assertThat(nanosToRestart(node)).isLessThan(usual + CONFIG.promiseNanos());
   }
 
-  @Test // what is committed behind it may have been shown by a follower
+  @Test // a follower may already have served the later commands
   void noLeaseHoldsBetweenTwoCommandsThatAreAppliedTogether() {
     simulation = new Simulation(1);
     ledger = new LedgerGroup(new GroupId(1, 1));

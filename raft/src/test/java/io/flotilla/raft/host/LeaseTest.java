@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** When the leader of a group may answer without asking (thesis 6.4.1). */
+/** When a leader may serve reads without a quorum round (thesis 6.4.1). */
 class LeaseTest {
   private static final long LENGTH = 100;
 
   private long now = Long.MAX_VALUE - 50;
   private final Lease lease = new Lease(LENGTH, () -> now);
 
-  @Test // voters may have heard the leader just after it asked
-  void itCountsFromTheQuestionNotFromTheAnswer() {
+  @Test // voters may receive the request immediately
+  void leaseCountsFromTheRequest() {
     lease.asking(1, 7);
     now += 60;
-    assertThat(lease.holds(7)).as("nobody has answered").isFalse();
+    assertThat(lease.holds(7)).as("no peer has responded").isFalse();
     lease.granted(1);
     now += 39;
     assertThat(lease.holds(7)).isTrue();
@@ -24,7 +24,7 @@ class LeaseTest {
   }
 
   @Test
-  void itHoldsOnNoOtherBasis() {
+  void leaseHoldsOnlyOnItsBasis() {
     lease.asking(1, 7);
     lease.granted(1);
     assertThat(lease.holds(0)).isFalse();
@@ -39,7 +39,7 @@ class LeaseTest {
   }
 
   @Test // else reads would wait for a round each time it ends
-  void itIsRenewedOnceInItsSecondHalf() {
+  void leaseIsRenewedOnceInItsSecondHalf() {
     lease.asking(1, 7);
     lease.granted(1);
     assertThat(lease.mustRenew()).isFalse();
@@ -57,7 +57,7 @@ class LeaseTest {
   }
 
   @Test
-  void withoutLeasesItNeverHolds() {
+  void disabledLeaseNeverHolds() {
     Lease none = new Lease(0, () -> now);
     none.asking(1, 7);
     none.granted(1);

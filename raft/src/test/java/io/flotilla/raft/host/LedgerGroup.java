@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What all replicas of one group have ever applied, together: the first to apply an index says what
- * it holds and every other must agree (state-machine safety, figure 3).
+ * Records everything that the replicas of one group apply, and checks that they agree at every
+ * index (state machine safety, figure 3).
  */
 final class LedgerGroup {
   private record Line(LogPosition position, ByteString command, long count, long chain) {}
@@ -34,7 +34,7 @@ final class LedgerGroup {
     this.first = first;
   }
 
-  /** What {@code node} is told of the members, of which there are {@code everybody} to choose. */
+  /** The initial membership for {@code node}; {@code everybody} lists all nodes. */
   Membership initial(int node, Membership everybody) {
     if (first.equals(Membership.NONE)) {
       return everybody;
@@ -42,7 +42,7 @@ final class LedgerGroup {
     return first.isVoter(node) ? first : Membership.NONE;
   }
 
-  /** Gives it a node that should lead it when all are well. */
+  /** Sets the home node. */
   LedgerGroup at(int node) {
     home = node;
     return this;
@@ -77,7 +77,7 @@ final class LedgerGroup {
     acknowledged = Math.max(acknowledged, position.index());
   }
 
-  /** The highest index anybody was told is committed. */
+  /** The highest acknowledged index. */
   long acknowledged() {
     return acknowledged;
   }

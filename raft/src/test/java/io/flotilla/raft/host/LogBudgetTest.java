@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a restart has to read back is bounded, and so is the disk it takes. */
+/** Bounds on the log that a restart replays, and on its disk space. */
 final class LogBudgetTest {
   private static final long SECOND = LabRaft.SECOND;
   private static final int VALUE_BYTES = 1_000;
@@ -49,7 +49,7 @@ final class LogBudgetTest {
   }
 
   @Test // none of the groups ever has enough for a checkpoint of its own
-  void manyGroupsWithALittleLogEachDoNotAddUp() {
+  void totalLogOfManySmallGroupsIsBounded() {
     begin(40);
     long most = 0;
     for (int round = 0; round < 30; round++) {
@@ -82,7 +82,7 @@ final class LogBudgetTest {
   }
 
   @Test // the others commit without it, and go on sending
-  void aFollowerWhoseDiskIsFullTakesNoMoreThanMayWaitForIt() {
+  void followerWithAFullDiskBoundsItsPendingAppends() {
     begin(8);
     SimRaftNode full = cluster.node(1);
     full.process().disk().capacity(0);

@@ -31,13 +31,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** What a node still says once its disk has let it; the test speaks for its peers. */
+/** The messages a node sends after an fsync. The test plays its peers. */
 final class PromisesTest {
   private static final long MICRO = 1_000L;
   private static final long MILLI = 1_000_000L;
   private static final long SLOW = 100;
 
-  /** Loops that take their time, so that much can come between two tasks. */
+  /** Slow loops, so that many events fit between two tasks. */
   private static final FaultPlan SLOW_HOPS =
       new FaultPlan(FaultPlan.NONE.net(), FaultPlan.NONE.io(), 200_000, 0);
 
@@ -48,7 +48,7 @@ final class PromisesTest {
   private final List<Message> heard = new ArrayList<>();
   private final SimRaftNode node = new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, Voter::new);
 
-  @Test // whoever reads along takes a message for what its sender is in now
+  @Test // observers take a message's term as its sender's current term
   void aVoteThatBecomesDurableInALaterTermIsNotAnswered() {
     SimBootstrap.bear(simulation, List.of(node));
     node.process().disk().slow(SLOW);
@@ -65,8 +65,8 @@ final class PromisesTest {
     assertThat(heard).containsExactly(new VoteReply(6, true));
   }
 
-  @Test // a leader asks again with every heartbeat, and a full disk may stand still for days
-  void whatIsPromisedAgainAndAgainBeforeItIsDurableIsNotKeptEachTime() {
+  @Test // a leader retries with every heartbeat, and a disk may stay full for days
+  void repeatedPendingAcknowledgementIsKeptOnce() {
     SimBootstrap.bear(simulation, List.of(node));
     node.process().disk().slow(10 * SLOW);
 
@@ -86,11 +86,11 @@ final class PromisesTest {
   }
 
   /**
-   * A candidate asks when its own vote is durable, with the turn after that. In between it may hear
-   * of a later term: here at each of many moments around the one at which it would ask.
+   * A candidate requests votes in the turn after its own vote is durable. The test delivers a
+   * higher term at many moments around that turn.
    */
   @Test
-  void aCandidateThatHearsOfALaterTermAsksForNoMoreVotesInItsOwn() {
+  void candidateSendsNoVoteRequestsForAnOldTerm() {
     long asksAt = candidacy(Long.MAX_VALUE);
     assertThat(asksAt).isPositive();
     for (long micros = 0; micros < 1_000; micros += 10) {
@@ -98,7 +98,7 @@ final class PromisesTest {
     }
   }
 
-  /** Returns when the node first asks for votes; peer 3 speaks of a later term at that time. */
+  /** Returns the time of the first vote request; peer 3 sends a higher term at the given time. */
   private long candidacy(long laterTermNanos) {
     AtomicLong asksAt = new AtomicLong();
     node.tap(
@@ -118,11 +118,11 @@ final class PromisesTest {
   }
 
   /**
-   * Bytes of a snapshot are staged by another loop, which says so to a loop that may be hearing of
-   * a later term: here at each of many moments around the one at which it answers.
+   * Another loop stages snapshot bytes and then triggers the reply. The test delivers a higher term
+   * at many moments around that reply.
    */
   @Test
-  void whatIsSaidOfASnapshotIsSaidInThePresentTerm() {
+  void snapshotRepliesCarryTheCurrentTerm() {
     long answersAt = stage(Long.MAX_VALUE);
     assertThat(answersAt).isPositive();
     for (long micros = 0; micros < 1_000; micros += 10) {
@@ -130,7 +130,7 @@ final class PromisesTest {
     }
   }
 
-  /** Returns when the node answers a piece; peer 3 speaks of a later term at that time. */
+  /** Returns the time of the reply to a chunk; peer 3 sends a higher term at the given time. */
   private long stage(long laterTermNanos) {
     AtomicLong answersAt = new AtomicLong();
     node.tap(
@@ -162,7 +162,7 @@ final class PromisesTest {
     links.flush();
   }
 
-  /** A replica of three, whose other two are in the hands of the test. */
+  /** One of three replicas; the test plays the other two. */
   private final class Voter implements NodeRole {
     private final LedgerRole role = new LedgerRole(1, List.of(ledger), 8);
 

@@ -32,10 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole nodes, several groups on each, in a storm of crashes, power losses, failing disks,
- * partitions, message faults, changes of the members and transfers of leadership, drawn from a
- * seed: no term has two leaders, no index is applied in two ways, nothing acknowledged is lost, no
- * read is stale; and when the storm is over everybody agrees again.
+ * Whole nodes with several groups under seeded crashes, power losses, disk faults, partitions,
+ * message faults, membership changes and leadership transfers. No term has two leaders, replicas
+ * agree at every index, no acknowledged write is lost, and no read is stale. After the faults all
+ * replicas converge.
  */
 class RaftClusterTest {
   private static final long SECOND = SimRaftCluster.SECOND;
@@ -61,7 +61,7 @@ class RaftClusterTest {
     return Seeds.of(20);
   }
 
-  /** A storm in which nothing of a kind happens would show less than it says. */
+  /** Checks that the seeds covered every kind of event. */
   @AfterAll
   static void everyKindOfThingHappened() {
     assertThat(SNAPSHOTS.get()).isPositive();
@@ -74,7 +74,7 @@ class RaftClusterTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void replicasAgreeThroughAStorm(long seed) {
+  void replicasAgreeUnderRandomFaults(long seed) {
     simulation = new Simulation(seed);
     random = simulation.random("storm");
     List<LedgerGroup> ledgers =
@@ -104,7 +104,7 @@ class RaftClusterTest {
     SNAPSHOTS.addAndGet(simulation.meter().counted("flotilla_raft_snapshots_installed_total"));
   }
 
-  /** Nobody asks for anything, so that groups fall asleep; then it goes on with whoever does. */
+  /** Pauses the load, so that groups go quiescent. */
   private void sleep() {
     simulation.runFor(random.nextLong(200 * MILLI, 1_500 * MILLI));
     cluster.nodes().stream()
@@ -129,7 +129,7 @@ class RaftClusterTest {
         false);
   }
 
-  /** The first group is everybody's; of the others some replicas wait to be made members. */
+  /** All nodes vote in the first group; in the others some replicas join later. */
   private static Membership founders(int gid) {
     return gid == 1 ? Membership.NONE : Membership.of(List.of(1, 2, 3).subList(0, gid));
   }
@@ -154,7 +154,7 @@ class RaftClusterTest {
     }
   }
 
-  /** Whoever leads is hit more often: that is where promises are broken. */
+  /** Prefers leaders, where faults are most likely to expose a bug. */
   private SimRaftNode victim() {
     SimRaftNode any = cluster.node(1 + random.nextInt(cluster.nodes().size()));
     return random.nextBoolean() ? cluster.leader(cluster.ledgers().get(0)).orElse(any) : any;
@@ -172,7 +172,7 @@ class RaftClusterTest {
     }
   }
 
-  /** Some call fails soon: the node promises nothing more until it is started again. */
+  /** Makes a disk call fail soon, which latches the node until a restart. */
   private void breakDisk(SimRaftNode victim) {
     IoKind kind = List.of(IoKind.SYNC, IoKind.WRITE, IoKind.LENGTH).get(random.nextInt(3));
     victim.process().disk().fail(kind, 1 + random.nextInt(20));
@@ -294,7 +294,7 @@ class RaftClusterTest {
         simulation.runUntil(
             () -> {
               if (simulation.steps() % 512 == 0) {
-                restartAll(); // A disk fault asked for in the storm may strike only now.
+                restartAll(); // A disk fault injected earlier may fire only now.
                 load(ledger);
               }
               return ledger.acknowledged() > before;
@@ -314,7 +314,7 @@ class RaftClusterTest {
     assertThat(cluster.leader(ledger)).isPresent();
   }
 
-  /** As the leader sees them; nobody's opinion counts where there is none. */
+  /** The members according to the leader; empty without a leader. */
   private Stream<SimRaftNode> membersOf(LedgerGroup ledger) {
     return cluster.leader(ledger).stream()
         .flatMap(
@@ -323,7 +323,7 @@ class RaftClusterTest {
                     .map(cluster::node));
   }
 
-  /** Whatever the storm has left: a change that includes everybody ends well. */
+  /** After the faults, a change that adds all nodes must succeed. */
   private void everybodyJoins(LedgerGroup ledger) {
     Membership everybody = Membership.of(cluster.nodes().stream().map(SimRaftNode::id).toList());
     boolean done =
@@ -344,7 +344,7 @@ class RaftClusterTest {
                                   .equals(everybody));
             },
             60 * SECOND);
-    assertThat(done).as("everybody joins group %s", ledger.id()).isTrue();
+    assertThat(done).as("all nodes join group %s", ledger.id()).isTrue();
   }
 
   private LogPosition applied(SimRaftNode node, LedgerGroup ledger) {

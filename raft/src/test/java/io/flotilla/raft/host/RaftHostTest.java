@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of replicas whose node fails or gives them up. */
+/** Replicas whose node fails or closes them. */
 class RaftHostTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
@@ -60,7 +60,7 @@ class RaftHostTest {
   }
 
   @Test
-  void whoeverStopsLeadingCannotTellWhatBecomesOfItsProposals() {
+  void lostLeadershipEndsProposalsAsUnknown() {
     SimRaftNode leader = awaitLeader();
     simulation.network().isolate(leader.process());
     ask(leader, cluster.replica(leader.id(), ledger));

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads between their question and the moment in which they may be evaluated (thesis 6.4). */
+/** Reads between their request and their release (thesis 6.4). */
 final class ReadsTest {
   private final Reads reads = new Reads(2, 1);
   private final List<ReadResult> answers = new ArrayList<>();
   private final TurnBudget budget = new TurnBudget(new SteppingLoop(0), 100_000_000);
 
-  @Test // a quorum's word is not enough: what was committed then has to be applied here
+  @Test // a quorum's confirmation alone is not enough
   void aGrantedReadWaitsUntilItsIndexIsApplied() {
     reads.ask(answers::add);
     reads.grant(reads.startRound(), 5);
@@ -39,8 +39,8 @@ final class ReadsTest {
     assertThat(reads.hasAsked()).isTrue();
   }
 
-  @Test // ids of another life are drawn anew, and may be higher than all of this one
-  void aLateAnswerToAnotherLifeGrantsNothing() {
+  @Test // ids start at a random number, so those before a restart may be higher
+  void responseFromBeforeARestartGrantsNothing() {
     reads.ask(answers::add);
     long round = reads.startRound();
 
@@ -54,7 +54,7 @@ final class ReadsTest {
   }
 
   @Test
-  void whoeverStopsLeadingTellsAllThatWait() {
+  void lostLeadershipRefusesAllPendingReads() {
     reads.ask(answers::add);
     reads.grant(reads.startRound(), 9);
     reads.ask(answers::add);

@@ -15,7 +15,7 @@ import io.flotilla.raft.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds nothing and has little memory for it, when a test says so; opens a group over itself. */
+/** An empty state machine that reports low memory on demand, and opens its own group. */
 final class ScantMachine implements StateMachine<Long>, NodeRole {
   final List<CheckpointDone> asked = new ArrayList<>();
   int questions;
@@ -79,12 +79,12 @@ final class ScantMachine implements StateMachine<Long>, NodeRole {
 
   @Override
   public SnapshotSource openSnapshot() {
-    throw new AssertionError("nobody needs one");
+    throw new AssertionError("unexpected call");
   }
 
   @Override
   public SnapshotSink beginRestore(SnapshotHeader header, long length) {
-    throw new AssertionError("nobody sends one");
+    throw new AssertionError("unexpected call");
   }
 
   @Override

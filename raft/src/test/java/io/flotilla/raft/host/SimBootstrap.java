@@ -22,9 +22,9 @@ public final class SimBootstrap {
 
   private SimBootstrap() {}
 
-  /** Asks each who it is, names all of them as voters, and waits until they have started. */
+  /** Collects the nodes' identities, initializes them all as voters, and waits until they start. */
   public static void bear(Simulation simulation, List<SimRaftNode> nodes) {
-    simulation.runFor(SECOND / 100); // until each waits to be born
+    simulation.runFor(SECOND / 100); // until each node waits for init
     Rpc rpc = simulation.network().rpc(simulation.node("operator"));
     List<NodeAddress> voters = new ArrayList<>();
     for (SimRaftNode node : nodes) {

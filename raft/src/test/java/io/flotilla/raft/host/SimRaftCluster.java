@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A newborn cluster of nodes in a simulation, each with one replica of every ledger. */
+/** A new simulated cluster; each node has one replica of every ledger. */
 final class SimRaftCluster {
   static final long SECOND = 1_000_000_000L;
 

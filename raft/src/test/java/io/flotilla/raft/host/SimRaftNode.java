@@ -67,17 +67,17 @@ public final class SimRaftNode {
     return failures;
   }
 
-  /** Whether its disk has failed in this life, so that it waits for an operator. */
+  /** Whether its disk has failed since the last start. */
   public boolean isLatched() {
     return process.isAlive() && isLatched;
   }
 
-  /** What its disk was found to have lost, over all lives. */
+  /** All damage reports, across restarts. */
   public List<String> damages() {
     return damages;
   }
 
-  /** What it has told the operator, over all lives. */
+  /** All notices for the operator, across restarts. */
   List<String> notices() {
     return notices;
   }
@@ -100,17 +100,17 @@ public final class SimRaftNode {
     process.crash(powerLoss);
   }
 
-  /** Ends it as an operator does: the node is told first. */
+  /** Stops the node cleanly. */
   void stop() {
     process.loop("main").execute(node::stop);
   }
 
-  /** The same, and it is given the time to hand over what it leads. */
+  /** Stops the node after it has transferred its leaderships. */
   void retire(Runnable then) {
     process.loop("main").execute(() -> node.retire(then));
   }
 
-  /** Lets {@code heard} hear what it says, at the moment it leaves. */
+  /** Passes each outgoing message to {@code heard} when it is sent. */
   void tap(Consumer<Message> heard) {
     tap = heard;
   }
@@ -179,7 +179,7 @@ public final class SimRaftNode {
 
               @Override
               public void failed(String reason) {
-                // A disk that fails while the node starts is the same trouble as later on.
+                // A disk fault during the start is treated like a later one.
                 if (reason.contains("input/output error")) {
                   isLatched = true;
                 } else {

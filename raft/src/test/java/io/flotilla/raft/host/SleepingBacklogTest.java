@@ -8,7 +8,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nothing new is said in a group, but one of its replicas has much to apply. */
+/** An idle group with a replica that has a large apply backlog. */
 class SleepingBacklogTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final int COMMANDS = 500;
@@ -19,7 +19,7 @@ class SleepingBacklogTest {
   private final SimRaftNode node = new SimRaftNode(simulation, 1, config(), () -> machine);
 
   @Test
-  void whatIsCommittedIsAppliedBeforeItsGroupSleeps() {
+  void backlogIsAppliedBeforeTheGroupGoesQuiescent() {
     SimBootstrap.bear(simulation, List.of(node));
     simulation.runUntil(() -> machine.group.status().isLeader(), SECOND);
     for (int i = 0; i < COMMANDS; i++) {

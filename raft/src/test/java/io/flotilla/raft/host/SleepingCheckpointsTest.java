@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A group has nothing to do and falls asleep; its checkpoints go on, or fail. */
+/** Checkpoints that run or fail while their group is quiescent. */
 class SleepingCheckpointsTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
@@ -21,7 +21,7 @@ class SleepingCheckpointsTest {
           .toList();
 
   @Test // all replicas begin theirs at the same entry, and on a full disk one may never end
-  void followersThatWriteCheckpointsMissADeadLeader() {
+  void checkpointingFollowersDetectADeadLeader() {
     machines.forEach(machine -> machine.isShort = true);
     SimBootstrap.bear(simulation, nodes);
     simulation.runFor(5 * SECOND);
@@ -35,7 +35,7 @@ class SleepingCheckpointsTest {
   }
 
   @Test
-  void oneThatFailsIsTriedAgainThoughTheGroupSleeps() {
+  void failedCheckpointIsRetriedWhileQuiescent() {
     SimBootstrap.bear(simulation, nodes);
     simulation.runFor(5 * SECOND);
     assertThat(nodes).allMatch(node -> node.host().asleep() == 1);

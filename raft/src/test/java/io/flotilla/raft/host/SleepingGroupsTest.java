@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Idle groups on whole nodes: what they cost, and who wakes when something happens to a node. */
+/** Quiescent groups on whole nodes: their cost, and which of them a node's failure wakes. */
 class SleepingGroupsTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;
@@ -27,15 +27,15 @@ class SleepingGroupsTest {
   private SimRaftCluster cluster;
 
   @Test
-  void aThousandIdleGroupsSayNoMoreThanOne() {
+  void thousandIdleGroupsSendNoMoreThanOne() {
     start(1_000);
     assertThat(counted("messages", 10 * SECOND)).isZero();
-    // A frame a heartbeat to each of the two other nodes, from each of the three at most.
+    // At most one frame per heartbeat on each of the six links.
     assertThat(counted("frames", 10 * SECOND)).isLessThanOrEqualTo(6 * 10 * 20);
   }
 
   @Test
-  void onlyTheGroupsWakeThatADeadNodeLed() {
+  void deadNodeWakesOnlyTheGroupsItLed() {
     start(1_000);
     SimRaftNode dead = cluster.leader(cluster.ledgers().get(0)).orElseThrow();
     TreeMap<GroupId, GroupStatus> before = leaders();
@@ -65,7 +65,7 @@ class SleepingGroupsTest {
   }
 
   @Test
-  void aReplicaThatIsClosedIsMissedThoughItsNodeLives() {
+  void closedLeaderIsDetectedWhileItsNodeRuns() {
     start(20);
     LedgerGroup ledger = cluster.ledgers().get(0);
     SimRaftNode node = cluster.leader(ledger).orElseThrow();
@@ -82,12 +82,12 @@ class SleepingGroupsTest {
         .forEach(
             other ->
                 assertThat(after.get(other.id()))
-                    .as("who still leads goes on")
+                    .as("surviving leaders stay")
                     .isEqualTo(before.get(other.id())));
   }
 
   @Test
-  void aPausedLeaderIsReplacedAndFollowsWhenItGoesOn() {
+  void pausedLeaderIsReplacedAndFollowsWhenItResumes() {
     start(20);
     LedgerGroup ledger = cluster.ledgers().get(0);
     SimRaftNode paused = cluster.leader(ledger).orElseThrow();
@@ -98,14 +98,14 @@ class SleepingGroupsTest {
     cluster.onLoop(paused, () -> replica.readIndex(read::add));
     await(() -> !read.isEmpty());
     assertThat(read)
-        .as("it led when it fell asleep")
+        .as("it led when it went quiescent")
         .hasOnlyElementsOfType(ReadResult.NotLeader.class);
     await(this::allSleep);
     assertThat(replica.status().isLeader()).isFalse();
   }
 
   @Test
-  void aNodeThatHearsNobodyWakesItsGroupsAndTheySleepAgainOnceItDoes() {
+  void nodeThatReceivesNothingWakesItsGroupsUntilTheLinkHeals() {
     start(20);
     SimRaftNode leader = cluster.leader(cluster.ledgers().get(0)).orElseThrow();
     SimRaftNode deaf = survivorsOf(leader).findFirst().orElseThrow();
@@ -117,7 +117,7 @@ class SleepingGroupsTest {
   }
 
   @Test
-  void aFollowerThatStartsAnewFindsItsSleepingGroup() {
+  void restartedFollowerRejoinsItsQuiescentGroup() {
     start(20);
     LedgerGroup ledger = cluster.ledgers().get(0);
     SimRaftNode leader = cluster.leader(ledger).orElseThrow();
@@ -147,7 +147,7 @@ class SleepingGroupsTest {
     await(this::allSleep);
   }
 
-  /** So many groups on three nodes, all asleep. */
+  /** Starts this many groups on three nodes and waits until all are quiescent. */
   private void start(int groups) {
     List<LedgerGroup> ledgers =
         IntStream.rangeClosed(1, groups)

@@ -9,9 +9,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * A group that sleeps holds memory like any other, and lets go of it when others need the place.
- */
+/** A quiescent group releases its memory when other groups need it. */
 class SleepingMemoryTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
@@ -21,14 +19,14 @@ class SleepingMemoryTest {
   private final SimRaftNode node = new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, Both::new);
 
   @Test
-  void aSleepingGroupWritesACheckpointWhenMemoryIsShortAndTriesAgain() {
+  void quiescentGroupCheckpointsOnLowMemoryAndRetries() {
     fallAsleep();
     assertThat(machine.asked).isEmpty();
     machine.isShort = true;
     grow();
     simulation.runFor(2 * SECOND);
     assertThat(machine.asked).hasSize(1);
-    assertThat(node.host().asleep()).as("somebody has to try again").isEqualTo(1);
+    assertThat(node.host().asleep()).as("a retry is pending").isEqualTo(1);
     onLoop(() -> machine.asked.get(0).failed(new DiskException.Full("no space left")));
     simulation.runFor(20 * SECOND);
     assertThat(machine.asked).hasSize(2);
@@ -39,7 +37,7 @@ class SleepingMemoryTest {
   }
 
   @Test
-  void whileNothingHappensOnTheNodeASleepingGroupIsNotEvenAsked() {
+  void idleNodeDoesNotPollQuiescentGroups() {
     fallAsleep();
     simulation.runFor(2 * SECOND);
     int questions = machine.questions;
@@ -50,8 +48,8 @@ class SleepingMemoryTest {
     assertThat(machine.questions).isGreaterThan(questions);
   }
 
-  @Test // what it has in the log may be what keeps the disk full
-  void aSleepingGroupTriesAgainIfItsCheckpointFailsOnAFullDisk() {
+  @Test // its log may be what keeps the disk full
+  void quiescentGroupRetriesACheckpointOnAFullDisk() {
     fallAsleep();
     node.process().disk().capacity(node.process().disk().used());
     for (int i = 0; i < 200; i++) {

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose disk takes 200 ms and more for what others do in a tenth of one. */
+/** A follower whose disk needs 200 ms or more where the others need 0.1 ms. */
 final class SlowFollowerTest {
   private static final long MILLI = 1_000_000L;
   private static final long SLOW = 3_000;
@@ -24,7 +24,7 @@ final class SlowFollowerTest {
       new SimRaftCluster(simulation, 3, RaftConfig.DEFAULT, List.of(ledger), 8);
 
   @Test
-  void nobodyWaitsForIt() {
+  void slowFollowerDoesNotDelayCommits() {
     simulation.runFor(2_000 * MILLI);
     SimRaftNode leader = cluster.leader(ledger).orElseThrow();
     long usual = slowestOfAHundred(leader);
@@ -34,7 +34,7 @@ final class SlowFollowerTest {
     assertThat(slowestOfAHundred(leader)).isLessThan(usual * 3 / 2);
   }
 
-  /** Nanoseconds from a proposal to its answer, which one in a hundred exceeds. */
+  /** The p99 latency of a proposal, in nanoseconds. */
   private long slowestOfAHundred(SimRaftNode leader) {
     RaftGroup<Long> group = cluster.replica(leader.id(), ledger);
     List<Long> latencies = new ArrayList<>();

@@ -50,14 +50,14 @@ class SlowSnapshotTest {
   }
 
   @Test
-  void whoIsSentOneFindsTheLogBehindIt() {
+  void logIsRetainedDuringASlowTransfer() {
     load(4 * SECOND);
     assertThat(behind()).isLessThan(100);
     assertThat(installed()).isEqualTo(1);
   }
 
   @Test
-  void whoTakesLongToInstallOneFindsTheLogBehindItToo() {
+  void logIsRetainedDuringASlowInstallation() {
     simulation.runUntil(this::isSending, 5 * SECOND);
     late.process().disk().timing(SLOW_TO_WRITE);
     load(20 * SECOND, 25);
@@ -66,7 +66,7 @@ class SlowSnapshotTest {
   }
 
   @Test
-  void theLogOfALeaderStaysBoundedHoweverLongOneTakes() {
+  void retainedLogStaysBounded() {
     simulation.runUntil(this::isSending, 5 * SECOND);
     late.process().disk().slow(5_000);
     long longest = 0;
@@ -81,7 +81,7 @@ class SlowSnapshotTest {
   }
 
   @Test
-  void theLogGoesIfItsReceiverHasGone() {
+  void retainedLogIsReleasedWhenTheReceiverDies() {
     simulation.runUntil(this::isSending, 5 * SECOND);
     load(SECOND * 3 / 4);
     late.crash(false);
@@ -99,7 +99,7 @@ class SlowSnapshotTest {
     return simulation.meter().counted("flotilla_raft_snapshots_installed_total");
   }
 
-  /** By how many entries the late one is. */
+  /** The late follower's lag in entries. */
   private long behind() {
     return applied(leader) - applied(late);
   }

@@ -33,7 +33,7 @@ class SnapshotLeadersTest {
       new SnapshotTraffic(replica, new SnapshotLoops(process.loop("main"), process.loop("file")));
 
   @Test
-  void aSnapshotIsSentChunkByChunkAndResumesWhereTheReceiverStands() {
+  void snapshotIsSentInChunksAndResumesAtTheReceiversOffset() {
     traffic.sendTo(2);
     settle();
     traffic.onReply(2, staged(HALF));
@@ -42,7 +42,7 @@ class SnapshotLeadersTest {
   }
 
   @Test
-  void anAnswerThatComesTwiceDoesNotDoubleTheTransfer() {
+  void duplicateReplyDoesNotDuplicateTheTransfer() {
     traffic.sendTo(2);
     settle();
     traffic.onReply(2, staged(HALF));
@@ -53,7 +53,7 @@ class SnapshotLeadersTest {
   }
 
   @Test
-  void aLostChunkIsSentAgainAndASilentReceiverGivenUpInTheEnd() {
+  void lostChunkIsResentUntilASilentReceiverTimesOut() {
     traffic.sendTo(2);
     settle();
     for (int tick = 0; tick < 11; tick++) {
@@ -70,7 +70,7 @@ class SnapshotLeadersTest {
   }
 
   @Test // or a disk that hangs would pin a checkpoint of its leader for ever
-  void aReceiverThatAnswersAndComesNoFurtherIsGivenUpMuchLater() {
+  void stalledReceiverThatRepliesTimesOutMuchLater() {
     traffic.sendTo(2);
     settle();
     installFor(30_000);
@@ -81,8 +81,8 @@ class SnapshotLeadersTest {
     assertThat(replica.openSources).isZero();
   }
 
-  @Test // or it would be taken for dead
-  void whoWritesOrInstallsForLongSaysHowFarItHasCome() {
+  @Test // otherwise the leader would consider it dead
+  void busyReceiverReportsItsOffset() {
     traffic.onChunk(chunk(2, 0, HALF));
     receive(2, 0, HALF); // again, while the first is being written
     replica.installsLater = true;
@@ -121,10 +121,10 @@ class SnapshotLeadersTest {
   }
 
   @Test
-  void theLateFailureOfATransferGivenUpLeavesItsSuccessorAlone() {
+  void lateFailureOfAnAbortedTransferDoesNotAffectTheNext() {
     replica.failWrites = true;
     traffic.onChunk(chunk(2, 0, HALF));
-    traffic.onChunk(chunk(3, HALF, HALF)); // gives the first up while its write is under way
+    traffic.onChunk(chunk(3, HALF, HALF)); // aborts the first during its write
     settle();
     replica.failWrites = false;
     receive(3, 0, HALF);
@@ -133,7 +133,7 @@ class SnapshotLeadersTest {
   }
 
   @Test
-  void afterAFailureNothingIsTakenForAWhile() {
+  void chunksAreIgnoredForAWhileAfterAFailure() {
     replica.failWrites = true;
     receive(2, 0, HALF);
     assertThat(replica.events).containsExactly("not installed");

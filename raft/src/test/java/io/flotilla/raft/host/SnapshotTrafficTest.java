@@ -80,7 +80,7 @@ final class SnapshotTrafficTest {
     assertThat(receiver.story).isEmpty();
   }
 
-  /** Writes down what is asked of it. */
+  /** Records its calls. */
   private static final class Receiver implements SnapshotTraffic.Replica, SnapshotSink {
     private final List<String> story = new ArrayList<>();
     private long appliedMeanwhile;

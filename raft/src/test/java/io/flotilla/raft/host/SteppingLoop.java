@@ -3,7 +3,7 @@ package io.flotilla.raft.host;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 
-/** Only a clock, which goes on by the same step each time somebody looks. */
+/** A clock that advances by a fixed step on every read. */
 final class SteppingLoop implements EventLoop {
   private final long stepNanos;
   private long now;
@@ -12,7 +12,7 @@ final class SteppingLoop implements EventLoop {
     this.stepNanos = stepNanos;
   }
 
-  /** Something else takes so long. */
+  /** Simulates other work of this duration. */
   void pass(long nanos) {
     now += nanos;
   }

@@ -45,14 +45,14 @@ class TurnBudgetTest {
   }
 
   @Test
-  void whatTakesNoTimeIsAppliedInOneTurn() {
+  void fastEntriesAreAppliedInOneTurn() {
     applier.commit(entries());
     applier.applySome(turn(new TurnBudget(new SteppingLoop(1), HEARTBEAT_NANOS), 1));
     assertThat(applied).hasSize(MANY);
   }
 
   @Test // only this group waits for the disk, and its commands keep their order
-  void nothingIsAppliedBeforeWhatItNeedsFromFilesIsInMemory() {
+  void nothingIsAppliedBeforeItsPrefetchCompletes() {
     isCold = true;
     applier.commit(entries());
     while (applied.size() < MANY) {
@@ -86,7 +86,7 @@ class TurnBudgetTest {
       reads.release(one, turn());
     }
     assertThat(results).hasSize(MANY).hasOnlyElementsOfType(ReadResult.Ready.class);
-    assertThat(reads.ask(results::add)).as("there is room again").isTrue();
+    assertThat(reads.ask(results::add)).as("there is capacity again").isTrue();
   }
 
   @Test
@@ -102,8 +102,8 @@ class TurnBudgetTest {
     assertThat(results.subList(ready, MANY)).containsOnly(new ReadResult.NotLeader(3));
   }
 
-  @Test // or more comes in than is ever applied, and clients ask again for what waits here
-  void whatIsLeftOverGetsAsLongAsAllElseHasTakenSince() {
+  @Test // otherwise the backlog grows without bound, and clients retry
+  void backlogGetsAsMuchTimeAsOtherWorkTook() {
     SteppingLoop loop = new SteppingLoop(MILLI);
     TurnBudget budget = new TurnBudget(loop, HEARTBEAT_NANOS);
     applier.commit(entries());
@@ -115,7 +115,7 @@ class TurnBudgetTest {
   }
 
   @Test // heartbeats wait meanwhile
-  void nobodyAppliesForLongHoweverLongTheRestHasTaken() {
+  void applyTimePerTurnIsCapped() {
     SteppingLoop loop = new SteppingLoop(10 * MILLI);
     TurnBudget budget = new TurnBudget(loop, HEARTBEAT_NANOS);
     applier.commit(entries());
@@ -129,7 +129,7 @@ class TurnBudgetTest {
   }
 
   @Test
-  void groupsWithMuchToApplyGetOnAlike() {
+  void groupsWithBacklogsProgressEqually() {
     List<Long> others = new ArrayList<>();
     Applier<Long> other =
         new Applier<>(new Slow(others), new Proposals<>(), LogPosition.ZERO, () -> wakes++);
@@ -144,7 +144,7 @@ class TurnBudgetTest {
     assertThat(applied).hasSizeLessThan(MANY);
   }
 
-  /** Every look at the clock finds it two milliseconds further. */
+  /** Every read of the clock advances it by two milliseconds. */
   private static TurnBudget turn() {
     return turn(new TurnBudget(new SteppingLoop(2 * MILLI), HEARTBEAT_NANOS), 1);
   }
@@ -191,17 +191,17 @@ class TurnBudgetTest {
 
     @Override
     public void checkpoint(SnapshotHeader header, CheckpointDone done) {
-      throw new AssertionError("nobody asks");
+      throw new AssertionError("unexpected call");
     }
 
     @Override
     public SnapshotSource openSnapshot() {
-      throw new AssertionError("nobody asks");
+      throw new AssertionError("unexpected call");
     }
 
     @Override
     public SnapshotSink beginRestore(SnapshotHeader header, long length) {
-      throw new AssertionError("nobody asks");
+      throw new AssertionError("unexpected call");
     }
 
     @Override

@@ -26,12 +26,12 @@ class TurnRecordsTest {
   private static final GroupId GROUP = new GroupId(3, 1);
   private static final GroupSpec SPEC = new GroupSpec(GROUP, Membership.of(List.of(1, 2, 3)));
 
-  /** The log of a leader of term 1 who committed nothing of it. */
+  /** Uncommitted entries of term 1. */
   private static final RecoveredGroup OLD =
       new RecoveredGroup(GROUP, new HardState(1, 2, 0), LogPosition.ZERO, entries(1, 1, 4));
 
   @Test // a commit index is true of the entries it was written with, not of those they replace
-  void whateverIsLeftOfATurnNothingIsAppliedThatWasNotCommitted() {
+  void partlyWrittenTurnCommitsNoStaleEntries() {
     List<Entry> committed = entries(2, 1, 3);
     RaftCore core = coreOn(OLD);
     core.step(3, new Message.AppendEntries(2, LogPosition.ZERO, committed, 3));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What a node tells others of its disk. */
+/** The write latency that a node reports to its peers. */
 class WriteDelayTest {
   private static final long MILLI = 1_000_000;
   private static final long TICK = 50 * MILLI;
@@ -13,7 +13,7 @@ class WriteDelayTest {
   private long now = -TICK;
 
   @Test
-  void aDiskThatIsAlwaysSlowComesToBeKnownAsThat() {
+  void averageConvergesOnASlowDisk() {
     write(200, 10);
     assertThat(delay.millis()).isLessThan(100);
     write(200, 100);
@@ -23,7 +23,7 @@ class WriteDelayTest {
   }
 
   @Test // nothing is durable until space returns
-  void aFullDiskIsEverSlower() {
+  void delayKeepsGrowingOnAFullDisk() {
     delay.begun(now);
     tick(40);
     int afterTwoSeconds = delay.millis();

@@ -12,7 +12,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the checkpoint of a small machine promises once it is called durable. */
+/** Durability and integrity of a blob checkpoint. */
 class BlobCheckpointsTest {
   private static final BlobCheckpoints.Blob BLOB =
       new BlobCheckpoints.Blob(

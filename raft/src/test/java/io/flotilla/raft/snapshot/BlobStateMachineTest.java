@@ -13,7 +13,7 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a small machine makes of a checkpoint that has rotted. */
+/** Recovery from a corrupt blob checkpoint. */
 class BlobStateMachineTest {
   private static final String DIRECTORY = "groups/0.0";
   private static final LogPosition PROMISED = new LogPosition(4, 20);
@@ -23,7 +23,7 @@ class BlobStateMachineTest {
   private final SnapshotLoops loops = new SnapshotLoops(node.loop("main"), node.loop("files"));
 
   @Test
-  void aDamagedCheckpointIsGivenUpAndTheLossIsRememberedUntilAllIsBack() throws DiskException {
+  void damagedCheckpointIsDiscardedAndMarkedLostUntilRecovered() throws DiskException {
     SnapshotHeader header =
         new SnapshotHeader(new LogPosition(3, 17), Membership.of(List.of(1, 2, 3)));
     BlobCheckpoints files = new BlobCheckpoints(node.disk(), DIRECTORY);

@@ -19,9 +19,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/**
- * Every message comes out of a frame as it went in; whatever else is in it, reading is harmless.
- */
+/** Frames round-trip every message, and parsing bad bytes is harmless. */
 class FrameTest {
   private static final FrameHeader HEADER =
       new FrameHeader("cluster", 3, -7, 1L << 63, 2, -9, 140, 400);
@@ -30,7 +28,7 @@ class FrameTest {
   private final RandomGenerator random = new SplittableRandom(17);
 
   @Test
-  void everyKindOfMessageComesOutAsItWentIn() throws ReflectiveOperationException {
+  void everyKindOfMessageRoundTrips() throws ReflectiveOperationException {
     for (int round = 0; round < ROUNDS; round++) {
       List<Frame.Item> items = items();
       Frame frame = Frame.parse(bytes(items)).orElseThrow();
@@ -40,7 +38,7 @@ class FrameTest {
   }
 
   @Test
-  void aFrameCutShortIsNoFrameOrItsFirstMessages() throws ReflectiveOperationException {
+  void truncatedFrameIsRefusedOrYieldsAPrefix() throws ReflectiveOperationException {
     List<Frame.Item> items = items();
     ByteString whole = bytes(items);
     for (int length = 0; length < whole.size(); length++) {

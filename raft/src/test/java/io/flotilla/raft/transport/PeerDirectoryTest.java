@@ -13,14 +13,14 @@ final class PeerDirectoryTest {
   private final PeerDirectory directory = new PeerDirectory();
 
   @Test
-  void newsOfANodeReplacesWhatWasKnown() {
+  void newAddressReplacesTheOldOne() {
     directory.put(OLD);
     directory.put(NEW);
     assertThat(directory.find(2)).contains(NEW);
   }
 
   @Test
-  void whatANodeSaysItselfIsNotUndoneByAnOldLog() {
+  void replayedAddressDoesNotOverrideANodesAnnouncement() {
     directory.put(OLD);
     directory.introduce(NEW);
     directory.put(OLD);
@@ -36,7 +36,7 @@ final class PeerDirectoryTest {
   }
 
   @Test
-  void whoStillCountsALostDiskForAMemberDoesNotHideTheNewOne() {
+  void entryForALostStoreDoesNotHideTheNewOne() {
     directory.put(WIPED);
     directory.put(new NodeAddress(2, 7, "a:7102", ""));
     assertThat(directory.find(2)).contains(WIPED);

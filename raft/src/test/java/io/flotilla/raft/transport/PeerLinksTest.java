@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** One frame a peer and turn; and whose frames are listened to. */
+/** Batching of outgoing frames and validation of incoming ones. */
 class PeerLinksTest {
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final Message.Heartbeat HEARTBEAT = new Message.Heartbeat(5, 0, 0);
@@ -31,7 +31,7 @@ class PeerLinksTest {
   private final PeerLinks links = links();
 
   @Test
-  void messagesOfATurnShareOneFrameAPeer() {
+  void messagesOfATurnShareOneFramePerPeer() {
     for (int gid = 1; gid <= 9; gid++) {
       links.send(new GroupId(gid, 1), 1, 2, HEARTBEAT);
       links.send(new GroupId(gid, 1), 1, 3, HEARTBEAT);
@@ -62,10 +62,10 @@ class PeerLinksTest {
     receive(
         new FrameHeader(
             "cluster", 2, 21, 1, 1, 10, 0, PROMISE)); // another directory under the same node id
-    receive(new FrameHeader("cluster", 4, 40, 1, 1, 10, 0, PROMISE)); // nobody has told of it
+    receive(new FrameHeader("cluster", 4, 40, 1, 1, 10, 0, PROMISE)); // an unknown node
     receive(new FrameHeader("cluster", 0, 0, 1, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 1, 10, 1, 1, 10, 0, PROMISE)); // this node's own id
-    receive(new FrameHeader("cluster", 2, 20, 1, 3, 30, 0, PROMISE)); // meant for somebody else
+    receive(new FrameHeader("cluster", 2, 20, 1, 3, 30, 0, PROMISE)); // meant for another node
     receive(
         new FrameHeader(
             "cluster", 2, 20, 1, 1, 11, 0, PROMISE)); // for a directory this node had before
@@ -74,7 +74,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aLifeThatIsOverIsNotListenedToAnyMore() {
+  void framesFromBeforeARestartAreRefused() {
     receive(new FrameHeader("cluster", 2, 20, 4, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 3, 30, 1, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 2, 20, 5, 1, 10, 0, PROMISE));
@@ -84,7 +84,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aVoterThatHoldsBackForAnotherTimeIsNotListenedToAndTheOperatorLearnsWhy() {
+  void peerWithAnotherLeasePromiseIsRefusedAndLogged() {
     receive(new FrameHeader("cluster", 2, 20, 1, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 3, 30, 1, 1, 10, 0, 0));
     receive(new FrameHeader("cluster", 3, 30, 1, 1, 10, 0, PROMISE / 2));
@@ -93,7 +93,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void whoStartsAnewOrClosesAReplicaSaysSoInItsNextFrame() {
+  void nextFrameRevealsARestartOrAClosedReplica() {
     receive(new FrameHeader("cluster", 2, 20, 4L << 32, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 2, 20, 4L << 32, 1, 10, 0, PROMISE));
     receive(new FrameHeader("cluster", 2, 20, (4L << 32) + 1, 1, 10, 0, PROMISE));
@@ -102,7 +102,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aNodeThatHasNothingToSayStillShowsThatItLives() {
+  void pulseSendsAFrameWithoutMessages() {
     links.pulse(2);
     links.send(GROUP, 1, 3, HEARTBEAT);
     links.pulse(3);
@@ -132,7 +132,7 @@ class PeerLinksTest {
   }
 
   @Test
-  void aPeerNobodyKnowsCostsAFrameAndNoMore() {
+  void frameForAnUnknownPeerIsDropped() {
     links.send(GROUP, 1, 9, HEARTBEAT);
     links.flush();
     assertThat(wire.sent).isEmpty();

@@ -6,7 +6,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.GroupId;
 import org.junit.jupiter.api.Test;
 
-/** What a start may believe of the entries it reads back. */
+/** Validation of the entries that a start reads back. */
 class EntryReaderTest {
   @Test // the replica would vote with a log shorter than the one it has acknowledged
   void aLogThatReadsBackShorterThanItsIndexSaysIsRefused() throws DiskException {

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * After a start no damage is left in a log: whoever may have lost something is marked, and empty
- * batches stand where the damaged ones stood. So nothing can hide behind what was damaged before.
+ * A start repairs all damage: affected groups are marked, and empty batches replace the corrupt
+ * ones. So old damage cannot hide new damage.
  */
 class HealedLogTest {
   private static final int GROUPS = 4;
@@ -33,7 +33,7 @@ class HealedLogTest {
   private final TreeSet<GroupId> robbed = new TreeSet<>();
 
   @Test
-  void whereverABatchRotsAStartMakesTheLogWhole() {
+  void startRepairsACorruptBatchAtAnyPosition() {
     WalStore any = written(1);
     int border = secondSegment(any);
     for (int number : List.of(1, 2, 3, 40, border - 1, border, lastBatch(any) - 1)) {
@@ -57,7 +57,7 @@ class HealedLogTest {
   }
 
   @Test
-  void whatRotsBelowABatchThatWasReplacedIsNoticed() {
+  void corruptionBeforeAReplacedBatchIsDetected() {
     WalStore store = written(1);
     rot(store, 42, BITS[0]);
     judge(store, "the later one");
@@ -66,8 +66,8 @@ class HealedLogTest {
     judge(store, "the earlier one");
   }
 
-  @Test // nothing else says any more that anybody has lost something
-  void rotInTheMarksOfALossIsNoticed() {
+  @Test // the marks are the only remaining evidence of the loss
+  void corruptLossMarksAreDetected() {
     for (int bit : BITS) {
       WalStore store = written(1);
       rot(store, 42, BITS[0]);
@@ -81,8 +81,8 @@ class HealedLogTest {
     }
   }
 
-  @Test // its header may be all that says that what comes before it was synced
-  void aTornEndBehindRotIsNotDroppedBeforeTheMarksAreDurable() {
+  @Test // its header may be the only proof that earlier batches were synced
+  void tornTailAfterCorruptionIsKeptUntilTheMarksAreDurable() {
     boolean isCutShort = true;
     for (int call = 1; isCutShort; call++) {
       WalStore store = written(call);
@@ -95,7 +95,7 @@ class HealedLogTest {
   }
 
   @Test
-  void aSegmentOfWhichNothingCanBeReadIsHealedToo() throws DiskException {
+  void unreadableSegmentIsRepaired() throws DiskException {
     for (int segment = 0; segment < 2; segment++) {
       for (byte rubbish = 0; rubbish < 2; rubbish++) {
         WalStore store = written(1);
@@ -116,7 +116,7 @@ class HealedLogTest {
   }
 
   @Test
-  void rotAfterRotIsHealedWhereverStartsAreCutShort() {
+  void repeatedCorruptionIsRepairedDespiteInterruptedStarts() {
     for (int seed = 1; seed <= 60; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       WalStore store = written(seed);
@@ -153,7 +153,7 @@ class HealedLogTest {
     }
   }
 
-  /** Lets the first segment go. */
+  /** Makes the first segment obsolete. */
   private void moveOn(WalStore store) {
     store.open();
     for (GroupId group : promised.keySet()) {
@@ -192,7 +192,7 @@ class HealedLogTest {
     }
   }
 
-  /** Starts, and dies at the {@code call}-th change of the disk; whether the start was over. */
+  /** Starts and crashes at disk mutation {@code call}; returns whether the start completed. */
   private static boolean openUntil(WalStore store, int call, boolean losesPower) {
     store.disk().crashBefore(call, losesPower);
     boolean isOver = store.tryOpen(WalStore.STORE);
@@ -203,10 +203,7 @@ class HealedLogTest {
     return isOver;
   }
 
-  /**
-   * After a start nobody lacks anything without knowing it, and every batch there ever was can be
-   * read.
-   */
+  /** Checks that after a start every loss is marked and every batch is readable. */
   private void judge(WalStore store, String what) {
     TreeSet<GroupId> lost = new TreeSet<>();
     for (RecoveredGroup group : store.open().groups()) {

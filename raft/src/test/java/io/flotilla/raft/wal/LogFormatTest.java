@@ -17,8 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log on disk against a file made by hand from docs/formats/log.md: whoever changes the format
- * notices, and changes its version, the page and the file.
+ * Compares the log on disk with a golden file derived from docs/formats/log.md. A format change
+ * must update the version, that page and the file.
  */
 class LogFormatTest {
   private static final String GOLDEN = "/formats/log-3.txt";
@@ -38,7 +38,7 @@ class LogFormatTest {
   private final WalStore store = new WalStore(1);
 
   @Test
-  void theLogIsWrittenAsThePageSays() throws IOException {
+  void writesTheDocumentedFormat() throws IOException {
     store.open();
     store.append(new WalRecord.Hard(G1, HARD), new WalRecord.Entries(G1, List.of(NO_OP, PUT)));
     store.append(
@@ -54,7 +54,7 @@ class LogFormatTest {
   }
 
   @Test
-  void aLogWrittenAsThePageSaysIsRead() throws IOException {
+  void readsTheDocumentedFormat() throws IOException {
     putOnDisk(GOLDEN);
     WalRecovery.Result result = store.open();
     RecoveredGroup first = result.groups().get(0);

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What rot in the middle of a log does to the groups whose records stood there, and to others. */
+/** Which groups are affected by corruption in the middle of a log, and how. */
 class WalHealingTest {
   private static final GroupId G1 = new GroupId(1, 1);
   private static final GroupId G2 = new GroupId(2, 5);
@@ -37,7 +37,7 @@ class WalHealingTest {
   }
 
   @Test
-  void rotMarksTheGroupsThatStoodThereAndNoOther() {
+  void corruptionMarksOnlyTheGroupsInTheBatch() {
     for (int batch = 1; batch < 6; batch += 2) {
       WalStore store = threeTurns();
       store.disk().flipBit(FIRST, batch * 512 * 8L + BODY_BIT);
@@ -57,8 +57,8 @@ class WalHealingTest {
     }
   }
 
-  @Test // 5.2: the lost vote was given in a term that the batches behind it still bound
-  void aVoteThatMayBeLostIsOutlived() {
+  @Test // 5.2: later batches bound the term of the lost vote
+  void termIsRaisedAboveAnyLostVote() {
     WalStore store = threeTurns();
     store.disk().flipBit(FIRST, 3 * 512 * 8L + BODY_BIT);
     RecoveredGroup voter = store.open().groups().get(0);
@@ -67,7 +67,7 @@ class WalHealingTest {
   }
 
   @Test // its term may be that of its last entry, or of its checkpoint, and nowhere else
-  void aTermThatWasNeverWrittenDownAsOneIsOutlivedToo() {
+  void termIsRaisedAboveTermsOfEntriesAndCheckpoints() {
     WalStore store = new WalStore(1);
     store.open();
     store.append(entries(G1, 12, 1, 1, 10));
@@ -79,11 +79,11 @@ class WalHealingTest {
   }
 
   @Test
-  void withoutItsHeaderABatchMayHaveHeldAnythingOfWhoIsNotSeenBehindIt() {
+  void unreadableHeaderSuspectsEveryGroupWithoutLaterRecords() {
     WalStore store = threeTurns();
     store.roster = List.of(G1, G3);
     store.disk().flipBit(FIRST, 3 * 512 * 8L + HEADER_BIT);
-    // G1 has no record at all now, G3 never had one; G2 goes on behind the damage without a hole.
+    // G1 has no record left, G3 never had one; G2 continues after the damage without a gap.
     assertThat(store.open().damage().orElseThrow().groups()).containsExactly(G1, G3);
   }
 
@@ -98,7 +98,7 @@ class WalHealingTest {
   }
 
   @Test // the next batch says how many records there were before it
-  void whenEveryLostRecordIsExplainedNobodyElseIsSuspect() {
+  void noOtherGroupIsSuspectIfGapsExplainAllLostRecords() {
     WalStore store = threeTurns();
     store.roster = List.of(G1, G2, G3);
     store.disk().flipBit(FIRST, 4 * 512 * 8L + HEADER_BIT);
@@ -136,7 +136,7 @@ class WalHealingTest {
   }
 
   @Test
-  void whatIsLeftOfABrokenLogIsKeptAndNotUsedUntilSomethingTakesItsPlace() {
+  void damagedLogIsKeptUnusedUntilReplaced() {
     WalStore store = threeTurns();
     store.disk().flipBit(FIRST, 5 * 512 * 8L + BODY_BIT);
     store.open();
@@ -149,7 +149,7 @@ class WalHealingTest {
   }
 
   @Test
-  void healingIsDoneAgainWhereverItIsCutShort() {
+  void interruptedHealingIsRepeated() {
     for (int call = 1; call < 12; call++) {
       for (int seed = 0; seed < 8; seed++) {
         WalStore store = threeTurns();
@@ -168,7 +168,7 @@ class WalHealingTest {
   }
 
   @Test
-  void aSegmentCutShortIsRotLikeAnyOther() throws DiskException {
+  void truncatedSegmentIsTreatedAsCorruption() throws DiskException {
     WalStore store = new WalStore(1);
     store.open();
     for (int i = 1; i <= 90; i++) {
@@ -182,9 +182,9 @@ class WalHealingTest {
     assertThat(store.open().damage().orElseThrow().groups()).containsExactly(G1);
   }
 
-  /** Of every group a life has left, either all is there or it knows that it has lost something. */
+  /** Every group either has all its data or is marked as having lost some. */
   @Test
-  void noFlipAnywhereLosesWhatWasSyncedUnnoticed() {
+  void noBitFlipSilentlyLosesSyncedData() {
     SplittableRandom random = new SplittableRandom(3);
     int healed = 0;
     int whole = 0;
@@ -254,7 +254,7 @@ class WalHealingTest {
     }
   }
 
-  /** Writes so much that every old segment is needed by nobody but cold groups. */
+  /** Writes until only cold groups pin the old segments. */
   private static void fillSegments(WalStore store) {
     for (int i = 1; i <= 600; i++) {
       LogPosition upTo = new LogPosition(1, i);

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A life of a log drawn from a seed: appends, conflicts, compactions, resets and removals of a few
- * hot groups, while cold ones, written once, must be carried along.
+ * A seeded workload for a log: appends, conflicts, compactions, resets and removals of a few hot
+ * groups, and cold groups that are written once and must be carried forward.
  *
- * <p>Knows every state the log has been in, so that what a crash leaves can be judged: it must be
- * one of them, and not one from before the last acknowledgement.
+ * <p>Records every state of the log. After a crash the log must be in one of them, and not in one
+ * before the last acknowledgement.
  */
 final class WalLife {
   private static final int HOT = 3;
@@ -44,7 +44,7 @@ final class WalLife {
     states.add(List.of());
   }
 
-  /** First turn of a new log: the groups nobody will write to again. */
+  /** The first turn of a new log: groups that are never written again. */
   void writeColdGroups() {
     for (int i = 0; i < COLD; i++) {
       GroupId group = new GroupId(100 + i, 1);
@@ -94,7 +94,7 @@ final class WalLife {
     acknowledged = 0;
   }
 
-  /** Inverts bits of the dead log in what no power loss undoes. */
+  /** Flips bits in durable batches of the closed log. */
   void rot(int flips) {
     List<WalDump.Batch> batches = store.batches();
     for (int i = 0; i < flips; i++) {
@@ -104,7 +104,7 @@ final class WalLife {
     store.kill();
   }
 
-  /** Opens a log that has rotted: each group has everything, or knows better and gets it again. */
+  /** Opens a corrupt log. Each group must be complete, or be marked and then restored. */
   void heal() {
     store.roster = model.groups().stream().map(RecoveredGroup::group).toList();
     List<RecoveredGroup> found = store.open().groups();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole lives of a log against a list model, with an end at every call that changes the disk. */
+/** Compares long workloads with a list model, with a crash at every disk mutation. */
 class WalLifeTest {
   private static final FaultPlan TORN_SECTORS =
       new FaultPlan(
@@ -19,12 +19,12 @@ class WalLifeTest {
 
   private static final int SUBSETS_MIN = 6;
 
-  /** With those of checkpoints they are ten thousand. */
+  /** Together with the checkpoint tests' crashes, ten thousand. */
   private static final long CRASHES = 8_000;
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void aLongLifeIsWhatTheModelSays(long seed) {
+  void longWorkloadMatchesTheModel(long seed) {
     WalLife life = new WalLife(seed);
     life.store.open();
     life.writeColdGroups();
@@ -45,7 +45,7 @@ class WalLifeTest {
 
   /** Space comes and goes between any two tasks, so every kind of write meets a full disk. */
   @Test
-  void aLifeGoesOnThroughAFullCopyOnWriteDisk() {
+  void workloadSurvivesAFullCopyOnWriteDisk() {
     int stalls = 0;
     for (int seed = 1; seed <= 30; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
@@ -84,7 +84,7 @@ class WalLifeTest {
 
   /** Old and new damage, starts that are cut short, and segments that come and go between them. */
   @Test
-  void aLifeGoesOnThroughRotOfItsLog() {
+  void workloadSurvivesCorruption() {
     for (int seed = 1; seed <= 40; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       WalLife life = new WalLife(seed);
@@ -106,7 +106,7 @@ class WalLifeTest {
   }
 
   @Test
-  void nothingAcknowledgedIsLostWhereverTheLifeEnds() {
+  void acknowledgedRecordsSurviveACrashAtAnyPoint() {
     int calls = callsOfALife();
     assertThat(calls).isGreaterThan(100);
     long crashes = 0;
@@ -118,8 +118,7 @@ class WalLifeTest {
   }
 
   /**
-   * A crash at one call, a second one while recovering from it, and life goes on; how many crashes
-   * that was.
+   * Crashes at one call and again during recovery, then continues; returns the number of crashes.
    */
   private static long endAt(int call, int subset, boolean powerLoss) {
     WalLife life =

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What a log should hold, kept as plain lists: the second implementation, too dumb to be wrong. */
+/** A reference model of the log, kept as plain lists. */
 final class WalModel {
   private final TreeMap<GroupId, RecoveredGroup> groups = new TreeMap<>();
 

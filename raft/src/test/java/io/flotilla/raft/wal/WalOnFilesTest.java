@@ -20,7 +20,7 @@ class WalOnFilesTest {
   private static final GroupId G2 = new GroupId(2, 1);
 
   @Test
-  void whatWasAppendedIsThereAfterReopening(@TempDir Path directory) throws Exception {
+  void appendsSurviveReopening(@TempDir Path directory) throws Exception {
     FileDisk disk = FileDisk.open(directory);
     WalRecovery.Result first = run(disk, 300);
     assertThat(first.groups()).isEmpty();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What recovery makes of a log that is not as it was written. */
+/** Recovery of torn, incomplete and foreign logs. */
 class WalRecoveryTest {
   private static final GroupId G1 = new GroupId(1, 1);
   private static final GroupId G2 = new GroupId(2, 5);
@@ -26,7 +26,7 @@ class WalRecoveryTest {
   private static final String SECOND = "wal/00000000000000000002.log";
 
   @Test
-  void aFlipInWhatWasNeverSyncedDropsOnlyThat() {
+  void bitFlipInAnUnsyncedBatchDropsOnlyThatBatch() {
     for (int bit = 0; bit < 512 * 8; bit += 37) {
       WalStore store = new WalStore(1);
       store.open();
@@ -37,7 +37,7 @@ class WalRecoveryTest {
       store.kill();
       store.disk().flipBit(FIRST, end * 8L + bit);
       WalRecovery.Result result = store.open();
-      // Without a header nothing tells it from what an earlier segment has left in the file.
+      // Without its header the batch looks like stale data in a reused file.
       boolean isToldApart = bit >= 8 * (BatchHeader.FIXED_BYTES + BatchHeader.TOUCHED_BYTES);
       assertThat(result.torn())
           .isEqualTo(
@@ -49,7 +49,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void whatASyncFailedToWriteIsWrittenAgainBeforeItIsBuiltUpon() {
+  void recoveryRewritesABatchWhoseSyncFailed() {
     for (long seed = 1; seed <= 20; seed++) {
       WalStore store = new WalStore(seed);
       store.open();
@@ -71,7 +71,7 @@ class WalRecoveryTest {
     for (int seed = 0; seed < 200; seed++) {
       WalStore store = new WalStore(seed);
       store.open();
-      // The next mark ends a page: what is written there covers nothing behind it with zeros.
+      // The next mark ends a page, so writing it zeroes nothing after it.
       store.append(entries(G1, 1, 1, 1, 500));
       store.append(entries(G1, 1, 2, 1, 10));
       store.append(entries(G1, 1, 3, 1, 10));
@@ -93,8 +93,8 @@ class WalRecoveryTest {
     assertThat(resurrections).isGreaterThan(10);
   }
 
-  @Test // it was the one that had copied a cold group's vote and entries out of the segment
-  void aSegmentIsNotLetGoByABatchThatWasDropped() {
+  @Test // the torn batch had copied a cold group's vote and entries out of the segment
+  void tornBatchDoesNotReleaseASegment() {
     int dropped = 0;
     for (int seed = 1; seed <= 400; seed++) {
       WalStore store = withAColdGroup(seed);
@@ -121,7 +121,7 @@ class WalRecoveryTest {
     return store;
   }
 
-  /** The other group goes on, and needs nothing of what was before. */
+  /** Advances the other group, so that it pins no earlier record. */
   private static void move(WalStore store, int turn) {
     store.append(
         new WalRecord.Reset(G1, new LogPosition(1, 1_000L * turn - 1)),
@@ -171,8 +171,8 @@ class WalRecoveryTest {
     assertThat(store.openDamaged()).hasMessageContaining("holds segment 1");
   }
 
-  @Test // whatever was promised in it, votes included, would be forgotten
-  void aMissingSegmentIsRefusedTheLastOneToo() throws DiskException {
+  @Test // its votes and acknowledged entries would be forgotten
+  void anyMissingSegmentIsRefused() throws DiskException {
     for (int missing = 0; missing < 3; missing++) {
       WalStore store = filled();
       store.tryOpen(WalStore.STORE);
@@ -186,7 +186,7 @@ class WalRecoveryTest {
   }
 
   @Test // no later batch says in which terms votes were given there
-  void aLastSegmentOfWhichNothingIsLeftIsRefused() throws DiskException {
+  void emptyLastSegmentIsRefused() throws DiskException {
     for (int length : List.of(0, 64 << 10)) {
       for (WalStore store : List.of(filled(), withAColdGroup(1))) {
         store.tryOpen(WalStore.STORE);
@@ -201,7 +201,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void aLogThatIsGoneIsNoNewBeginning() throws DiskException {
+  void missingLogIsRefused() throws DiskException {
     WalStore store = withAColdGroup(1);
     store.disk().delete(FIRST);
     store.kill();

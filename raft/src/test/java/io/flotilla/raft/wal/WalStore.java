@@ -94,7 +94,7 @@ final class WalStore {
     return (WalDamage) refused.orElseThrow();
   }
 
-  /** What a start would make of the log; it stays as it is. */
+  /** The groups that a start would recover; the log stays unchanged. */
   List<RecoveredGroup> look() throws DiskException, WalDamage {
     TreeMap<String, ByteBuffer> before = new TreeMap<>();
     for (String path : segments()) {
@@ -182,7 +182,7 @@ final class WalStore {
     return disk().files().stream().filter(path -> path.endsWith(".log")).toList();
   }
 
-  /** What stands in the log; starts the process if it is dead, and not the log. */
+  /** The batches on disk. Starts the process if necessary, but does not open the log. */
   List<WalDump.Batch> batches() {
     start();
     List<WalDump.Batch> batches = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the log promises while the disk does what it is told, is full, or fails. */
+/** The log's guarantees on a healthy, full or failing disk. */
 class WalTest {
   private static final GroupId G1 = new GroupId(1, 1);
   private static final GroupId G2 = new GroupId(2, 5);
@@ -28,7 +28,7 @@ class WalTest {
   }
 
   @Test
-  void whatWasAcknowledgedIsThereAfterPowerLoss() {
+  void acknowledgedAppendsSurviveAPowerLoss() {
     store.open();
     HardState hard = new HardState(3, 2, 1);
     assertThat(store.append(new WalRecord.Hard(G1, hard), entries(G1, 3, 1, 3, 10))).isTrue();
@@ -96,12 +96,12 @@ class WalTest {
     store.append(entries(G1, 1, 1, 1, 10));
     long before = store.disk().mutations();
     store.append(entries(G1, 1, 2, 1, 10));
-    // The third is the empty batch of an idle log, which nobody waits for.
+    // The third is the idle mark, which delays no append.
     assertThat(store.disk().mutations() - before).isEqualTo(3);
   }
 
   @Test // a mark after each of them would be half of the log
-  void onlyTheLastOfSomeBatchesIsFollowedByTheMarkOfAnIdleLog() {
+  void idleMarkFollowsOnlyTheLastBatch() {
     store.open();
     store.append(entries(G1, 1, 1, 1, 10));
     long before = store.disk().mutations();
@@ -116,7 +116,7 @@ class WalTest {
   }
 
   @Test // a new one would be filled with zeros first, and every byte written twice
-  void aLogThatGoesRoundWritesItsFilesAgain() {
+  void segmentFilesAreReused() {
     store.open();
     goOn(1, 200);
     store.disk().fail(IoKind.LENGTH, 1);
@@ -143,7 +143,7 @@ class WalTest {
   }
 
   @Test
-  void anAppendOfNothingAnswersBehindTheOnesBefore() {
+  void emptyAppendCompletesAfterEarlierAppends() {
     store.open();
     List<String> order = new ArrayList<>();
     store.append(List.of(entries(G1, 1, 1, 1, 10)), () -> order.add("entries"));
@@ -230,8 +230,8 @@ class WalTest {
                 G2, hard, new LogPosition(6, 10), entries(G2, 7, 11, 20, 300).entries()));
   }
 
-  @Test // a follower needs them; whoever starts again has nobody who does
-  void keptEntriesAreReadThoughACheckpointCoversThemButNotAfterARestart() {
+  @Test // a follower needs them only until this node restarts
+  void retainedEntriesSurviveCompactionButNotARestart() {
     store.open();
     store.append(entries(G1, 1, 1, 30, 10));
     store.onLoop(() -> store.wal().keepAfter(G1, 10));
@@ -249,7 +249,7 @@ class WalTest {
   }
 
   @Test
-  void whatIsNotKeptAnyMoreLeavesTheDiskThoughNothingIsWritten() {
+  void releasedEntriesFreeSpaceWithoutNewWrites() {
     store.open();
     store.append(entries(G1, 1, 1, 1, 10));
     store.onLoop(() -> store.wal().keepAfter(G1, 0));
@@ -284,7 +284,7 @@ class WalTest {
     assertThat(store.open().groups().get(0).entries()).hasSize(200);
   }
 
-  @Test // a leader asks again and again, and all of it would be read before anything new is written
+  @Test // leaders keep retrying, and all those reads would run before the next write
   void onAFullDiskOnlyTheLatestReadForEachPeerWaits() {
     store.open();
     store.append(entries(G1, 1, 1, 9, 10));
@@ -304,8 +304,8 @@ class WalTest {
     assertThat(read).extracting(Entry::index).containsExactly(9L, 1L);
   }
 
-  @Test // the marks of checkpoints overtake what waits, or nothing would ever free a segment
-  void aFullLogMakesRoomByItself() {
+  @Test // compaction marks overtake waiting appends, or no segment would ever be freed
+  void fullLogFreesSpaceByItself() {
     store.open();
     store.append(new WalRecord.Hard(G2, new HardState(1, 1, 0)), entries(G2, 1, 1, 2, 10));
     store.disk().capacity(store.disk().used() + (300 << 10));
@@ -314,7 +314,7 @@ class WalTest {
       int index = i;
       store.append(List.of(entries(G1, 1, i, 1, 1_000)), () -> durable[0] = index);
       if (i % 40 == 0) {
-        // A checkpoint that was applied from what others had made durable.
+        // A checkpoint of entries that only other replicas have made durable.
         store.append(List.of(new WalRecord.Compacted(G1, new LogPosition(1, i))), () -> {});
         store.settle();
         assertThat(durable[0]).isEqualTo(i);
@@ -327,8 +327,8 @@ class WalTest {
     assertThat(found.get(1).entries()).isEqualTo(entries(G2, 1, 1, 2, 10).entries());
   }
 
-  @Test // whoever recovers the group must know that these do not belong together
-  void onAFullDiskAMarkMayStandBeforeWhatItsCheckpointHasReplaced() {
+  @Test // group recovery must detect these stale entries
+  void fullDiskMayLeaveStaleEntriesAfterACompactionMark() {
     store.open();
     store.append(entries(G1, 1, 1, 30, 10));
     store.disk().capacity(store.disk().used());
@@ -341,7 +341,7 @@ class WalTest {
   }
 
   @Test // no checkpoint covers it, and it is too much to be copied
-  void whatIsLeftOfABrokenLogLeavesAFullDiskOnceALeaderHasReplacedIt() {
+  void replacedDamagedLogIsFreedOnAFullDisk() {
     store.open();
     for (int i = 1; i <= 150; i++) {
       store.append(entries(G1, 1, i, 1, 1_000));
@@ -399,7 +399,7 @@ class WalTest {
   }
 
   @Test
-  void aClosedLogAnswersNobody() {
+  void closedLogRunsNoCallbacks() {
     store.open();
     store.onLogLoop(() -> store.wal().close());
     assertThat(store.append(entries(G1, 1, 1, 1, 10))).isFalse();

@@ -13,7 +13,7 @@ import io.flotilla.base.check.Check;
  * @param commit highest index known committed; may be stale after a restart
  */
 public record HardState(long term, int vote, long commit) {
-  /** A replica that has seen nothing. */
+  /** The state of a new replica. */
   public static final HardState NONE = new HardState(0, 0, 0);
 
   public HardState {

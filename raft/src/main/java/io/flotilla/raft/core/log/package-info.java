@@ -1,2 +1,2 @@
-/** The log as the core sees it: hard state and what else only the core needs. */
+/** The hard state, which the core and the write-ahead log share. */
 package io.flotilla.raft.core.log;

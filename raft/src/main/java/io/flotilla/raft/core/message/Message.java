@@ -7,17 +7,16 @@ import io.flotilla.raft.SnapshotHeader;
 import java.util.List;
 
 /**
- * One message between two replicas of a group. Immutable. Who sent it travels outside: the sender
- * is known by its connection, not by what it says.
+ * An immutable message between two replicas of a group. The sender is identified by its connection,
+ * not by the message.
  *
- * <p>A message is data from elsewhere: nothing about its numbers is believed before {@link
- * MessageCheck} has seen it.
+ * <p>A message is untrusted until it has passed {@link MessageCheck}.
  */
 public sealed interface Message {
   /** The sender's current term when it was made. */
   long term();
 
-  /** Whether only who leads the term says it, and whoever hears it follows. */
+  /** Whether only the term's leader sends this message, so that the receiver follows the sender. */
   default boolean isLeaders() {
     return this instanceof AppendEntries
         || this instanceof Heartbeat
@@ -39,10 +38,10 @@ public sealed interface Message {
   }
 
   /**
-   * Answers a {@link PreVote}; promises nothing.
+   * Answers a {@link PreVote}; not binding.
    *
-   * @param term the voter's term; above the asker's only in a refusal
-   * @param campaignTerm which question is answered
+   * @param term the voter's term; above the requester's only in a refusal
+   * @param campaignTerm identifies the request
    */
   record PreVoteReply(long term, long campaignTerm, boolean granted) implements Message {}
 
@@ -50,8 +49,8 @@ public sealed interface Message {
    * Asks for a vote in {@code term} (5.2).
    *
    * @param last last entry of the candidate's log (5.4.1)
-   * @param transfer the old leader asked for this election: a voter that still hears it must not
-   *     hold back (thesis 4.2.3)
+   * @param transfer the old leader requested this election, so voters must not stay loyal to it
+   *     (thesis 4.2.3)
    */
   record RequestVote(long term, LogPosition last, boolean transfer) implements Message {}
 
@@ -100,10 +99,10 @@ public sealed interface Message {
   }
 
   /**
-   * The leader lives.
+   * The leader is alive.
    *
-   * @param commit commit index, at most what the receiver is known to have
-   * @param readRound highest open round of reads, 0 for none (6.4 of the thesis)
+   * @param commit commit index, at most the receiver's match index
+   * @param readRound highest open read round, 0 for none (thesis 6.4)
    */
   record Heartbeat(long term, long commit, long readRound) implements Message {}
 
@@ -114,16 +113,16 @@ public sealed interface Message {
   record HeartbeatReply(long term, long readRound) implements Message {}
 
   /**
-   * Asks the leader for an index at which a read of the sender would be linearizable (thesis 6.4).
+   * Asks the leader for a read index (thesis 6.4).
    *
-   * @param readId the sender's own; not one that any life of it has used before
+   * @param readId chosen by the sender; unique across its restarts
    */
   record ReadRequest(long term, long readId) implements Message {}
 
   /**
-   * Answers a {@link ReadRequest}: the sender led after it had arrived.
+   * Answers a {@link ReadRequest}: the sender was still the leader after the request arrived.
    *
-   * @param index what must be applied before the read is evaluated
+   * @param index must be applied before the read is evaluated
    */
   record ReadReply(long term, long readId, long index) implements Message {}
 
@@ -150,24 +149,23 @@ public sealed interface Message {
       implements Message {}
 
   /**
-   * The leader asks its follower to campaign at once (thesis 3.10).
+   * Tells a follower to campaign at once (thesis 3.10).
    *
-   * @param last the leader's last entry, and the follower's if the word is not late
+   * @param last the leader's last entry; also the follower's, unless the message is stale
    */
   record TimeoutNow(long term, LogPosition last) implements Message {}
 
   /**
-   * The leader lives and has nothing more to say: the receiver may stop listening, if it stands
-   * where the leader does.
+   * An idle leader's offer to go quiescent. The receiver accepts if it has the whole log.
    *
-   * @param commit commit index, and that of the leader's last entry
-   * @param attempt which of the leader's attempts to put its group to sleep this belongs to
+   * @param commit the commit index, which is also the leader's last index
+   * @param attempt numbers the leader's offers
    */
   record Sleep(long term, long commit, long attempt) implements Message {}
 
-  /** Answers a {@link Sleep}: the receiver stands at the same index and sleeps from now on. */
+  /** Accepts a {@link Sleep}: the follower has the whole log and is now quiescent. */
   record Asleep(long term, long attempt) implements Message {}
 
-  /** The sender is awake, and a group sleeps as a whole or not at all. */
+  /** Ends quiescence: the sender is active, so the whole group must be. */
   record Wake(long term) implements Message {}
 }

@@ -19,15 +19,14 @@ import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 
 /**
- * Whether a message could have been sent by a replica that follows the rules.
+ * Checks that a correct replica could have sent a message. Stateless.
  *
- * <p>What fails here is dropped before it can raise a term, move an index or earn an answer: a
- * broken or hostile sender must cost no more than the reading. Stateless.
+ * <p>Invalid messages are dropped before they can raise a term, move an index or cause a reply. A
+ * broken or hostile sender then costs only the parsing.
  */
 public final class MessageCheck {
   /**
-   * No real term or index comes near it; a single message above it would leave no room to count on
-   * (term poisoning).
+   * Far above any real term or index. A larger value could make counters overflow (term poisoning).
    */
   public static final long MAX = Long.MAX_VALUE / 2;
 
@@ -42,12 +41,12 @@ public final class MessageCheck {
       return plausible(preVote.last(), message.term());
     }
     if (message instanceof PreVoteReply reply) {
-      // A grant from a term that the campaign would not overtake is a contradiction.
+      // A voter can only grant a campaign term above its own.
       return bounded(reply.campaignTerm())
           && reply.campaignTerm() > 0
           && (!reply.granted() || reply.term() < reply.campaignTerm());
     }
-    // Only the two above are exchanged in term 0, where nobody has been elected yet.
+    // Only pre-vote messages are valid in term 0, which has no leader.
     return message.term() > 0 && acceptableInTerm(message);
   }
 
@@ -65,7 +64,7 @@ public final class MessageCheck {
       return bounded(reply.readRound());
     }
     if (message instanceof RequestVote request) {
-      // The last entry is older than the term asked for, which nobody has led yet.
+      // The requested term has had no leader yet, so the last entry must be older.
       return plausible(request.last(), request.term() - 1);
     }
     if (message instanceof ReadRequest request) {
@@ -106,7 +105,7 @@ public final class MessageCheck {
     return term <= append.term() && append.commit() >= 0 && append.commit() <= index;
   }
 
-  /** The core reads entries of one kind only; a command is the state machine's to judge. */
+  /** The core parses only membership entries; the state machine validates commands. */
   private static boolean legible(Entry entry) {
     return entry.kind() != Entry.Kind.MEMBERSHIP
         || Membership.parse(entry.data()).filter(it -> !it.voters().isEmpty()).isPresent();

@@ -1,2 +1,2 @@
-/** What replicas of one group say to each other, and which of it is worth listening to. */
+/** The messages between the replicas of a group, and their validation. */
 package io.flotilla.raft.core.message;

@@ -1,8 +1,8 @@
 package io.flotilla.raft.core.quorum;
 
-/** What each voter has answered in one election. */
+/** The voters' replies in one election. */
 public interface Ballots {
-  /** What {@code node} has answered. */
+  /** The reply of {@code node}. */
   Ballot of(int node);
 
   /** One voter's answer. */

@@ -17,7 +17,7 @@ public final class JointQuorum {
         : incoming;
   }
 
-  /** How an election stands. */
+  /** The state of an election. */
   public static Verdict verdict(Membership membership, Ballots ballots) {
     Verdict incoming = MajorityQuorum.verdict(membership.voters(), ballots);
     if (!membership.isJoint()) {

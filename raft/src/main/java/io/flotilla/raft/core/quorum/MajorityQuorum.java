@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * More than half of a list of voters. Pure functions.
  *
- * <p>No voters at all agree to everything: the absent half of a joint membership then stands in
- * nobody's way.
+ * <p>An empty list agrees to everything, so the absent half of a joint membership blocks nothing.
  */
 public final class MajorityQuorum {
   private MajorityQuorum() {}
@@ -27,7 +26,7 @@ public final class MajorityQuorum {
     return values[count - (count / 2 + 1)];
   }
 
-  /** How an election among {@code voters} stands. */
+  /** The state of an election among {@code voters}. */
   public static Verdict verdict(List<Integer> voters, Ballots ballots) {
     int needed = voters.isEmpty() ? 0 : voters.size() / 2 + 1;
     int granted = 0;

@@ -1,6 +1,6 @@
 package io.flotilla.raft.core.quorum;
 
-/** How an election stands. */
+/** The state of an election. */
 public enum Verdict {
   /** The missing answers decide. */
   OPEN,

@@ -1,2 +1,2 @@
-/** What a majority, or two of them, have agreed on: pure functions. */
+/** Majority and joint quorums, as pure functions. */
 package io.flotilla.raft.core.quorum;

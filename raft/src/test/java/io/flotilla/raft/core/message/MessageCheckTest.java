@@ -46,7 +46,7 @@ class MessageCheckTest {
   }
 
   @Test
-  void nobodyHearsItselfOrANodeThatCannotExist() {
+  void messagesFromSelfOrAnInvalidNodeAreRefused() {
     assertThat(MessageCheck.acceptable(1, 1, new TimeoutNow(5, LogPosition.ZERO))).isFalse();
     assertThat(MessageCheck.acceptable(1, 0, new TimeoutNow(5, LogPosition.ZERO))).isFalse();
     assertThat(MessageCheck.acceptable(1, -3, new TimeoutNow(5, LogPosition.ZERO))).isFalse();

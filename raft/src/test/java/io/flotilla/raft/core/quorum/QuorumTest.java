@@ -34,7 +34,7 @@ class QuorumTest {
   }
 
   @Test
-  void reachedIsTheHighestValueThatAQuorumHasCountedOneByOne() {
+  void reachedMatchesBruteForceCounting() {
     for (int run = 0; run < 5_000; run++) {
       Membership membership = membership();
       long[] values = IntStream.range(0, 12).mapToLong(i -> RANDOM.nextInt(8)).toArray();
@@ -50,7 +50,7 @@ class QuorumTest {
   }
 
   @Test
-  void verdictIsWhatTheMissingAnswersLeavePossible() {
+  void verdictMatchesThePossibleOutcomes() {
     for (int run = 0; run < 5_000; run++) {
       Membership membership = membership();
       Ballot[] ballots = new Ballot[12];
