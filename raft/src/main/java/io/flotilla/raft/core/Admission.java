@@ -1,12 +1,12 @@
 package io.flotilla.raft.core;
 
 import io.flotilla.raft.core.message.Message;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.MessageCheck;
@@ -27,7 +27,7 @@ final class Admission {
     if (!MessageCheck.acceptable(replica.self(), from, message)) {
       return;
     }
-    if (!(message instanceof Sleep) && !(message instanceof Asleep)) {
+    if (!(message instanceof Quiesce) && !(message instanceof QuiesceReply)) {
       // SAFETY wake-before-answering: a follower woken by a candidate wakes its leader first
       replica.role().wake(from);
     }
@@ -80,7 +80,7 @@ final class Admission {
   private void correct(int from, Message message) {
     if (message instanceof RequestVote) {
       replica.out().sendAfterPersist(from, new VoteReply(replica.term(), false));
-    } else if (message.isLeaders() || message instanceof TimeoutNow) {
+    } else if (message.isFromLeader() || message instanceof TimeoutNow) {
       replica.out().sendNow(from, new HeartbeatReply(replica.term(), 0));
     }
   }

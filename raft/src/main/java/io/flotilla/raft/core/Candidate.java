@@ -56,7 +56,7 @@ final class Candidate implements Role {
       count(from, reply.granted());
     } else if (message instanceof RequestVote request) {
       replica.answerVote(from, request);
-    } else if (message.isLeaders()) {
+    } else if (message.isFromLeader()) {
       replica.follow(from);
       replica.role().step(from, message);
     }

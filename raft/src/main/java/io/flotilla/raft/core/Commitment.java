@@ -34,7 +34,7 @@ final class Commitment {
    * A lone voter elects itself before its vote is on disk. Its first entry is written together with
    * the vote; until that is durable, a crash could make it forget the term and lead it twice.
    */
-  boolean maySpeak() {
+  boolean maySend() {
     // SAFETY lone-vote-on-disk-first: a lone voter sends nothing before its vote is durable
     return isVoteDurable || log.persisted().index() >= startIndex;
   }

@@ -29,7 +29,7 @@ final class ElectionTimer {
   }
 
   void reset() {
-    deadlineNanos = clock.nowNanos() + config.electionMinNanos() + chance();
+    deadlineNanos = clock.nowNanos() + config.electionMinNanos() + jitter();
   }
 
   /** Expires at once; a lone voter has no leader to wait for. */
@@ -67,7 +67,7 @@ final class ElectionTimer {
    */
   void leaderSilent() {
     heardNanos = clock.nowNanos() - config.electionMinNanos();
-    deadlineNanos = clock.nowNanos() + config.heartbeatNanos() + chance();
+    deadlineNanos = clock.nowNanos() + config.heartbeatNanos() + jitter();
   }
 
   /**
@@ -84,7 +84,7 @@ final class ElectionTimer {
     }
   }
 
-  private long chance() {
+  private long jitter() {
     return random.nextLong(config.electionMaxNanos() - config.electionMinNanos() + 1);
   }
 }

@@ -6,13 +6,13 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -28,7 +28,7 @@ import java.util.Optional;
 final class Follower implements Role {
   private final Replica replica;
   private int leader;
-  private boolean isAsleep;
+  private boolean isQuiescent;
 
   /** {@code leader} is 0 if unknown. */
   Follower(Replica replica, int leader) {
@@ -52,15 +52,15 @@ final class Follower implements Role {
   }
 
   @Override
-  public boolean isAsleep() {
-    return isAsleep;
+  public boolean isQuiescent() {
+    return isQuiescent;
   }
 
   /** Also wakes the leader, which may be quiescent, unless the message came from it. */
   @Override
   public void wake(int from) {
-    if (isAsleep) {
-      isAsleep = false;
+    if (isQuiescent) {
+      isQuiescent = false;
       if (from != leader) {
         replica.out().sendNow(leader, new Wake(replica.term()));
       }
@@ -68,7 +68,7 @@ final class Follower implements Role {
   }
 
   void leaderSilent() {
-    if (isAsleep) {
+    if (isQuiescent) {
       wake(replica.self());
       replica.timer().leaderSilent();
     }
@@ -76,7 +76,7 @@ final class Follower implements Role {
 
   /** The connection to the leader's node has broken, or none can be made. */
   void leaderUnreachable() {
-    if (!isAsleep) {
+    if (!isQuiescent) {
       replica.timer().leaderUnreachable();
     }
   }
@@ -100,25 +100,25 @@ final class Follower implements Role {
     if (message instanceof RequestVote request) {
       replica.answerVote(from, request);
     } else if (message instanceof AppendEntries append) {
-      if (heard(from)) {
+      if (acceptLeader(from)) {
         append(append);
       }
     } else if (message instanceof Heartbeat heartbeat) {
-      if (heard(from)) {
+      if (acceptLeader(from)) {
         heartbeat(heartbeat);
       }
-    } else if (message instanceof Sleep word) {
-      if (heard(from)) {
-        sleep(word);
+    } else if (message instanceof Quiesce offer) {
+      if (acceptLeader(from)) {
+        quiesce(offer);
       }
     } else if (message instanceof SnapshotChunk chunk) {
-      if (heard(from)) {
+      if (acceptLeader(from)) {
         chunk(chunk);
       }
     } else if (message instanceof ReadReply reply && from == leader) {
       replica.out().granted(new ReadGrant(reply.readId(), reply.index()));
-    } else if (message instanceof TimeoutNow word && from == leader) {
-      takeOver(word);
+    } else if (message instanceof TimeoutNow timeoutNow && from == leader) {
+      takeOver(timeoutNow);
     }
   }
 
@@ -126,8 +126,8 @@ final class Follower implements Role {
    * Handles a leadership transfer. If the log has grown since the message was sent, the transfer
    * was aborted, and the message is ignored.
    */
-  private void takeOver(TimeoutNow word) {
-    if (word.last().equals(replica.log().last()) && replica.mayCampaign()) {
+  private void takeOver(TimeoutNow timeoutNow) {
+    if (timeoutNow.last().equals(replica.log().last()) && replica.mayCampaign()) {
       replica.campaign(true);
     }
   }
@@ -137,13 +137,13 @@ final class Follower implements Role {
     if (leader == 0) {
       return false;
     }
-    isAsleep = false; // The request wakes the leader.
+    isQuiescent = false; // The request wakes the leader.
     replica.out().sendNow(leader, new ReadRequest(replica.term(), readId));
     return true;
   }
 
   /** Whether {@code from} leads this term; there is never a second one (election safety). */
-  private boolean heard(int from) {
+  private boolean acceptLeader(int from) {
     // SAFETY one-leader-a-term: a second leader in one term is ignored (5.2)
     if (leader != 0 && leader != from) {
       return false;
@@ -167,7 +167,7 @@ final class Follower implements Role {
       long term = log.termAt(previousIndex);
       long first = Math.max(log.firstIndexOfTerm(term), log.commitIndex() + 1);
       refuse(previousIndex, new LogPosition(term, first));
-    } else if (hasRoomFor(append) && agreesOnCommitted(append)) {
+    } else if (hasCapacityFor(append) && agreesOnCommitted(append)) {
       take(append);
       log.commitTo(Math.max(log.commitIndex(), append.commit()));
       accept(append.lastIndex());
@@ -178,7 +178,7 @@ final class Follower implements Role {
    * Whether the apply backlog allows more entries. If not, the message is dropped as if lost; the
    * leader retries after a heartbeat.
    */
-  private boolean hasRoomFor(AppendEntries append) {
+  private boolean hasCapacityFor(AppendEntries append) {
     return append.entries().isEmpty()
         || replica.log().unappliedBytes() <= replica.config().maxUnappliedBytes();
   }
@@ -234,17 +234,19 @@ final class Follower implements Role {
    * A follower whose log differs from the leader's declines to go quiescent and replies as to a
    * heartbeat.
    */
-  private void sleep(Sleep word) {
+  private void quiesce(Quiesce offer) {
     RaftLog log = replica.log();
-    if (word.commit() != log.lastIndex() || replica.lostLog().lasts() || !replica.maySleep()) {
+    if (offer.commit() != log.lastIndex()
+        || replica.lostLog().isActive()
+        || !replica.mayQuiesce()) {
       wake(leader);
       replica.out().sendNow(leader, new HeartbeatReply(replica.term(), 0));
       return;
     }
-    log.commitTo(word.commit());
-    isAsleep = true;
-    replica.clockStands();
-    replica.out().sendNow(leader, new Asleep(replica.term(), word.attempt()));
+    log.commitTo(offer.commit());
+    isQuiescent = true;
+    replica.pauseClock();
+    replica.out().sendNow(leader, new QuiesceReply(replica.term(), offer.attempt()));
   }
 
   private void chunk(SnapshotChunk chunk) {

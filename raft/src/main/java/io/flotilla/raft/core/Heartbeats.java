@@ -1,7 +1,7 @@
 package io.flotilla.raft.core;
 
 import io.flotilla.raft.core.message.Message.Heartbeat;
-import io.flotilla.raft.core.message.Message.Sleep;
+import io.flotilla.raft.core.message.Message.Quiesce;
 
 /**
  * Sends a leader's heartbeats (5.2), periodically and on demand. They carry the commit index and
@@ -59,7 +59,7 @@ final class Heartbeats {
         .sendNow(
             peer.peer(),
             quiescence.isOffered()
-                ? new Sleep(replica.term(), commit, quiescence.attempt())
+                ? new Quiesce(replica.term(), commit, quiescence.attempt())
                 : new Heartbeat(replica.term(), commit, readRound));
   }
 }

@@ -10,8 +10,8 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
@@ -70,14 +70,14 @@ final class Leader implements Role {
   }
 
   @Override
-  public boolean isAsleep() {
-    return quiescence.isAsleep();
+  public boolean isQuiescent() {
+    return quiescence.isQuiescent();
   }
 
   /** Wakes the whole group with an immediate heartbeat. */
   @Override
   public void wake(int from) {
-    if (quiescence.isAsleep()) {
+    if (quiescence.isQuiescent()) {
       quiescence.disturb();
       heartbeats.hurry();
     }
@@ -184,7 +184,7 @@ final class Leader implements Role {
     } else if (message instanceof HeartbeatReply reply) {
       peer.contacted(replica.nowNanos());
       heartbeatAnswered(peer, reply);
-    } else if (message instanceof Asleep reply) {
+    } else if (message instanceof QuiesceReply reply) {
       peer.contacted(replica.nowNanos());
       quiescence.agreed(peer, reply.attempt());
     } else if (message instanceof Wake) {
@@ -204,16 +204,16 @@ final class Leader implements Role {
 
   /** Whether {@link #emit} would do something. */
   boolean hasWork() {
-    return commitment.maySpeak()
+    return commitment.maySend()
         && (replicationWanted
             || heartbeats.isWanted()
-            || changes.hasNoPlace()
+            || changes.isRemoved()
             || (commitment.hasBegun() && reads.mayOpen()));
   }
 
   /** Sends this turn's messages. */
   void emit() {
-    if (!commitment.maySpeak()) {
+    if (!commitment.maySend()) {
       return;
     }
     if (commitment.hasBegun() && reads.mayOpen()) {
@@ -226,7 +226,7 @@ final class Leader implements Role {
       peers.all().forEach(replicator::replicate);
     }
     heartbeats.emit(reads.openRound());
-    if (changes.hasNoPlace()) {
+    if (changes.isRemoved()) {
       changes.resign();
     }
   }

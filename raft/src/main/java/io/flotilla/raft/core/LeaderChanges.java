@@ -94,7 +94,7 @@ final class LeaderChanges {
   }
 
   /** Whether this leader's removal from the voters is committed. */
-  boolean hasNoPlace() {
+  boolean isRemoved() {
     return !replica.membership().isVoter(replica.self()) && reconfiguration.isSettled();
   }
 

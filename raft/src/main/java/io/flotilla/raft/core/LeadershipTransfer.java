@@ -11,11 +11,11 @@ import java.util.Optional;
  * resumes normal work.
  */
 final class LeadershipTransfer {
-  private static final int NOBODY = 0;
+  private static final int NO_TARGET = 0;
 
   private final Replica replica;
   private final PeerSet peers;
-  private int target = NOBODY;
+  private int target = NO_TARGET;
   private long deadlineNanos;
   private boolean isTold;
   private long settledAt;
@@ -26,7 +26,7 @@ final class LeadershipTransfer {
   }
 
   boolean isUnderWay() {
-    return target != NOBODY;
+    return target != NO_TARGET;
   }
 
   int target() {
@@ -89,7 +89,7 @@ final class LeadershipTransfer {
     if (!isUnderWay() || replica.nowNanos() - deadlineNanos < 0) {
       return false;
     }
-    target = NOBODY;
+    target = NO_TARGET;
     replica.out().transferEnded(new TransferResult.TimedOut());
     return true;
   }

@@ -50,7 +50,7 @@ final class LogWindow {
   void append(Entry entry) {
     Check.that(entry.index() == lastIndex() + 1, "gap before entry %d", entry.index());
     if (head + count == slots.length) {
-      makeRoom();
+      resize();
     }
     slots[head + count] = entry;
     count++;
@@ -134,7 +134,7 @@ final class LogWindow {
   /**
    * Moves the entries to the front, of a larger or smaller array if they have outgrown this one.
    */
-  private void makeRoom() {
+  private void resize() {
     int capacity = slots.length;
     if (count > capacity / 2) {
       capacity *= 2;

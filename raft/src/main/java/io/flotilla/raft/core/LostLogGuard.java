@@ -13,15 +13,15 @@ final class LostLogGuard {
   private Optional<LogPosition> lost = Optional.empty();
 
   /** Peers to ask for a leader; the membership was lost with the log. */
-  private List<Integer> acquaintances = List.of();
+  private List<Integer> knownPeers = List.of();
 
   /** See {@link RaftCore#lost(LogPosition, List)}. */
   void begin(LogPosition upTo, List<Integer> others) {
     lost = Optional.of(upTo);
-    acquaintances = List.copyOf(others);
+    knownPeers = List.copyOf(others);
   }
 
-  boolean lasts() {
+  boolean isActive() {
     return lost.isPresent();
   }
 
@@ -31,8 +31,8 @@ final class LostLogGuard {
   }
 
   /** Replicas that may know the leader; empty if nothing is missing. */
-  List<Integer> acquaintances() {
-    return lasts() ? acquaintances : List.of();
+  List<Integer> knownPeers() {
+    return isActive() ? knownPeers : List.of();
   }
 
   /**
@@ -40,7 +40,7 @@ final class LostLogGuard {
    * from a leader elected since without this replica's vote. All earlier commits precede such an
    * entry.
    */
-  void judge(RaftLog log) {
+  void liftIfRecovered(RaftLog log) {
     if (lost.isPresent()) {
       long index = Math.min(log.commitIndex(), log.persisted().index());
       boolean isBack = index >= lost.get().index() || log.termAt(index) > lost.get().term();

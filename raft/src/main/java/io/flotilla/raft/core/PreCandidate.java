@@ -65,7 +65,7 @@ final class PreCandidate implements Role {
       replica.answerVote(from, request);
     } else if (message instanceof VoteReply reply && reply.granted()) {
       undecided.ifPresent(campaign -> campaign.step(from, reply));
-    } else if (message.isLeaders()) {
+    } else if (message.isFromLeader()) {
       replica.follow(from);
       replica.role().step(from, message);
     }

@@ -35,7 +35,7 @@ final class Progress {
   private boolean overdue;
 
   /** The last quiescence attempt that this peer accepted. */
-  private long asleepSince;
+  private long acceptedOffer;
 
   private final RemovedPeer removal = new RemovedPeer();
 
@@ -92,12 +92,12 @@ final class Progress {
     return match == lastIndex && state == PeerState.REPLICATE && !removal.hasBegun();
   }
 
-  void fellAsleep(long attempt) {
-    asleepSince = Math.max(asleepSince, attempt);
+  void offerAccepted(long attempt) {
+    acceptedOffer = Math.max(acceptedOffer, attempt);
   }
 
-  long asleepSince() {
-    return asleepSince;
+  long acceptedOffer() {
+    return acceptedOffer;
   }
 
   /** The peer has answered something in this term. */

@@ -21,7 +21,7 @@ final class Quiescence {
   /** Numbers the offers, so that replies from before the last activity are ignored. */
   private long attempt = 1;
 
-  private boolean isAsleep;
+  private boolean isQuiescent;
   private boolean hasOffered;
 
   Quiescence(Replica replica, PeerSet peers, ReadQueue reads, LeaderChanges changes) {
@@ -31,8 +31,8 @@ final class Quiescence {
     this.changes = changes;
   }
 
-  boolean isAsleep() {
-    return isAsleep;
+  boolean isQuiescent() {
+    return isQuiescent;
   }
 
   /** Whether a follower may be quiescent, perhaps because it missed the wake-up. */
@@ -51,7 +51,7 @@ final class Quiescence {
 
   /** Records activity. Quiescent followers wake on the next message. */
   void disturb() {
-    isAsleep = false;
+    isQuiescent = false;
     quietBeats = 0;
     attempt++;
   }
@@ -69,27 +69,27 @@ final class Quiescence {
 
   /** {@code peer} has accepted the offer numbered {@code answered}. */
   void agreed(Progress peer, long answered) {
-    peer.fellAsleep(answered);
+    peer.offerAccepted(answered);
     settle();
   }
 
   private void settle() {
     // SAFETY all-sleep-or-none: an active follower would depose a quiescent leader
-    boolean allSleep = peers.all().stream().allMatch(this::sleeps);
-    if (allSleep && isOffered() && isIdle()) {
-      isAsleep = true;
-      replica.clockStands();
+    boolean allQuiescent = peers.all().stream().allMatch(this::hasAccepted);
+    if (allQuiescent && isOffered() && isIdle()) {
+      isQuiescent = true;
+      replica.pauseClock();
     }
   }
 
-  private boolean sleeps(Progress peer) {
-    return peer.asleepSince() == attempt;
+  private boolean hasAccepted(Progress peer) {
+    return peer.acceptedOffer() == attempt;
   }
 
   /** Whether all replicas have the whole log, and no read, change or transfer is pending. */
   private boolean isIdle() {
     RaftLog log = replica.log();
-    return replica.maySleep()
+    return replica.mayQuiesce()
         && log.commitIndex() == log.lastIndex()
         && log.persisted().equals(log.last())
         && reads.isEmpty()

@@ -69,8 +69,8 @@ public final class RaftCore {
    * Allows this replica to go quiescent. The caller must then watch the leader's node and report
    * when {@linkplain #leaderSilent it is silent}. Call before any other method.
    */
-  public void allowSleep() {
-    replica.allowSleep();
+  public void allowQuiescence() {
+    replica.allowQuiescence();
   }
 
   /**
@@ -94,8 +94,8 @@ public final class RaftCore {
    * Whether this replica is quiescent. The host then need not call {@link #tick} until another
    * event wakes it. Call after {@link #ready}.
    */
-  public boolean isAsleep() {
-    return replica.role().isAsleep();
+  public boolean isQuiescent() {
+    return replica.role().isQuiescent();
   }
 
   /** Ends quiescence; a follower also checks that its leader is alive. */
@@ -215,7 +215,7 @@ public final class RaftCore {
 
   /** Drains all that must now happen. */
   public Ready ready() {
-    replica.lostLog().judge(log);
+    replica.lostLog().liftIfRecovered(log);
     if (replica.role() instanceof Leader leader) {
       leader.emit();
     }

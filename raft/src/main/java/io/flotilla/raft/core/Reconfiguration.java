@@ -48,7 +48,7 @@ final class Reconfiguration {
       return Optional.of(new ChangeResult.Invalid(problem.get()));
     }
     if (isUnderWay()) {
-      makeRoomFor(target);
+      abortIfSupersededBy(target);
       return Optional.of(new ChangeResult.Busy("another change is under way"));
     }
     Membership now = replica.membership();
@@ -66,7 +66,7 @@ final class Reconfiguration {
    * Otherwise a learner that responds but never catches up, for example on a full disk, would block
    * every change, including its own removal.
    */
-  private void makeRoomFor(Membership next) {
+  private void abortIfSupersededBy(Membership next) {
     Membership now = replica.membership();
     if (!now.isJoint() && wanted.filter(it -> it.decision() < next.decision()).isPresent()) {
       List<Integer> newcomers = without(wanted.get().voters(), now.voters());
@@ -165,10 +165,10 @@ final class Reconfiguration {
 
   private static Optional<String> problemOf(Membership target) {
     if (target.isJoint()) {
-      return Optional.of("a joint membership is a step, not a target");
+      return Optional.of("the target must not be a joint membership");
     }
     if (target.voters().isEmpty()) {
-      return Optional.of("a group without voters can decide nothing");
+      return Optional.of("a group needs at least one voter");
     }
     if (target.all().size() > Membership.MEMBERS_MAX) {
       return Optional.of("at most " + Membership.MEMBERS_MAX + " members");

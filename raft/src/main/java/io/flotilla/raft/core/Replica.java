@@ -26,7 +26,7 @@ final class Replica {
   private final ReadyBuilder out = new ReadyBuilder();
   private long term;
   private int vote;
-  private boolean maySleep;
+  private boolean mayQuiesce;
   private long readRounds;
   private Role role;
 
@@ -96,33 +96,33 @@ final class Replica {
   }
 
   /** See {@link RaftCore#tick}. */
-  void tick(long shownNanos) {
+  void tick(long hostNanos) {
     if (clock.hasStarted()) {
-      clock.show(shownNanos, role.isAsleep());
+      clock.advanceTo(hostNanos, role.isQuiescent());
     } else {
-      clock.start(shownNanos);
+      clock.start(hostNanos);
       timer.start();
       if (mayCampaign() && membership().electorate().size() == 1) {
         timer.expire();
       }
     }
-    if (!role.isAsleep()) {
+    if (!role.isQuiescent()) {
       role.tick();
     }
   }
 
-  /** See {@link RaftCore#allowSleep}. */
-  void allowSleep() {
-    maySleep = true;
+  /** See {@link RaftCore#allowQuiescence}. */
+  void allowQuiescence() {
+    mayQuiesce = true;
   }
 
-  boolean maySleep() {
-    return maySleep;
+  boolean mayQuiesce() {
+    return mayQuiesce;
   }
 
   /** Pauses the clock when this replica goes quiescent. */
-  void clockStands() {
-    clock.stand();
+  void pauseClock() {
+    clock.pause();
   }
 
   /** A new read round number. Numbers may repeat after a restart, but only in another term. */
@@ -136,7 +136,7 @@ final class Replica {
    * is the longest. Then only this replica can win, although it does not count its own vote.
    */
   boolean mayCampaign() {
-    if (lostLog.lasts()) {
+    if (lostLog.isActive()) {
       return false;
     }
     MembershipHistory memberships = log.memberships();
@@ -244,7 +244,7 @@ final class Replica {
     if (membership().all().contains(self)) {
       askNow(new Wake(term));
     }
-    lostLog.acquaintances().forEach(other -> out.sendNow(other, new Wake(term)));
+    lostLog.knownPeers().forEach(other -> out.sendNow(other, new Wake(term)));
   }
 
   /** Sends to all other voters at once. */

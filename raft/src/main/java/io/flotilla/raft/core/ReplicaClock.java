@@ -3,9 +3,9 @@ package io.flotilla.raft.core;
 /** A replica's time: the host's clock, which may start anywhere, minus quiescent periods. */
 final class ReplicaClock {
   private long nowNanos;
-  private long shownNanos;
+  private long hostNanos;
   private boolean hasStarted;
-  private boolean stands;
+  private boolean isPaused;
 
   long nowNanos() {
     return nowNanos;
@@ -16,25 +16,25 @@ final class ReplicaClock {
     return hasStarted;
   }
 
-  void start(long shown) {
+  void start(long tickNanos) {
     hasStarted = true;
-    nowNanos = shown;
-    shownNanos = shown;
+    nowNanos = tickNanos;
+    hostNanos = tickNanos;
   }
 
   /** Pauses the clock. */
-  void stand() {
-    stands = true;
+  void pause() {
+    isPaused = true;
   }
 
   /**
    * Advances to the host's time. Quiescent periods do not count, with or without ticks.
    *
-   * @param isAsleep whether the clock is paused from now on
+   * @param isQuiescent whether the clock is paused from now on
    */
-  void show(long shown, boolean isAsleep) {
-    nowNanos += stands ? 0 : shown - shownNanos;
-    shownNanos = shown;
-    stands = isAsleep;
+  void advanceTo(long tickNanos, boolean isQuiescent) {
+    nowNanos += isPaused ? 0 : tickNanos - hostNanos;
+    hostNanos = tickNanos;
+    isPaused = isQuiescent;
   }
 }

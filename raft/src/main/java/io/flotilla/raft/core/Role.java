@@ -17,7 +17,7 @@ sealed interface Role permits Follower, PreCandidate, Candidate, Leader {
   boolean sticksToLeader();
 
   /** Whether the replica is quiescent. */
-  default boolean isAsleep() {
+  default boolean isQuiescent() {
     return false;
   }
 

@@ -16,7 +16,7 @@ final class VoteRules {
     // SAFETY pre-vote-looks-at-the-log: a stale candidate causes no election (thesis 9.6)
     return preVote.campaignTerm() > replica.term()
         && knowsMembers(replica)
-        && !replica.lostLog().lasts()
+        && !replica.lostLog().isActive()
         && !replica.role().sticksToLeader()
         && !replica.timer().bindsVoter()
         && upToDate(preVote.last(), replica.log().last());
@@ -35,7 +35,7 @@ final class VoteRules {
     // SAFETY one-vote-a-term: a vote is given once a term (5.2)
     return replica.vote() == 0
         && knowsMembers(replica)
-        && !replica.lostLog().lasts()
+        && !replica.lostLog().isActive()
         && replica.role().leader() == 0
         && upToDate(request.last(), replica.log().last());
   }

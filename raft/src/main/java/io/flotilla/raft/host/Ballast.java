@@ -35,7 +35,7 @@ final class Ballast {
   }
 
   /** Runs {@code step}, and deletes files until it has the space that it needs or none is left. */
-  <T, E extends Exception> T makeRoomFor(Step<T, E> step) throws DiskException, E {
+  <T, E extends Exception> T runWithSpace(Step<T, E> step) throws DiskException, E {
     while (true) {
       try {
         return step.run();

@@ -20,14 +20,14 @@ final class BootFile {
   private static final int RECORD_BYTES = 24;
 
   /** Sorts below every number; two unreadable slots count as no earlier start. */
-  private static final Life UNREADABLE = new Life(-1, 0);
+  private static final Boot UNREADABLE = new Boot(-1, 0);
 
-  private static final Life NONE = new Life(0, 0);
+  private static final Boot NONE = new Boot(0, 0);
 
   private final Disk disk;
 
   /** The content of one slot. */
-  private record Life(long number, long promiseNanos) {}
+  private record Boot(long number, long promiseNanos) {}
 
   BootFile(Disk disk) {
     this.disk = disk;
@@ -39,8 +39,8 @@ final class BootFile {
       return 0;
     }
     try (DiskFile file = disk.open(NAME)) {
-      Life first = read(file, 0);
-      Life second = read(file, 1);
+      Boot first = read(file, 0);
+      Boot second = read(file, 1);
       return (first.number() > second.number() ? first : second).promiseNanos();
     }
   }
@@ -75,13 +75,13 @@ final class BootFile {
       while (number <= used) {
         number += 2; // Stays in its slot.
       }
-      file.write(number % 2 * SLOT_BYTES, record(new Life(number, promiseNanos)));
+      file.write(number % 2 * SLOT_BYTES, record(new Boot(number, promiseNanos)));
       file.datasync();
       return number;
     }
   }
 
-  private static Life read(DiskFile file, int slot) throws DiskException {
+  private static Boot read(DiskFile file, int slot) throws DiskException {
     ByteBuffer bytes = ByteBuffer.allocate(RECORD_BYTES);
     file.read((long) slot * SLOT_BYTES, bytes);
     bytes.flip();
@@ -90,24 +90,24 @@ final class BootFile {
     }
     long number = bytes.getLong();
     long crc = bytes.getLong();
-    Life life = new Life(number, bytes.getLong());
-    boolean isWhole = life.equals(NONE) ? crc == 0 : number > 0 && crc == crc(life);
-    return isWhole ? life : UNREADABLE;
+    Boot boot = new Boot(number, bytes.getLong());
+    boolean isWhole = boot.equals(NONE) ? crc == 0 : number > 0 && crc == crc(boot);
+    return isWhole ? boot : UNREADABLE;
   }
 
-  private static ByteBuffer record(Life life) {
+  private static ByteBuffer record(Boot boot) {
     return ByteBuffer.allocate(RECORD_BYTES)
-        .putLong(life.number())
-        .putLong(crc(life))
-        .putLong(life.promiseNanos())
+        .putLong(boot.number())
+        .putLong(crc(boot))
+        .putLong(boot.promiseNanos())
         .flip();
   }
 
   /** Without a promise the checksum covers only the number, as in older files. */
-  private static long crc(Life life) {
-    ByteBuffer covered = ByteBuffer.allocate(2 * Long.BYTES).putLong(life.number());
-    if (life.promiseNanos() != 0) {
-      covered.putLong(life.promiseNanos());
+  private static long crc(Boot boot) {
+    ByteBuffer covered = ByteBuffer.allocate(2 * Long.BYTES).putLong(boot.number());
+    if (boot.promiseNanos() != 0) {
+      covered.putLong(boot.promiseNanos());
     }
     CRC32C crc = new CRC32C();
     crc.update(covered.flip());

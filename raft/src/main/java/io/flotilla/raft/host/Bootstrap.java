@@ -39,7 +39,7 @@ final class Bootstrap {
   /** Stores a new identity. */
   interface IdentityWriter {
     /** Makes {@code identity} durable, calls {@code written} on the loop, and starts the node. */
-    void born(Identity identity, Runnable written);
+    void initialize(Identity identity, Runnable written);
   }
 
   Bootstrap(
@@ -62,10 +62,10 @@ final class Bootstrap {
    * lost the response may retry.
    */
   static void refuse(Seams seams, String cluster) {
-    seams.server().bind(INIT, (call, reply) -> answerBorn(cluster, call, reply));
+    seams.server().bind(INIT, (call, reply) -> answerInitialized(cluster, call, reply));
   }
 
-  private static void answerBorn(String cluster, Call call, RpcReply reply) {
+  private static void answerInitialized(String cluster, Call call, RpcReply reply) {
     try {
       if (InitRequest.parseFrom(call.request()).getCluster().equals(cluster)) {
         reply.answer(InitResponse.getDefaultInstance().toByteString());
@@ -80,12 +80,12 @@ final class Bootstrap {
   private void init(Call call, RpcReply reply) {
     try {
       InitRequest request = InitRequest.parseFrom(call.request());
-      String problem = isOver ? "this node is being born already" : problemOf(request);
+      String problem = isOver ? "this node is already being initialized" : problemOf(request);
       if (!problem.isEmpty()) {
         reply.fail(refused(problem));
         return;
       }
-      born(
+      initialize(
           new Identity(
               uninitialized.node(),
               uninitialized.store(),
@@ -214,7 +214,7 @@ final class Bootstrap {
       if (found.getCluster().isEmpty()) {
         seams.loop().schedule(ASK_NANOS, this::ask);
       } else if (!isOver) {
-        born(
+        initialize(
             new Identity(
                 uninitialized.node(),
                 uninitialized.store(),
@@ -231,9 +231,9 @@ final class Bootstrap {
     }
   }
 
-  private void born(Identity identity, Runnable written) {
+  private void initialize(Identity identity, Runnable written) {
     isOver = true;
-    writer.born(identity, written);
+    writer.initialize(identity, written);
   }
 
   private static RpcFailure refused(String why) {

@@ -14,12 +14,12 @@ public final class CatchUp {
   private static final long POLL_NANOS = 50_000_000;
 
   /** Longer than an election. After this, groups without a leader are not waited for. */
-  private static final long PATIENCE_NANOS = 5_000_000_000L;
+  private static final long GRACE_NANOS = 5_000_000_000L;
 
   private final EventLoop loop;
   private final RaftHost host;
   private final Runnable then;
-  private final long patientUntilNanos;
+  private final long graceEndNanos;
   private final TreeSet<GroupId> asked = new TreeSet<>();
   private final TreeSet<GroupId> current = new TreeSet<>();
 
@@ -27,23 +27,23 @@ public final class CatchUp {
     this.loop = loop;
     this.host = host;
     this.then = then;
-    this.patientUntilNanos = loop.nanoTime() + PATIENCE_NANOS;
+    this.graceEndNanos = loop.nanoTime() + GRACE_NANOS;
   }
 
   /** Calls {@code then} once, on the loop. */
   public static void await(EventLoop loop, RaftHost host, Runnable then) {
-    new CatchUp(loop, host, then).look();
+    new CatchUp(loop, host, then).poll();
   }
 
-  private void look() {
+  private void poll() {
     List<GroupId> open = host.groups();
     open.forEach(this::ask);
-    boolean isPatient = loop.nanoTime() - patientUntilNanos < 0;
+    boolean isInGrace = loop.nanoTime() - graceEndNanos < 0;
     boolean isBehind =
-        (isPatient && !host.unopened().isEmpty())
-            || open.stream().anyMatch(id -> !current.contains(id) && (isPatient || isLed(id)));
+        (isInGrace && !host.unopened().isEmpty())
+            || open.stream().anyMatch(id -> !current.contains(id) && (isInGrace || isLed(id)));
     if (isBehind) {
-      loop.schedule(POLL_NANOS, this::look);
+      loop.schedule(POLL_NANOS, this::poll);
     } else {
       then.run();
     }

@@ -76,7 +76,7 @@ final class ChangeRequests {
   }
 
   /** Handles a new status. Lost leadership interrupts a change and completes a transfer. */
-  void heard(GroupStatus status) {
+  void statusChanged(GroupStatus status) {
     if (status.isLeader()) {
       if (status.term() != termOfTransfer) {
         ended(new TransferResult.TimedOut()); // The target lost its election.

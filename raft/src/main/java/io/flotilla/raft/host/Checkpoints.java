@@ -79,10 +79,10 @@ final class Checkpoints {
       start();
     }
     maybeStart();
-    lookWhetherQuiet();
+    checkQuiet();
   }
 
-  private void lookWhetherQuiet() {
+  private void checkQuiet() {
     ticksQuiet++;
     if (applier.bytesApplied() - bytesAtQuiet > quietBytes()) {
       bytesAtQuiet = applier.bytesApplied();
@@ -130,8 +130,8 @@ final class Checkpoints {
   void start() {
     SnapshotHeader header = applied.get();
     // A checkpoint must record the membership, which a new replica does not know yet.
-    boolean isNameless = header.membership().voters().isEmpty();
-    if (isRunning || isNameless || applier.isHeld() || header.position().equals(newest)) {
+    boolean lacksMembership = header.membership().voters().isEmpty();
+    if (isRunning || lacksMembership || applier.isHeld() || header.position().equals(newest)) {
       return;
     }
     isRunning = true;

@@ -30,7 +30,7 @@ final class DirectoryWatch {
 
   void start() {
     if (!isStopped) {
-      seams.loop().schedule(EVERY_NANOS, () -> seams.fileLoop().execute(this::look));
+      seams.loop().schedule(EVERY_NANOS, () -> seams.fileLoop().execute(this::poll));
     }
   }
 
@@ -38,7 +38,7 @@ final class DirectoryWatch {
     isStopped = true;
   }
 
-  private void look() {
+  private void poll() {
     boolean isThere;
     try {
       isThere = seams.disk().exists(file);

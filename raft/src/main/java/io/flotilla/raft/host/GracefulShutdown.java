@@ -19,10 +19,10 @@ final class GracefulShutdown {
 
   /** Calls {@code then} once, when every transfer and checkpoint has succeeded or failed. */
   static void of(List<GroupRunner<?>> replicas, Runnable then) {
-    handOver(replicas, () -> writeOut(replicas, then));
+    transferLeaderships(replicas, () -> checkpointForShutdown(replicas, then));
   }
 
-  private static void handOver(List<GroupRunner<?>> replicas, Runnable then) {
+  private static void transferLeaderships(List<GroupRunner<?>> replicas, Runnable then) {
     GracefulShutdown transfers = new GracefulShutdown(then);
     for (GroupRunner<?> replica : replicas) {
       List<Integer> successors = replica.successors();
@@ -36,11 +36,11 @@ final class GracefulShutdown {
     transfers.ended();
   }
 
-  private static void writeOut(List<GroupRunner<?>> replicas, Runnable then) {
+  private static void checkpointForShutdown(List<GroupRunner<?>> replicas, Runnable then) {
     GracefulShutdown checkpoints = new GracefulShutdown(then);
     for (GroupRunner<?> replica : replicas) {
       checkpoints.open++;
-      replica.writeOut(checkpoints::ended);
+      replica.checkpointForShutdown(checkpoints::ended);
     }
     checkpoints.ended();
   }

@@ -23,7 +23,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
   private final RaftCore core;
   private final StateMachine<R> machine;
   private final Proposals<R> proposals;
-  private final ReadDesk reads;
+  private final ReadRequests reads;
   private final ChangeRequests changes;
   private final Checkpoints checkpoints;
   private final LogBudget logBudget;
@@ -40,7 +40,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
       RaftCore core,
       StateMachine<R> machine,
       Proposals<R> proposals,
-      ReadDesk reads,
+      ReadRequests reads,
       Checkpoints checkpoints,
       ReplicaPorts ports,
       Runnable wake) {
@@ -88,7 +88,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
       callback.onResult(new ProposeResult.NotLeader<>(0));
       return;
     }
-    if (!hasRoomFor(command) && core.status().isLeader()) {
+    if (!hasCapacityFor(command) && core.status().isLeader()) {
       callback.onResult(new ProposeResult.Busy<>());
       return;
     }
@@ -103,7 +103,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     }
   }
 
-  private boolean hasRoomFor(ByteString command) {
+  private boolean hasCapacityFor(ByteString command) {
     StateMachine.Room room = machine.room();
     boolean isTaken =
         room == StateMachine.Room.ENOUGH
@@ -190,8 +190,8 @@ final class GroupHandle<R> implements RaftGroup<R> {
         // SAFETY fate-unknown-without-leadership: a proposal may still commit under the next leader
         proposals.lose();
       }
-      reads.heard(status);
-      changes.heard(status);
+      reads.statusChanged(status);
+      changes.statusChanged(status);
     }
   }
 

@@ -30,14 +30,14 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   private final GroupListener listener;
   private final Turns turns;
   private final Meter meter;
-  private final GroupHandle<R> desk;
-  private final ReadDesk reads;
+  private final GroupHandle<R> handle;
+  private final ReadRequests reads;
   private final Applier<R> applier;
   private final Checkpoints checkpoints;
   private final SnapshotTraffic snapshots;
-  private final RetainedLog kept;
+  private final RetainedLog retained;
   private final TurnRecords records;
-  private long toldLogBytes;
+  private long reportedLogBytes;
   private boolean isSuspect;
   private boolean isDirty;
 
@@ -65,9 +65,9 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
         new SnapshotTraffic(
             new SnapshotReplica(this, core, machine, applier, checkpoints, records, ports),
             ports.snapshotLoops());
-    this.kept = new RetainedLog(id, core, applier, snapshots, ports);
-    this.reads = new ReadDesk(core, applier, config, ports);
-    this.desk =
+    this.retained = new RetainedLog(id, core, applier, snapshots, ports);
+    this.reads = new ReadRequests(core, applier, config, ports);
+    this.handle =
         new GroupHandle<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
   }
 
@@ -93,7 +93,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
 
   /** The handle for the code that opened this replica. */
   RaftGroup<R> group() {
-    return desk;
+    return handle;
   }
 
   /** This replica's log state, with all its entries treated as lost. */
@@ -115,9 +115,9 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
 
   /** The change of {@link #logBytes} since the last call. */
   long logGrowth() {
-    long before = toldLogBytes;
-    toldLogBytes = logBytes();
-    return toldLogBytes - before;
+    long before = reportedLogBytes;
+    reportedLogBytes = logBytes();
+    return reportedLogBytes - before;
   }
 
   /** Writes a checkpoint now, if there is anything new. */
@@ -131,7 +131,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   /**
    * Writes a checkpoint if a restart would replay much; calls {@code then} on success or failure.
    */
-  void writeOut(Runnable then) {
+  void checkpointForShutdown(Runnable then) {
     if (!isClosed() && checkpoints.isDueInQuiet()) {
       checkpoints.start();
     }
@@ -157,17 +157,17 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   /** Whether the group is quiescent, so that no heartbeats are exchanged. */
-  boolean isGroupAsleep() {
-    return core.isAsleep();
+  boolean isGroupQuiescent() {
+    return core.isQuiescent();
   }
 
   /** Whether this replica needs no ticks: its group is quiescent, and no local work is pending. */
-  boolean isAsleep() {
-    return isGroupAsleep()
-        && desk.isIdle()
+  boolean needsNoTicks() {
+    return isGroupQuiescent()
+        && handle.isIdle()
         && applier.isIdle()
         && snapshots.isIdle()
-        && kept.isEmpty()
+        && retained.isEmpty()
         && checkpoints.isIdle();
   }
 
@@ -175,7 +175,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
    * Checkpoints a quiescent replica if that is due. Other groups may need its memory, and a restart
    * would replay its log.
    */
-  void relieve() {
+  void checkpointIfDue() {
     if (checkpoints.isDueInQuiet()) {
       checkpoints.start();
       wake();
@@ -215,9 +215,9 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   void tick(long nowNanos) {
     core.tick(nowNanos);
     snapshots.tick();
-    kept.tick();
+    retained.tick();
     checkpoints.tick();
-    desk.tick();
+    handle.tick();
     // No event signals that another group's checkpoint has freed memory, so poll.
     if (core.hasReady() || applier.hasBacklog()) {
       wake();
@@ -225,18 +225,18 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   void step(int from, Message message) {
-    boolean wasAsleep = core.isAsleep();
+    boolean wasQuiescent = core.isQuiescent();
     core.step(from, message);
     if (message instanceof Message.SnapshotReply reply && core.status().isLeader()) {
       snapshots.onReply(from, reply);
       wake();
     }
-    stirred(wasAsleep);
+    wakeIfNeeded(wasQuiescent);
   }
 
   /** Schedules a turn only if needed: replies after the quorum's often change nothing. */
-  private void stirred(boolean wasAsleep) {
-    if (!isDirty && (core.hasReady() || core.isAsleep() != wasAsleep)) {
+  private void wakeIfNeeded(boolean wasQuiescent) {
+    if (!isDirty && (core.hasReady() || core.isQuiescent() != wasQuiescent)) {
       wake();
     }
   }
@@ -245,7 +245,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   Ready takeReady(List<WalRecord> into) {
     reads.startRounds();
     Ready ready = core.ready();
-    reads.told(core.status().commitIndex());
+    reads.commitSent(core.status().commitIndex());
     if (isSuspect && core.lost().isEmpty()) {
       isSuspect = false;
       machine.regained();
@@ -271,7 +271,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
     ready.snapshotsTo().forEach(this::sendSnapshot);
     ready.chunks().forEach(snapshots::onChunk);
     apply(budget);
-    desk.ended(ready);
+    handle.ended(ready);
     if (ready.statusChanged()) {
       if (!core.status().isLeader()) {
         snapshots.stopSending();
@@ -283,7 +283,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   /** This replica's log is durable up to {@code last}. */
   void persisted(LogPosition last) {
     core.persisted(last);
-    stirred(core.isAsleep());
+    wakeIfNeeded(core.isQuiescent());
   }
 
   /** A message that waited for the disk has been sent. */
@@ -292,7 +292,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   boolean isClosed() {
-    return desk.isClosed();
+    return handle.isClosed();
   }
 
   /**
@@ -300,11 +300,11 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
    * loops are ignored.
    */
   void close() {
-    desk.close();
+    handle.close();
     snapshots.close();
-    kept.close();
+    retained.close();
     machine.close();
-    listener.onStatus(desk.status());
+    listener.onStatus(handle.status());
   }
 
   @Override
@@ -332,7 +332,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
 
   private void sendSnapshot(int peer) {
     if (checkpoints.hasOne()) {
-      kept.behind(snapshots.sendTo(peer), peer);
+      retained.behind(snapshots.sendTo(peer), peer);
     } else {
       checkpoints.start();
       core.snapshotFailed(peer);
@@ -340,7 +340,7 @@ final class GroupRunner<R> implements Comparable<GroupRunner<?>> {
   }
 
   private void compact(LogPosition position) {
-    kept.covered(position);
+    retained.covered(position);
     records.compacted(position);
     wake();
   }

@@ -22,7 +22,7 @@ final class LeaderChoice {
   static final long STAY_MILLIS = 10_000;
 
   /** Minimum time as leader before a transfer to the home node. */
-  static final long HOMESICK_MILLIS = 30_000;
+  static final long RETURN_HOME_MILLIS = 30_000;
 
   private LeaderChoice() {}
 
@@ -50,7 +50,7 @@ final class LeaderChoice {
           .map(Candidate::node);
     }
     return candidates.stream()
-        .filter(other -> ledMillis >= HOMESICK_MILLIS)
+        .filter(other -> ledMillis >= RETURN_HOME_MILLIS)
         .filter(other -> other.node() == home && other.delayMillis() < SLOW_MILLIS / TIMES_BETTER)
         .findFirst()
         .map(Candidate::node);

@@ -72,11 +72,11 @@ final class LogBudget {
   void tick(Collection<GroupRunner<?>> replicas) {
     long enough = isDiskFull ? 0 : bytesMax / 2;
     if (bytes > enough) {
-      relieve(replicas, enough);
+      checkpointLargest(replicas, enough);
     }
   }
 
-  private void relieve(Collection<GroupRunner<?>> replicas, long enough) {
+  private void checkpointLargest(Collection<GroupRunner<?>> replicas, long enough) {
     List<GroupRunner<?>> largest = new ArrayList<>(replicas);
     largest.sort(Comparator.comparingLong((GroupRunner<?> each) -> each.logBytes()).reversed());
     long left = bytes;

@@ -41,7 +41,7 @@ public final class Node {
    * Longer than a leadership transfer can take. A checkpoint that takes longer is abandoned; its
    * data is still in the log.
    */
-  private static final long RESIGN_NANOS_MAX = 4_000_000_000L;
+  private static final long SHUTDOWN_NANOS_MAX = 4_000_000_000L;
 
   private final Seams seams;
   private final NodeConfig config;
@@ -84,9 +84,9 @@ public final class Node {
             then.run();
           }
         };
-    seams.loop().schedule(RESIGN_NANOS_MAX, end);
+    seams.loop().schedule(SHUTDOWN_NANOS_MAX, end);
     Runnable save = () -> guard.ifPresentOrElse(running -> running.save(end), end);
-    host.ifPresentOrElse(running -> running.resign(save), end);
+    host.ifPresentOrElse(running -> running.prepareShutdown(save), end);
   }
 
   /** Stops roles and replicas and unlocks the directory; what is durable stays. On the loop. */
@@ -133,7 +133,7 @@ public final class Node {
       }
       BootFile boots = new BootFile(seams.disk());
       long number =
-          ballast.makeRoomFor(() -> boots.next(config.raft().promiseNanos(), past.lastStart()));
+          ballast.runWithSpace(() -> boots.next(config.raft().promiseNanos(), past.lastStart()));
       seams.loop().execute(() -> directoryOpen(taken, identity, number, past));
     } catch (DiskException failure) {
       fail(reasonOf(failure));
@@ -181,25 +181,25 @@ public final class Node {
    * Creates the log before the identity, so an initialized node without a log is known to have lost
    * it and cannot vote twice.
    */
-  private void write(Identity born, Runnable written) {
+  private void write(Identity identity, Runnable written) {
     seams
         .logLoop()
         .execute(
             () -> {
               try {
-                Wal.create(homeOf(born), config.wal());
-                seams.fileLoop().execute(() -> writeIdentity(born, written));
+                Wal.create(homeOf(identity), config.wal());
+                seams.fileLoop().execute(() -> writeIdentity(identity, written));
               } catch (DiskException failure) {
                 fail(reasonOf(failure));
               }
             });
   }
 
-  private void writeIdentity(Identity born, Runnable written) {
+  private void writeIdentity(Identity identity, Runnable written) {
     try {
-      new IdentityFile(seams.disk()).write(born);
+      new IdentityFile(seams.disk()).write(identity);
       seams.loop().execute(written);
-      seams.loop().execute(() -> recover(born));
+      seams.loop().execute(() -> recover(identity));
     } catch (DiskException failure) {
       fail(reasonOf(failure));
     }
@@ -218,7 +218,7 @@ public final class Node {
         .execute(
             () -> {
               try {
-                WalRecovery.Result log = ballast.makeRoomFor(() -> openLog(identity));
+                WalRecovery.Result log = ballast.runWithSpace(() -> openLog(identity));
                 ballast.refill();
                 seams.loop().execute(() -> recovered(identity, log));
               } catch (DiskException | WalDamage failure) {
@@ -228,7 +228,8 @@ public final class Node {
   }
 
   private WalRecovery.Result openLog(Identity identity) throws DiskException, WalDamage {
-    return Wal.open(homeOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEars());
+    return Wal.open(
+        homeOf(identity), config.wal(), seams.logLoop(), seams.meter(), new LogEvents());
   }
 
   private WalHome homeOf(Identity identity) {
@@ -310,11 +311,11 @@ public final class Node {
   private void healing(WalDamage damage) {
     seams.meter().count("flotilla_wal_damages_total", 1);
     listener.damaged(reasonOf(damage) + "; what is missing is fetched from the peers");
-    seams.loop().schedule(HEALED_BY_NANOS, () -> judgeHealing(damage));
+    seams.loop().schedule(HEALED_BY_NANOS, () -> reportUnhealed(damage));
   }
 
   /** Reports groups that have not healed. Without an intact majority they need an operator. */
-  private void judgeHealing(WalDamage damage) {
+  private void reportUnhealed(WalDamage damage) {
     List<GroupId> missing = host.map(RaftHost::suspects).orElse(List.of());
     if (!missing.isEmpty()) {
       listener.damaged(
@@ -371,7 +372,7 @@ public final class Node {
   }
 
   /** Forwards the log's disk events to the loop. */
-  private final class LogEars implements WalListener {
+  private final class LogEvents implements WalListener {
     @Override
     public void broken(DiskException failure) {
       seams.loop().execute(() -> latch(failure));

@@ -18,32 +18,32 @@ import java.util.function.Consumer;
  * watched for: its core would not notice a dead leader.
  */
 final class QuiescentReplicas {
-  private static final int TICKS_A_HEARTBEAT = 2;
+  private static final int TICKS_PER_HEARTBEAT = 2;
 
   /** A second with the default heartbeat. */
-  private static final int TICKS_A_LOOK = 20;
+  private static final int TICKS_PER_CHECK = 20;
 
   private final PeerLinks links;
   private final int ticksOfSilence;
-  private final TreeMap<GroupId, GroupRunner<?>> awake = new TreeMap<>();
-  private final TreeMap<GroupId, Sleeper> quiescent = new TreeMap<>();
+  private final TreeMap<GroupId, GroupRunner<?>> active = new TreeMap<>();
+  private final TreeMap<GroupId, Watched> quiescent = new TreeMap<>();
   private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
   private int ticks;
 
   /**
    * Whether any replica has had a turn since quiescent replicas were last checked for checkpoints.
    */
-  private boolean hasStirred;
+  private boolean hasActivity;
 
   /**
    * @param nodes for a leader, its followers' nodes; for a follower, its leader's node
    */
-  private record Sleeper(GroupRunner<?> runner, boolean leads, List<Neighbour> nodes) {}
+  private record Watched(GroupRunner<?> runner, boolean leads, List<Neighbour> nodes) {}
 
   /** A node that shares quiescent groups with this one. */
   private static final class Neighbour {
     /** Local quiescent followers whose leader is on that node. */
-    private final TreeMap<GroupId, GroupRunner<?>> inItsCare = new TreeMap<>();
+    private final TreeMap<GroupId, GroupRunner<?>> localFollowers = new TreeMap<>();
 
     /** How many leaders here have a follower there. */
     private int followed;
@@ -52,7 +52,7 @@ final class QuiescentReplicas {
 
     /** Each follower is removed from the map after its next turn, if it is then active. */
     void wake(Consumer<GroupRunner<?>> how) {
-      inItsCare.values().forEach(how);
+      localFollowers.values().forEach(how);
     }
   }
 
@@ -66,25 +66,25 @@ final class QuiescentReplicas {
 
   /** The number of replicas that get no ticks. */
   int count() {
-    return quiescent.size() - (int) awake.keySet().stream().filter(quiescent::containsKey).count();
+    return quiescent.size() - (int) active.keySet().stream().filter(quiescent::containsKey).count();
   }
 
   /** Reclassifies {@code runner} after a turn; its state does not change until the next. */
   void turned(GroupRunner<?> runner) {
-    hasStirred = true;
+    hasActivity = true;
     remove(runner.id());
-    if (runner.isGroupAsleep()) {
+    if (runner.isGroupQuiescent()) {
       add(runner);
     }
-    if (runner.isAsleep()) {
-      awake.remove(runner.id());
+    if (runner.needsNoTicks()) {
+      active.remove(runner.id());
     } else {
-      awake.put(runner.id(), runner);
+      active.put(runner.id(), runner);
     }
   }
 
   void closed(GroupId id) {
-    awake.remove(id);
+    active.remove(id);
     remove(id);
   }
 
@@ -92,26 +92,26 @@ final class QuiescentReplicas {
     boolean leads = runner.status().isLeader();
     List<Integer> ids = leads ? runner.followers() : List.of(runner.status().leader());
     List<Neighbour> nodes = ids.stream().map(this::neighbour).toList();
-    quiescent.put(runner.id(), new Sleeper(runner, leads, nodes));
+    quiescent.put(runner.id(), new Watched(runner, leads, nodes));
     for (Neighbour node : nodes) {
       if (leads) {
         node.followed++;
       } else {
-        node.inItsCare.put(runner.id(), runner);
+        node.localFollowers.put(runner.id(), runner);
       }
     }
   }
 
   private void remove(GroupId id) {
-    Sleeper sleeper = quiescent.remove(id);
-    if (sleeper == null) {
+    Watched watched = quiescent.remove(id);
+    if (watched == null) {
       return;
     }
-    for (Neighbour node : sleeper.nodes()) {
-      if (sleeper.leads()) {
+    for (Neighbour node : watched.nodes()) {
+      if (watched.leads()) {
         node.followed--;
       } else {
-        node.inItsCare.remove(id);
+        node.localFollowers.remove(id);
       }
     }
   }
@@ -132,19 +132,19 @@ final class QuiescentReplicas {
 
   /** Called every half heartbeat. */
   void tick(long nowNanos) {
-    awake.values().forEach(runner -> runner.tick(nowNanos));
+    active.values().forEach(runner -> runner.tick(nowNanos));
     ticks++;
     // Memory use and logs grow only if some replica is active.
-    if (ticks % TICKS_A_LOOK == 0 && hasStirred) {
-      hasStirred = false;
-      quiescent.values().forEach(sleeper -> sleeper.runner().relieve());
+    if (ticks % TICKS_PER_CHECK == 0 && hasActivity) {
+      hasActivity = false;
+      quiescent.values().forEach(watched -> watched.runner().checkpointIfDue());
     }
-    if (ticks % TICKS_A_HEARTBEAT == 0) {
+    if (ticks % TICKS_PER_HEARTBEAT == 0) {
       links.pulseForProbes();
     }
     neighbours.forEach(
         (node, neighbour) -> {
-          if (neighbour.followed > 0 && ticks % TICKS_A_HEARTBEAT == 0) {
+          if (neighbour.followed > 0 && ticks % TICKS_PER_HEARTBEAT == 0) {
             links.pulse(node);
           }
           if (++neighbour.ticksSilent > ticksOfSilence) {

@@ -114,7 +114,7 @@ public final class RaftHost {
     long term = recovery.start().hardState().term();
     lost.map(upTo -> new LogPosition(Math.min(upTo.term(), term), upTo.index()))
         .ifPresent(upTo -> core.lost(upTo, spec.others()));
-    core.allowSleep();
+    core.allowQuiescence();
     core.expectVoteReports();
     core.tick(ticks.now());
     return core;
@@ -284,7 +284,7 @@ public final class RaftHost {
   }
 
   /** Runs the {@link GracefulShutdown}, then calls {@code then}. */
-  void resign(Runnable then) {
+  void prepareShutdown(Runnable then) {
     // The next turn appends the compaction records; this empty append waits for them.
     Runnable settled = () -> wal.append(List.of(), seams.loop(), then);
     GracefulShutdown.of(List.copyOf(runners.values()), () -> seams.loop().execute(settled));
@@ -326,7 +326,7 @@ public final class RaftHost {
       // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);
-      } else if (hasRoomFor(message)) {
+      } else if (hasCapacityFor(message)) {
         runner.step(from, message);
       }
     }
@@ -335,7 +335,7 @@ public final class RaftHost {
      * Remote leaders keep sending while this disk is full, and the log fails until a restart if its
      * queue overflows. So entries are dropped from half that limit on; the leader resends them.
      */
-    private boolean hasRoomFor(Message message) {
+    private boolean hasCapacityFor(Message message) {
       return !(message instanceof AppendEntries append)
           || append.entries().isEmpty()
           || promises.waitingBytes() < wal.maxWaitingBytes() / 2;

@@ -30,7 +30,7 @@ final class Reads {
   private List<ReadCallback> asked = new ArrayList<>();
   private long lastReadId;
   private int waiting;
-  private int ticksWithoutWord;
+  private int ticksWithoutGrant;
 
   /**
    * @param lastId the rounds are numbered from the next one on
@@ -73,9 +73,9 @@ final class Reads {
    * after {@code ticksMax} ticks without a grant.
    */
   void tick(int ticksMax, int leader) {
-    ticksWithoutWord = rounds.isEmpty() ? 0 : ticksWithoutWord + 1;
-    if (ticksWithoutWord > ticksMax) {
-      ticksWithoutWord = 0;
+    ticksWithoutGrant = rounds.isEmpty() ? 0 : ticksWithoutGrant + 1;
+    if (ticksWithoutGrant > ticksMax) {
+      ticksWithoutGrant = 0;
       lose(leader);
     }
   }
@@ -89,7 +89,7 @@ final class Reads {
     if (readId > lastReadId) {
       return;
     }
-    ticksWithoutWord = 0;
+    ticksWithoutGrant = 0;
     while (!rounds.isEmpty() && rounds.peek().readId() <= readId) {
       rounds.remove().reads().forEach(read -> granted.add(new Granted(index, read)));
     }

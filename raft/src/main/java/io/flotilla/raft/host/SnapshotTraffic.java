@@ -59,14 +59,14 @@ final class SnapshotTraffic {
    * Chunks are ignored this long after a failed transfer; 5 s with the default heartbeat. On a full
    * disk a retry would fail too, and would take the log's remaining space.
    */
-  private static final int TICKS_DEAF = 100;
+  private static final int BACKOFF_TICKS = 100;
 
   private final Replica replica;
   private final SnapshotLoops loops;
   private final TreeMap<Integer, OutgoingSnapshot> outgoing = new TreeMap<>();
   private Optional<Arrival> incoming = Optional.empty();
   private boolean isInstalling;
-  private int ticksDeaf;
+  private int backoffTicks;
 
   SnapshotTraffic(Replica replica, SnapshotLoops loops) {
     this.replica = replica;
@@ -101,13 +101,13 @@ final class SnapshotTraffic {
 
   /** Whether no transfer or backoff needs ticks. */
   boolean isIdle() {
-    return outgoing.isEmpty() && incoming.isEmpty() && ticksDeaf == 0;
+    return outgoing.isEmpty() && incoming.isEmpty() && backoffTicks == 0;
   }
 
   void tick() {
     outgoing.values().forEach(OutgoingSnapshot::tick);
     outgoing.values().removeIf(OutgoingSnapshot::isOver);
-    ticksDeaf = Math.max(0, ticksDeaf - 1);
+    backoffTicks = Math.max(0, backoffTicks - 1);
     if (!isInstalling && incoming.filter(Arrival::isOvertaken).isPresent()) {
       // The leader sends no more chunks, so the staged bytes would stay forever.
       drop();
@@ -127,7 +127,7 @@ final class SnapshotTraffic {
 
   void onChunk(ReceivedChunk received) {
     Message.SnapshotChunk chunk = received.chunk();
-    if (ticksDeaf > 0 || crc32c(chunk.bytes()) != chunk.crc32c()) {
+    if (backoffTicks > 0 || crc32c(chunk.bytes()) != chunk.crc32c()) {
       return;
     }
     if (incoming.filter(arrival -> arrival.isOf(received)).isEmpty()) {
@@ -246,7 +246,7 @@ final class SnapshotTraffic {
     public void failed(String reason) {
       if (isCurrent()) {
         over();
-        ticksDeaf = TICKS_DEAF;
+        backoffTicks = BACKOFF_TICKS;
         replica.notInstalled(reason);
       }
     }

@@ -30,7 +30,7 @@
  *   ├ ReplicaPorts, GroupListener       what the node provides; status changes
  *   ├ GroupHandle                       takes requests and answers each once
  *   │ ├ Proposals                       writes that wait to be applied
- *   │ ├ ReadDesk, Reads, Lease          reads by quorum round or by lease
+ *   │ ├ ReadRequests, Reads, Lease      reads by quorum round or by lease
  *   │ └ ChangeRequests                  membership changes and leadership transfers
  *   ├ LeaderPlacement, LeaderChoice     when and where leadership should move
  *   ├ TurnRecords                       the log records for the next turn

@@ -5,7 +5,7 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.Heartbeat;
-import io.flotilla.raft.core.message.Message.Sleep;
+import io.flotilla.raft.core.message.Message.Quiesce;
 
 /** What a leader's message proves about lost entries. It needs no stamps. Pure. */
 final class LeaderEvidence {
@@ -19,8 +19,8 @@ final class LeaderEvidence {
     long acknowledged = 0;
     if (message instanceof Heartbeat heartbeat) {
       acknowledged = heartbeat.commit();
-    } else if (message instanceof Sleep sleep) {
-      acknowledged = sleep.commit();
+    } else if (message instanceof Quiesce offer) {
+      acknowledged = offer.commit();
     }
     return message.term() >= follower.term() && acknowledged > follower.last().index();
   }

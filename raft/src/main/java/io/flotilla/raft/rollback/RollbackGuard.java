@@ -136,7 +136,7 @@ public final class RollbackGuard implements FrameGate {
   private Optional<String> checkMessages(Frame frame) {
     for (Frame.Item item : frame.items()) {
       Optional<GroupStatus> status =
-          item.message().isLeaders() ? host.status(item.group(), item.to()) : Optional.empty();
+          item.message().isFromLeader() ? host.status(item.group(), item.to()) : Optional.empty();
       if (status.isEmpty()) {
         continue;
       }

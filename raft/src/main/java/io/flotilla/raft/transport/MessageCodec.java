@@ -8,15 +8,15 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -43,8 +43,8 @@ final class MessageCodec {
   private static final int TIMEOUT_NOW = 11;
   private static final int READ_REQUEST = 12;
   private static final int READ_REPLY = 13;
-  private static final int SLEEP = 14;
-  private static final int ASLEEP = 15;
+  private static final int QUIESCE = 14;
+  private static final int QUIESCE_REPLY = 15;
   private static final int WAKE = 16;
 
   /** Tag, term and all numbers a message without bytes can have, in their longest form. */
@@ -87,12 +87,12 @@ final class MessageCodec {
       start(READ_REPLY, message, out);
       out.writeInt64NoTag(reply.readId());
       out.writeInt64NoTag(reply.index());
-    } else if (message instanceof Sleep word) {
-      start(SLEEP, message, out);
-      out.writeInt64NoTag(word.commit());
-      out.writeInt64NoTag(word.attempt());
-    } else if (message instanceof Asleep reply) {
-      start(ASLEEP, message, out);
+    } else if (message instanceof Quiesce offer) {
+      start(QUIESCE, message, out);
+      out.writeInt64NoTag(offer.commit());
+      out.writeInt64NoTag(offer.attempt());
+    } else if (message instanceof QuiesceReply reply) {
+      start(QUIESCE_REPLY, message, out);
       out.writeInt64NoTag(reply.attempt());
     } else if (message instanceof Wake) {
       start(WAKE, message, out);
@@ -123,9 +123,9 @@ final class MessageCodec {
     } else if (message instanceof VoteReply reply) {
       start(VOTE_REPLY, message, out);
       out.writeBoolNoTag(reply.granted());
-    } else if (message instanceof TimeoutNow word) {
+    } else if (message instanceof TimeoutNow timeoutNow) {
       start(TIMEOUT_NOW, message, out);
-      ValueCodec.writePosition(word.last(), out);
+      ValueCodec.writePosition(timeoutNow.last(), out);
     } else {
       throw new AssertionError("no code for " + message.getClass());
     }
@@ -159,8 +159,8 @@ final class MessageCodec {
           new SnapshotReply(term, ValueCodec.readPosition(in), in.readInt64(), in.readBool());
       case READ_REQUEST -> new ReadRequest(term, in.readInt64());
       case READ_REPLY -> new ReadReply(term, in.readInt64(), in.readInt64());
-      case SLEEP -> new Sleep(term, in.readInt64(), in.readInt64());
-      case ASLEEP -> new Asleep(term, in.readInt64());
+      case QUIESCE -> new Quiesce(term, in.readInt64(), in.readInt64());
+      case QUIESCE_REPLY -> new QuiesceReply(term, in.readInt64());
       case WAKE -> new Wake(term);
       case TIMEOUT_NOW -> new TimeoutNow(term, ValueCodec.readPosition(in));
       default -> throw new InvalidProtocolBufferException("message tag " + tag);

@@ -204,7 +204,7 @@ public final class PeerLinks {
       return;
     }
     if (isOver(header)) {
-      refuse("from a life of node " + header.from() + " that is over");
+      refuse("from node " + header.from() + " before it restarted or closed a replica");
       return;
     }
     Life now = new Life(header.fromStore(), header.life());
@@ -224,22 +224,22 @@ public final class PeerLinks {
   /** The reason to refuse a frame; empty if there is none. */
   private String problemOf(FrameHeader header) {
     if (!header.cluster().equals(self.cluster())) {
-      return "of another cluster";
+      return "from another cluster";
     }
     if (header.to() != self.from() || header.from() == self.from()) {
       return "meant for another node";
     }
     if (header.toStore() != self.fromStore()) {
-      return "from node " + header.from() + " for a store this node had before";
+      return "from node " + header.from() + " for a previous data directory of this node";
     }
     Optional<NodeAddress> sender = directory.find(header.from());
     // SAFETY strangers-are-not-heard: another cluster or a wiped store raises no term
     if (sender.isEmpty() || sender.get().store() != header.fromStore()) {
-      return "from a store that is not known as that of node " + header.from();
+      return "from an unknown data directory of node " + header.from();
     }
     // SAFETY voters-promise-alike: a lease is only as long as the shortest voter promise
     if (header.promiseNanos() != self.promiseNanos()) {
-      return "from node " + header.from() + ", whose raft.lease or raft.election is another";
+      return "from node " + header.from() + ", whose raft.lease or raft.election differs";
     }
     return "";
   }

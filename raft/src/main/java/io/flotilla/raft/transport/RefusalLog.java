@@ -12,9 +12,9 @@ public final class RefusalLog {
 
   private final EventLoop loop;
   private final Consumer<String> lines;
-  private long untold;
-  private long toldNanos;
-  private boolean hasTold;
+  private long unlogged;
+  private long loggedNanos;
+  private boolean hasLogged;
 
   /** {@code lines} receives the log lines. */
   public RefusalLog(EventLoop loop, Consumer<String> lines) {
@@ -23,14 +23,14 @@ public final class RefusalLog {
   }
 
   void refused(String problem) {
-    untold++;
+    unlogged++;
     long now = loop.nanoTime();
-    if (hasTold && now - toldNanos < SILENCE_NANOS) {
+    if (hasLogged && now - loggedNanos < SILENCE_NANOS) {
       return;
     }
-    hasTold = true;
-    toldNanos = now;
-    lines.accept("frames refused since the last such line: " + untold + ", this one " + problem);
-    untold = 0;
+    hasLogged = true;
+    loggedNanos = now;
+    lines.accept("frames refused since the last such line: " + unlogged + ", this one " + problem);
+    unlogged = 0;
   }
 }

@@ -54,7 +54,7 @@ final class Batch {
   }
 
   /** Bytes a record of {@code group} may have and still fit. */
-  int room(GroupIndex group) {
+  int freeBytes(GroupIndex group) {
     int header = headerBytes() + (isTouched(group) ? 0 : BatchHeader.TOUCHED_BYTES);
     return maxBytes - header - bodyBytes;
   }
@@ -62,7 +62,7 @@ final class Batch {
   /** Adds a record that holds no entries; false if it does not fit. */
   boolean add(GroupIndex group, RecordKind kind, WalRecord record) {
     int bytes = RecordCodec.bytes(kind);
-    if (bytes > room(group)) {
+    if (bytes > freeBytes(group)) {
       return false;
     }
     add(group, kind, record, 0, 0, bytes);
@@ -77,13 +77,13 @@ final class Batch {
   int addEntries(
       GroupIndex group, RecordKind kind, WalRecord.Entries record, int from, int maxRecordBytes) {
     List<Entry> entries = record.entries();
-    int room = room(group);
+    int freeBytes = freeBytes(group);
     int bytes = 0;
     int to = from;
     while (to < entries.size()) {
       int more = RecordCodec.entryBytes(entries.get(to));
       int total = RecordCodec.entriesBytes(bytes + more);
-      if (total > room || (total > maxRecordBytes && to > from)) {
+      if (total > freeBytes || (total > maxRecordBytes && to > from)) {
         break;
       }
       bytes += more;

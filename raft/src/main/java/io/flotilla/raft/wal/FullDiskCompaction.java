@@ -24,7 +24,7 @@ final class FullDiskCompaction {
   }
 
   /** Writes the records among {@code waiting} that free space, and deletes the freed segments. */
-  void bring(List<WalRecord> waiting, LogTail tail, LogIndex index) throws DiskException {
+  void run(List<WalRecord> waiting, LogTail tail, LogIndex index) throws DiskException {
     for (WalRecord record : waiting) {
       if (record instanceof WalRecord.Compacted mark) {
         index

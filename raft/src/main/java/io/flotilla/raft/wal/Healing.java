@@ -42,7 +42,7 @@ final class Healing {
     for (GroupId suspect : suspects.found()) {
       GroupIndex group = index.of(suspect);
       group.sawRecord(suspects.lastRecord(suspect));
-      if (batch.room(group) < config.maxBatchBytes() / 2) {
+      if (batch.freeBytes(group) < config.maxBatchBytes() / 2) {
         write(batch, index);
       }
       HardState unspent = new HardState(term + 1, 0, 0);
@@ -60,7 +60,7 @@ final class Healing {
   private void write(Batch batch, LogIndex index) throws DiskException {
     if (!batch.isEmpty()) {
       if (!tail.hasReserve(batch.length())) {
-        tail.makeRoom(batch.length());
+        tail.claimSpace(batch.length());
       }
       tail.write(batch, index);
     }

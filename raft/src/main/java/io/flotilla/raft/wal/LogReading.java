@@ -79,8 +79,8 @@ final class LogReading {
       }
     }
     // It once held a durable batch, and no later batch bounds the terms of its lost votes.
-    if (replay.lastHeard().filter(newest::equals).isEmpty()) {
-      throw lostWhole(newest.id(), "nothing of the last segment can be read");
+    if (replay.lastWithHeader().filter(newest::equals).isEmpty()) {
+      throw lostWhole(newest.id(), "the last segment is completely unreadable");
     }
   }
 
@@ -100,7 +100,7 @@ final class LogReading {
   }
 
   /** Describes the first synced batch that is unreadable, and the affected groups. */
-  WalDamage rot(Replay replay, List<GroupId> groups) {
+  WalDamage corruption(Replay replay, List<GroupId> groups) {
     String what = "batch " + replay.nextBatch() + " was synced and cannot be read back";
     Replay.Break broke = replay.broke();
     return new WalDamage(files.path(broke.segment()), broke.offset(), groups, what);
@@ -119,6 +119,6 @@ final class LogReading {
             files.path(first.segment().id()),
             first.offset(),
             groups.stream().map(GroupIndex::group).toList(),
-            "marked as having lost entries, which are not back yet"));
+            "marked as having lost entries, which are not recovered yet"));
   }
 }

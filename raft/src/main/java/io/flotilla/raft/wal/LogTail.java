@@ -93,10 +93,10 @@ final class LogTail {
    * Claims space for a batch plus the {@linkplain #hasReserve reserve}. After a full disk, call
    * {@link #finish} before retrying.
    */
-  void makeRoom(int batchLength) throws DiskException {
+  void claimSpace(int batchLength) throws DiskException {
     int length = batchLength + config.carryBytes();
     if (!fits(length)) {
-      goOnIn(prepareNext(Math.max(length + EMPTY_BYTES, config.aheadBytes())));
+      rollOverTo(prepareNext(Math.max(length + EMPTY_BYTES, config.aheadBytes())));
     }
     claim(current(), current().position() + length);
   }
@@ -150,7 +150,7 @@ final class LogTail {
   /** Writes and syncs an empty batch that records the sync watermark. */
   void confirm() throws DiskException {
     if (!isClaimed(EMPTY_BYTES)) {
-      makeRoom(EMPTY_BYTES);
+      claimSpace(EMPTY_BYTES);
     }
     writeEmpty();
     sync(current());
@@ -213,13 +213,13 @@ final class LogTail {
    * segment's last batch points to it. So recovery detects a missing or empty last segment instead
    * of silently forgetting its votes.
    */
-  private void goOnIn(Segment next) throws DiskException {
+  private void rollOverTo(Segment next) throws DiskException {
     Segment full = current();
     full.claim(full.position() + EMPTY_BYTES, EMPTY_BYTES, Integer.MAX_VALUE);
     watermarks = watermarks.endingWith(next.id());
     unfinished.add(() -> next.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 2, place(next))));
     unfinished.add(next::sync);
-    unfinished.add(() -> files.bear(next));
+    unfinished.add(() -> files.publish(next));
     unfinished.add(
         () -> {
           full.write(BatchHeader.empty(EMPTY_BYTES, lastBatch + 1, place(full)));

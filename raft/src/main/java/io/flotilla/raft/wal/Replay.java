@@ -18,7 +18,7 @@ final class Replay implements SegmentScan.Visitor {
   private final List<Taken> unsynced = new ArrayList<>();
   private Optional<Segment> current = Optional.empty();
   private Optional<Segment> lastTaken = Optional.empty();
-  private Optional<Segment> lastHeard = Optional.empty();
+  private Optional<Segment> lastWithHeader = Optional.empty();
   private long nextBatch;
   private long records;
   private LogWatermarks watermarks = LogWatermarks.NONE;
@@ -58,7 +58,7 @@ final class Replay implements SegmentScan.Visitor {
 
   @Override
   public void batch(BatchHeader header, ByteBuffer buffer, int at) throws WalDamage {
-    hear(header);
+    mergeWatermarks(header);
     Segment segment = current.orElseThrow();
     boolean isNext = nextBatch == UNKNOWN ? segment == lastTaken() : header.first() == nextBatch;
     if (sawGap || !isNext || header.offset() != segment.position()) {
@@ -70,7 +70,7 @@ final class Replay implements SegmentScan.Visitor {
       long offset = header.offset() + record - at;
       Optional<RecordCodec.View> view = RecordCodec.view(buffer, record, at + header.length());
       if (view.isEmpty()) {
-        String what = "record of a kind or length that cannot be";
+        String what = "record with an invalid kind or length";
         throw new WalDamage(files.path(segment.id()), offset, List.of(), what);
       }
       index.replay(buffer, view.get(), segment, (int) offset);
@@ -87,12 +87,12 @@ final class Replay implements SegmentScan.Visitor {
 
   @Override
   public void broken(BatchHeader header) {
-    hear(header); // The missing batch number reveals the damage.
+    mergeWatermarks(header); // The missing batch number reveals the damage.
   }
 
-  private void hear(BatchHeader header) {
+  private void mergeWatermarks(BatchHeader header) {
     watermarks = watermarks.and(header.watermarks());
-    lastHeard = current;
+    lastWithHeader = current;
   }
 
   LogIndex index() {
@@ -116,8 +116,8 @@ final class Replay implements SegmentScan.Visitor {
   }
 
   /** The last segment with an intact batch header. */
-  Optional<Segment> lastHeard() {
-    return lastHeard;
+  Optional<Segment> lastWithHeader() {
+    return lastWithHeader;
   }
 
   /** The batch that would have come next. */
@@ -144,7 +144,7 @@ final class Replay implements SegmentScan.Visitor {
   }
 
   /** Whether the batch that would have come next is known to have been synced. */
-  boolean isRot() {
+  boolean isCorrupt() {
     return nextBatch == UNKNOWN || watermarks.syncedThrough() >= nextBatch;
   }
 

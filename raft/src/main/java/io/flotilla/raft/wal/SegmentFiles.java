@@ -84,7 +84,7 @@ final class SegmentFiles {
    * Adds the segment from {@link #createUninitialized} to the log. The rename is durable before any
    * batch in it is acknowledged; otherwise a power loss could remove that batch.
    */
-  void bear(Segment segment) throws DiskException {
+  void publish(Segment segment) throws DiskException {
     disk.rename(path(UNINITIALIZED), path(segment.id()));
     disk.dirSync(directory);
   }

@@ -28,7 +28,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
   private final TreeSet<GroupId> late = new TreeSet<>();
 
   private long expected;
-  private long lastNameless;
+  private long lastHeaderless;
 
   /** Records up to the last batch seen. */
   private long records;
@@ -77,8 +77,8 @@ final class SuspectGroups implements SegmentScan.Visitor {
   List<GroupId> found() {
     if (isUncounted || unexplained != 0) {
       suspects.addAll(late);
-      last.keySet().forEach(this::suspectUnlessBehind);
-      elsewhere.forEach(this::suspectUnlessBehind);
+      last.keySet().forEach(this::suspectUnlessSeenLater);
+      elsewhere.forEach(this::suspectUnlessSeenLater);
     }
     return List.copyOf(suspects);
   }
@@ -93,8 +93,8 @@ final class SuspectGroups implements SegmentScan.Visitor {
   }
 
   /** A batch with an unreadable header may have held a group's last record. */
-  private void suspectUnlessBehind(GroupId group) {
-    if (lastOf(group).batch < lastNameless) {
+  private void suspectUnlessSeenLater(GroupId group) {
+    if (lastOf(group).batch < lastHeaderless) {
       suspects.add(group);
     }
   }
@@ -107,7 +107,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
       long missing = header.recordsBefore() - records;
       unexplained += missing;
       isUncounted |= records == UNKNOWN || missing < 0;
-      lastNameless = through >= expected ? through : lastNameless;
+      lastHeaderless = through >= expected ? through : lastHeaderless;
     }
     expected = Math.max(expected, header.number() + 1);
     records = header.watermarks().records();
@@ -119,7 +119,7 @@ final class SuspectGroups implements SegmentScan.Visitor {
     if (before.batch > 0) {
       unexplained -= hole;
     }
-    if (before.batch < lastNameless && hole != 0) {
+    if (before.batch < lastHeaderless && hole != 0) {
       (before.batch > 0 ? suspects : late).add(touched.group());
     }
     last.put(touched.group(), new Last(touched.firstRecord() + touched.records() - 1, batch));

@@ -212,7 +212,7 @@ public final class Wal {
         fill();
       }
       if (!batch.isEmpty() || isFull) {
-        makeRoom();
+        claimSpace();
       }
       if (!batch.isEmpty()) {
         write();
@@ -241,9 +241,9 @@ public final class Wal {
    * After a start on a full disk, groups must elect leaders before they serve reads. So batches may
    * take half of the log's reserve. The disk counts as full meanwhile, which keeps proposals out.
    */
-  private void makeRoom() throws DiskException {
+  private void claimSpace() throws DiskException {
     try {
-      tail.makeRoom(batch.length());
+      tail.claimSpace(batch.length());
     } catch (DiskException.Full full) {
       boolean fits = tail.hasReserve(batch.length() + config.carryBytes() / 2);
       if (isShortSinceOpen && fits && !batch.isEmpty() && !tail.isStalled()) {
@@ -267,7 +267,7 @@ public final class Wal {
   private void waitForSpace() {
     try {
       if (!tail.isStalled()) {
-        compaction.bring(appends.records(), tail, index);
+        compaction.run(appends.records(), tail, index);
       }
     } catch (DiskException.Full full) {
       // The next flush tries again.

@@ -54,7 +54,8 @@ final class WalCleaner {
   boolean empty(Segment segment, Batch batch, LogIndex index) throws DiskException {
     for (GroupIndex group : index.all()) {
       if (group.pins(segment)
-          && (group.runs().bytesIn(segment) > batch.room(group) || !carry(group, segment, batch))) {
+          && (group.runs().bytesIn(segment) > batch.freeBytes(group)
+              || !carry(group, segment, batch))) {
         return false;
       }
     }

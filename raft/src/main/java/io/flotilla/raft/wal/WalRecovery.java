@@ -77,7 +77,7 @@ public final class WalRecovery {
           BatchHeader.empty(
               BatchHeader.ALIGN, 1, new BatchHeader.Place(home.store(), 1, 0, watermarks)));
       first.sync();
-      files.bear(first);
+      files.publish(first);
       first.close();
     }
   }
@@ -94,8 +94,8 @@ public final class WalRecovery {
     try {
       List<Segment> segments = new ArrayList<>(opened);
       Replay replay = reading.replay(segments);
-      if (replay.isRot()) {
-        throw reading.rot(replay, reading.suspects(segments, replay.watermarks()).found());
+      if (replay.isCorrupt()) {
+        throw reading.corruption(replay, reading.suspects(segments, replay.watermarks()).found());
       }
       reading.refuseHoles(segments, replay.index());
       Optional<WalDamage> lost = reading.lost(replay.index());
@@ -113,12 +113,12 @@ public final class WalRecovery {
     List<Segment> opened = List.copyOf(segments);
     Replay replay = reading.replay(segments);
     delete(opened.subList(0, opened.size() - segments.size()));
-    Optional<WalDamage> rot = Optional.empty();
+    Optional<WalDamage> corruption = Optional.empty();
     // SAFETY rot-is-never-cut: acknowledged batches are never dropped as torn
-    if (replay.isRot()) {
-      rot = Optional.of(heal(segments, replay));
+    if (replay.isCorrupt()) {
+      corruption = Optional.of(heal(segments, replay));
       replay = reading.replay(segments);
-      if (replay.isRot()) {
+      if (replay.isCorrupt()) {
         throw new DiskException.Broken("the log does not read back as it was written");
       }
     }
@@ -130,13 +130,13 @@ public final class WalRecovery {
             config, home.store(), files, segments, replay.lastBatch(), replay.watermarksOfTaken());
     List<RecoveredGroup> groups = reader.readAll(replay.index());
     Optional<WalDamage> lost = reading.lost(replay.index());
-    return new Found(tail, replay.index(), groups, torn, rot.or(() -> lost));
+    return new Found(tail, replay.index(), groups, torn, corruption.or(() -> lost));
   }
 
   /** Repairs the log and updates {@code segments}. */
   private WalDamage heal(List<Segment> segments, Replay replay) throws DiskException, WalDamage {
     SuspectGroups suspects = reading.suspects(segments, replay.watermarks());
-    WalDamage rot = reading.rot(replay, suspects.found());
+    WalDamage corruption = reading.corruption(replay, suspects.found());
     Gaps gaps = reading.gaps(segments, replay.watermarks());
     List<Gaps.Patch> patches = gaps.found();
     sync(segments, gaps.unsynced());
@@ -151,7 +151,7 @@ public final class WalRecovery {
     }
     segments.clear();
     segments.addAll(tail.segments());
-    return rot;
+    return corruption;
   }
 
   /** Syncs the recovered data before anything relies on it. */

@@ -5,7 +5,7 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.message.Message.Sleep;
+import io.flotilla.raft.core.message.Message.Quiesce;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.Message.Wake;
@@ -309,7 +309,7 @@ final class CoreCluster {
         between(delayMinNanos, delayMaxNanos),
         () -> {
           CoreNode target = node(out.to());
-          if (target.up() && (target.hears(from, life) || !(out.message() instanceof Sleep))) {
+          if (target.up() && (target.hears(from, life) || !(out.message() instanceof Quiesce))) {
             target.core().step(from, out.message());
             target.turn();
           }

@@ -203,7 +203,7 @@ class CoreFuzzTest {
 
     /** Rare faults and no requests, so that the group can go quiescent. */
     private void disturb() {
-      boolean isAsleep = cluster.nodes().stream().anyMatch(this::sleeps);
+      boolean isQuiescent = cluster.nodes().stream().anyMatch(this::isQuiescent);
       CoreNode node = cluster.node(anyNode());
       switch (random.nextInt(40)) {
         case 0 -> node.crash(random.nextInt(3));
@@ -217,17 +217,17 @@ class CoreFuzzTest {
           return;
         }
       }
-      if (isAsleep) {
+      if (isQuiescent) {
         saw("woke");
       }
     }
 
-    private boolean sleeps(CoreNode node) {
-      boolean sleeps = node.leads() && node.core().isAsleep();
-      if (sleeps) {
+    private boolean isQuiescent(CoreNode node) {
+      boolean isQuiescent = node.leads() && node.core().isQuiescent();
+      if (isQuiescent) {
         saw("slept");
       }
-      return sleeps;
+      return isQuiescent;
     }
 
     /** Restarts the leader faster than any timeout. */

@@ -140,7 +140,7 @@ final class CoreNode {
 
   /** Ticks an active replica; for a quiescent one, watches the leader's node. */
   void tick() {
-    if (!core.isAsleep()) {
+    if (!core.isQuiescent()) {
       core.tick(cluster.nowNanos());
     } else if (!core.status().isLeader()) {
       Life leader = heard.get(core.status().leader());
@@ -249,7 +249,7 @@ final class CoreNode {
     base = start.snapshot().membership();
     start.tail().forEach(entry -> volatileLog.put(entry.index(), entry));
     RaftCore made = new RaftCore(cluster.config(), id, cluster.split(), start);
-    made.allowSleep();
+    made.allowQuiescence();
     return made;
   }
 

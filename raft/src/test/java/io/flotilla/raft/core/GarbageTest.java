@@ -11,13 +11,13 @@ import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -102,8 +102,8 @@ class GarbageTest {
               ByteString.copyFrom(new byte[random.nextInt(4)]),
               random.nextInt());
       case 9 -> new SnapshotReply(term, position(random), number(random), random.nextBoolean());
-      case 10 -> new Sleep(term, number(random), number(random));
-      case 11 -> new Asleep(term, number(random));
+      case 10 -> new Quiesce(term, number(random), number(random));
+      case 11 -> new QuiesceReply(term, number(random));
       case 12 -> new Wake(term);
       default -> new TimeoutNow(term, LogPosition.ZERO);
     };

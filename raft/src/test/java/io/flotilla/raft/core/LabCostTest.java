@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LabCostTest {
   private static final int SERVERS = 3;
 
-  private long questions;
+  private long requests;
   private long entryBytes;
 
   static LongStream seeds() {
@@ -31,19 +31,19 @@ final class LabCostTest {
   void count(long seed) {
     CoreCluster cluster = counting(seed);
     CoreNode leader = cluster.electLeader();
-    assertThat(questions).as("requests of an election").isBetween(1L, 30L);
+    assertThat(requests).as("requests of an election").isBetween(1L, 30L);
     assertThat(cluster.runUntil(1_000, cluster::converged)).isTrue();
 
-    questions = 0;
+    requests = 0;
     for (int at = 0; at < 10; at++) {
       leader.propose("c" + at);
     }
     assertThat(cluster.runUntil(1_000, cluster::converged)).isTrue();
-    assertThat(questions).as("requests for ten entries").isLessThanOrEqualTo((10 + 1 + 3) * 3);
+    assertThat(requests).as("requests for ten entries").isLessThanOrEqualTo((10 + 1 + 3) * 3);
 
-    questions = 0;
+    requests = 0;
     cluster.runMillis(1_000);
-    assertThat(questions).as("requests of an idle second").isBetween(1L, 3L * 20);
+    assertThat(requests).as("requests of an idle second").isBetween(1L, 3L * 20);
   }
 
   @ParameterizedTest
@@ -83,7 +83,7 @@ final class LabCostTest {
         || message instanceof RequestVote
         || message instanceof AppendEntries
         || message instanceof Heartbeat) {
-      questions++;
+      requests++;
     }
   }
 }

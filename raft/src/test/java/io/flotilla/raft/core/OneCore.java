@@ -35,7 +35,7 @@ final class OneCore {
     SnapshotHeader first = new SnapshotHeader(LogPosition.ZERO, membership);
     this.core =
         new RaftCore(config, 1, new SplittableRandom(7), new CoreStart(hardState, first, tail));
-    core.allowSleep();
+    core.allowQuiescence();
     core.tick(nowNanos);
   }
 

@@ -12,14 +12,14 @@ import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.Wake;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -32,12 +32,12 @@ class QuiescenceTest {
   @Test
   void leaderGoesQuiescentAfterAllFollowers() {
     OneCore one = idleLeader();
-    Sleep offer = offered(one);
+    Quiesce offer = offered(one);
     assertThat(offer.commit()).isEqualTo(1);
-    one.step(2, new Asleep(1, offer.attempt()));
-    assertThat(isAsleep(one)).isFalse();
-    one.step(3, new Asleep(1, offer.attempt()));
-    assertThat(isAsleep(one)).isTrue();
+    one.step(2, new QuiesceReply(1, offer.attempt()));
+    assertThat(isQuiescent(one)).isFalse();
+    one.step(3, new QuiesceReply(1, offer.attempt()));
+    assertThat(isQuiescent(one)).isTrue();
   }
 
   @Test
@@ -47,9 +47,9 @@ class QuiescenceTest {
     one.readyAndPersist();
     one.readyAndPersist();
     beats(one, 10);
-    assertThat(isAsleep(one)).isTrue();
+    assertThat(isQuiescent(one)).isTrue();
     one.propose("x");
-    assertThat(isAsleep(one)).isFalse();
+    assertThat(isQuiescent(one)).isFalse();
   }
 
   @Test
@@ -57,7 +57,7 @@ class QuiescenceTest {
     OneCore one = new OneCore(3, 0).electAndCommitNoOp();
     for (int beat = 0; beat < 20; beat++) {
       one.passHeartbeat();
-      assertThat(sent(one.ready(), Sleep.class)).isEmpty();
+      assertThat(sent(one.ready(), Quiesce.class)).isEmpty();
       one.step(2, new HeartbeatReply(1, 0));
     }
   }
@@ -69,7 +69,7 @@ class QuiescenceTest {
     one.readyAndPersist();
     for (int beat = 0; beat < 20; beat++) {
       one.passHeartbeat();
-      assertThat(sent(one.ready(), Sleep.class)).isEmpty();
+      assertThat(sent(one.ready(), Quiesce.class)).isEmpty();
       one.step(2, AppendReply.accepted(1, 2));
       one.step(3, AppendReply.accepted(1, 2));
     }
@@ -78,25 +78,25 @@ class QuiescenceTest {
   @Test
   void answersToAnEarlierOfferDoNotCount() {
     OneCore one = idleLeader();
-    Sleep early = offered(one);
+    Quiesce early = offered(one);
     one.core().readIndex(1);
     one.ready();
     one.step(2, new HeartbeatReply(1, 1));
-    Sleep late = offered(one);
-    one.step(2, new Asleep(1, late.attempt()));
-    one.step(3, new Asleep(1, early.attempt()));
-    assertThat(isAsleep(one)).isFalse();
+    Quiesce late = offered(one);
+    one.step(2, new QuiesceReply(1, late.attempt()));
+    one.step(3, new QuiesceReply(1, early.attempt()));
+    assertThat(isQuiescent(one)).isFalse();
   }
 
   @Test
   void followerWithADifferentLogDeclinesQuiescence() {
     OneCore one = new OneCore(3, 3, 1, 3);
-    one.step(2, new Sleep(3, 3, 1));
+    one.step(2, new Quiesce(3, 3, 1));
     assertThat(sent(one.ready(), HeartbeatReply.class)).hasSize(1);
-    assertThat(isAsleep(one)).isFalse();
-    one.step(2, new Sleep(3, 2, 1));
-    assertThat(sent(one.ready(), Asleep.class)).containsExactly(new Asleep(3, 1));
-    assertThat(isAsleep(one)).isTrue();
+    assertThat(isQuiescent(one)).isFalse();
+    one.step(2, new Quiesce(3, 2, 1));
+    assertThat(sent(one.ready(), QuiesceReply.class)).containsExactly(new QuiesceReply(3, 1));
+    assertThat(isQuiescent(one)).isTrue();
     assertThat(one.core().status().commitIndex()).isEqualTo(2);
   }
 
@@ -110,14 +110,14 @@ class QuiescenceTest {
             new SplittableRandom(1),
             new CoreStart(new HardState(3, 0, 0), first, OneCore.entries(1, 1, 3)));
     alone.tick(0);
-    alone.step(2, new Sleep(3, 2, 1));
+    alone.step(2, new Quiesce(3, 2, 1));
     assertThat(sent(alone.ready(), HeartbeatReply.class)).hasSize(1);
-    assertThat(alone.isAsleep()).isFalse();
+    assertThat(alone.isQuiescent()).isFalse();
   }
 
   @Test
   void timersStopWhileQuiescent() {
-    OneCore leader = sleepingLeader();
+    OneCore leader = quiescentLeader();
     leader.passElectionTimeout();
     leader.passElectionTimeout();
     assertThat(leader.ready().sendNow()).isEmpty();
@@ -127,7 +127,7 @@ class QuiescenceTest {
     leader.ready();
     assertThat(leader.core().status().isLeader()).as("its timer was paused, so it waits").isTrue();
 
-    OneCore follower = sleepingFollower();
+    OneCore follower = quiescentFollower();
     follower.passElectionTimeout();
     follower.passElectionTimeout();
     assertThat(follower.ready().sendNow()).isEmpty();
@@ -135,19 +135,19 @@ class QuiescenceTest {
 
   @Test
   void proposalWakesTheGroup() {
-    OneCore one = sleepingLeader();
+    OneCore one = quiescentLeader();
     one.propose("x");
     assertThat(sent(one.ready(), AppendEntries.class)).hasSize(2);
-    assertThat(one.core().isAsleep()).isFalse();
+    assertThat(one.core().isQuiescent()).isFalse();
 
-    OneCore follower = sleepingFollower();
+    OneCore follower = quiescentFollower();
     follower.step(2, new AppendEntries(3, LAST, OneCore.entries(3, 3), 2));
-    assertThat(isAsleep(follower)).isFalse();
+    assertThat(isQuiescent(follower)).isFalse();
   }
 
   @Test
   void readWakesTheGroupAndWaitsForItsQuorum() {
-    OneCore one = sleepingLeader();
+    OneCore one = quiescentLeader();
     one.core().readIndex(7);
     Ready ready = one.ready();
     assertThat(ready.readGrants()).as("others may have elected another leader").isEmpty();
@@ -158,28 +158,28 @@ class QuiescenceTest {
 
   @Test
   void readAtAFollowerWakesBoth() {
-    OneCore follower = sleepingFollower();
+    OneCore follower = quiescentFollower();
     follower.core().readAnywhere(9);
     assertThat(sentTo(2, follower.ready(), ReadRequest.class)).hasSize(1);
-    assertThat(follower.core().isAsleep()).isFalse();
+    assertThat(follower.core().isQuiescent()).isFalse();
 
-    OneCore leader = sleepingLeader();
+    OneCore leader = quiescentLeader();
     leader.step(2, new ReadRequest(1, 9));
     assertThat(sent(leader.ready(), Heartbeat.class)).hasSize(2);
   }
 
   @Test
   void followerWokenByACandidateWakesItsLeaderBeforeReplying() {
-    OneCore one = sleepingFollower();
+    OneCore one = quiescentFollower();
     one.step(3, new PreVote(3, LAST));
     List<Message> sent = one.ready().sendNow().stream().map(Outbound::message).toList();
     assertThat(sent).containsExactly(new Wake(3), new PreVoteReply(3, 4, false));
-    assertThat(one.core().isAsleep()).isFalse();
+    assertThat(one.core().isQuiescent()).isFalse();
   }
 
   @Test
   void leaderWokenByACandidateSendsHeartbeatsToAll() {
-    OneCore one = sleepingLeader();
+    OneCore one = quiescentLeader();
     one.step(3, new PreVote(1, new LogPosition(1, 1)));
     Ready ready = one.ready();
     assertThat(sent(ready, Heartbeat.class)).hasSize(2);
@@ -188,7 +188,7 @@ class QuiescenceTest {
 
   @Test
   void followerOfASilentLeaderSendsWakeAndGrantsVotes() {
-    OneCore one = sleepingFollower();
+    OneCore one = quiescentFollower();
     one.core().leaderSilent();
     assertThat(sentTo(2, one.ready(), Wake.class)).hasSize(1);
     one.step(3, new PreVote(3, LAST));
@@ -197,7 +197,7 @@ class QuiescenceTest {
 
   @Test
   void followerOfASilentLeaderCampaignsUnlessItResponds() {
-    OneCore one = sleepingFollower();
+    OneCore one = quiescentFollower();
     one.core().leaderSilent();
     one.pass(1);
     one.step(2, new Heartbeat(3, 2, 0));
@@ -215,7 +215,7 @@ class QuiescenceTest {
     assertThat(sent(one.ready(), Wake.class)).hasSize(2);
     assertThat(one.core().status().isLeader()).isFalse();
 
-    OneCore deposed = sleepingLeader();
+    OneCore deposed = quiescentLeader();
     deposed.step(3, new RequestVote(2, new LogPosition(1, 1), true));
     assertThat(sent(deposed.ready(), Wake.class)).containsOnly(new Wake(2));
   }
@@ -242,28 +242,28 @@ class QuiescenceTest {
     return one;
   }
 
-  private static OneCore sleepingLeader() {
+  private static OneCore quiescentLeader() {
     OneCore one = idleLeader();
-    Sleep offer = offered(one);
-    one.step(2, new Asleep(1, offer.attempt()));
-    one.step(3, new Asleep(1, offer.attempt()));
-    assertThat(isAsleep(one)).isTrue();
+    Quiesce offer = offered(one);
+    one.step(2, new QuiesceReply(1, offer.attempt()));
+    one.step(3, new QuiesceReply(1, offer.attempt()));
+    assertThat(isQuiescent(one)).isTrue();
     return one;
   }
 
   /** Node 1 follows node 2 in term 3. */
-  private static OneCore sleepingFollower() {
+  private static OneCore quiescentFollower() {
     OneCore one = new OneCore(3, 3, 1, 3);
-    one.step(2, new Sleep(3, 2, 1));
-    assertThat(isAsleep(one)).isTrue();
+    one.step(2, new Quiesce(3, 2, 1));
+    assertThat(isQuiescent(one)).isTrue();
     return one;
   }
 
   /** Runs idle heartbeats until the leader offers quiescence. */
-  private static Sleep offered(OneCore one) {
+  private static Quiesce offered(OneCore one) {
     for (int beat = 0; beat < 20; beat++) {
       one.passHeartbeat();
-      List<Sleep> offers = sent(one.ready(), Sleep.class);
+      List<Quiesce> offers = sent(one.ready(), Quiesce.class);
       if (!offers.isEmpty()) {
         return offers.get(0);
       }
@@ -280,8 +280,8 @@ class QuiescenceTest {
     }
   }
 
-  private static boolean isAsleep(OneCore one) {
+  private static boolean isQuiescent(OneCore one) {
     one.ready();
-    return one.core().isAsleep();
+    return one.core().isQuiescent();
   }
 }

@@ -90,7 +90,7 @@ final class TraceReplica {
     isUp = true;
     applied = snapshot.position();
     core = new RaftCore(config, id, LONGEST, new CoreStart(hardState, snapshot, log()));
-    core.allowSleep();
+    core.allowQuiescence();
     core.tick(nowNanos);
     told = standing();
     turn();

@@ -10,8 +10,8 @@ import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -52,8 +52,8 @@ final class TraceText {
       return head + " at=" + of(chunk.header().position()) + " bytes=" + chunk.length();
     } else if (message instanceof SnapshotReply reply) {
       return head + " at=" + of(reply.snapshot()) + (reply.installed() ? " installed" : "");
-    } else if (message instanceof Sleep word) {
-      return head + " commit=" + word.commit();
+    } else if (message instanceof Quiesce offer) {
+      return head + " commit=" + offer.commit();
     } else if (message instanceof TimeoutNow now) {
       return head + " last=" + of(now.last());
     }

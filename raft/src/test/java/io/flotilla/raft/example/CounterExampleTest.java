@@ -52,7 +52,7 @@ final class CounterExampleTest {
                 return counters.get(node);
               }));
     }
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
   }
 
   private int awaitLeader() {

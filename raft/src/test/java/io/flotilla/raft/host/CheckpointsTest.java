@@ -19,7 +19,7 @@ class CheckpointsTest {
 
   private static final Membership ONE = Membership.of(List.of(1));
 
-  private final ScantMachine machine = new ScantMachine();
+  private final LowMemoryMachine machine = new LowMemoryMachine();
   private final List<LogPosition> durable = new ArrayList<>();
   private final Applier<Long> applier =
       new Applier<>(machine, new Proposals<>(), LogPosition.ZERO, () -> {});

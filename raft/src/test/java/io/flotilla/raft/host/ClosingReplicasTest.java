@@ -13,13 +13,13 @@ class ClosingReplicasTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
   private final Simulation simulation = new Simulation(3);
-  private final ScantMachine first = new ScantMachine(1);
-  private final ScantMachine second = new ScantMachine(2);
+  private final LowMemoryMachine first = new LowMemoryMachine(1);
+  private final LowMemoryMachine second = new LowMemoryMachine(2);
   private final SimRaftNode node = new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, Both::new);
 
   @Test // for example, a node stops after its last leadership transfer
   void replicaClosedDuringATurnAppliesNothing() {
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     simulation.runUntil(() -> node.isStarted() && second.group.status().isLeader(), SECOND);
     node.process()
         .loop("main")

@@ -55,7 +55,7 @@ final class DamagedLogTest {
     begin(seed, 3);
     for (int round = 0; round < 6; round++) {
       SimRaftNode damaged = cluster.node(1 + random.nextInt(3));
-      rot(damaged, 1 + random.nextInt(3));
+      corrupt(damaged, 1 + random.nextInt(3));
       damaged.restart();
       simulation.runFor(SECOND);
       assertThat(damaged.failures()).isEmpty();
@@ -77,8 +77,8 @@ final class DamagedLogTest {
   @Test
   void groupWithoutAnIntactMajorityStaysLeaderlessAndIsReported() {
     begin(7, 3);
-    rot(cluster.node(1), 40);
-    rot(cluster.node(2), 40);
+    corrupt(cluster.node(1), 40);
+    corrupt(cluster.node(2), 40);
     cluster.node(1).restart();
     cluster.node(2).restart();
     simulation.runFor(90 * SECOND);
@@ -107,7 +107,7 @@ final class DamagedLogTest {
           damaged, () -> cluster.replica(damaged.id(), ledger).checkpoint(() -> checkpoints++));
     }
     until("checkpoints", () -> checkpoints == GROUPS);
-    rot(damaged, 40);
+    corrupt(damaged, 40);
     awaitLeaders();
     simulation.runFor(SECOND);
     for (LedgerGroup ledger : ledgers) {
@@ -123,7 +123,7 @@ final class DamagedLogTest {
   void singleReplicaKeepsTheRemainsOfItsLog() {
     begin(3, 1);
     SimRaftNode node = cluster.node(1);
-    rot(node, 40);
+    corrupt(node, 40);
     long left = 0;
     for (int restarts = 0; restarts < 3; restarts++) {
       node.restart();
@@ -137,7 +137,7 @@ final class DamagedLogTest {
   }
 
   /** Flips bits in synced batches of the stopped node's log. */
-  private void rot(SimRaftNode node, int flips) {
+  private void corrupt(SimRaftNode node, int flips) {
     List<WalDump.Batch> batches = batchesOf(node);
     long synced = batches.stream().mapToLong(WalDump.Batch::syncedThrough).max().orElse(0);
     long told =

@@ -89,17 +89,17 @@ final class FailedDiskTest {
     SimRaftCluster cluster =
         new SimRaftCluster(simulation, 3, RaftConfig.FAST, List.of(ledger), 100);
     simulation.runUntil(() -> cluster.leader(ledger).isPresent(), 5 * SECOND);
-    SimRaftNode robbed = cluster.node(3);
-    SimDisk disk = robbed.process().disk();
+    SimRaftNode damagedGroups = cluster.node(3);
+    SimDisk disk = damagedGroups.process().disk();
     for (String file : disk.files()) {
       if (file.startsWith("wal/")) {
         disk.delete(file);
       }
     }
-    robbed.crash(false);
-    robbed.restart();
+    damagedGroups.crash(false);
+    damagedGroups.restart();
     simulation.runFor(SECOND);
-    assertThat(robbed.failures()).singleElement().asString().contains("there is no log");
+    assertThat(damagedGroups.failures()).singleElement().asString().contains("there is no log");
   }
 
   @Test // a wiped node has forgotten its votes, so it is not the old member

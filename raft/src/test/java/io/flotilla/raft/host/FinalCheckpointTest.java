@@ -20,14 +20,14 @@ class FinalCheckpointTest {
   private static final int MANY = 600;
 
   private final Simulation simulation = new Simulation(3);
-  private final ScantMachine machine = new ScantMachine(1);
+  private final LowMemoryMachine machine = new LowMemoryMachine(1);
   private final SimRaftNode node =
       new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, () -> machine);
   private final List<String> seen = new ArrayList<>();
 
   @BeforeEach
   void lead() {
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     assertThat(simulation.runUntil(() -> node.host().asleep() == 1, 10 * SECOND)).isTrue();
   }
 

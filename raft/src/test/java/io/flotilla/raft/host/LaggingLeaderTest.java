@@ -21,7 +21,8 @@ final class LaggingLeaderTest {
   private static final RaftConfig CONFIG = RaftConfig.FAST.withLeases(true);
 
   private final Simulation simulation = new Simulation(3);
-  private final List<ScantMachine> machines = Stream.generate(ScantMachine::new).limit(3).toList();
+  private final List<LowMemoryMachine> machines =
+      Stream.generate(LowMemoryMachine::new).limit(3).toList();
   private final List<SimRaftNode> nodes =
       IntStream.range(0, 3)
           .mapToObj(i -> new SimRaftNode(simulation, i + 1, CONFIG, () -> machines.get(i)))
@@ -29,9 +30,9 @@ final class LaggingLeaderTest {
 
   @Test // a client may already have read newer state at a follower
   void noLeaseUntilTheSentCommitIndexIsApplied() {
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
     simulation.runFor(2 * SECOND);
-    ScantMachine leader =
+    LowMemoryMachine leader =
         machines.stream().filter(each -> each.group.status().isLeader()).findFirst().orElseThrow();
     assertThat(answersAlone(leader)).isTrue();
 
@@ -52,9 +53,9 @@ final class LaggingLeaderTest {
 
   @Test
   void lowMemoryAdmitsOnlyUrgentCommands() {
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
     simulation.runFor(2 * SECOND);
-    ScantMachine leader =
+    LowMemoryMachine leader =
         machines.stream().filter(each -> each.group.status().isLeader()).findFirst().orElseThrow();
     leader.urgent = ByteString.copyFromUtf8("urgent");
     List<ProposeResult<Long>> results = new ArrayList<>();
@@ -70,7 +71,7 @@ final class LaggingLeaderTest {
   }
 
   /** Whether the leader holds a lease right after a quorum has confirmed it. */
-  private boolean answersAlone(ScantMachine leader) {
+  private boolean answersAlone(LowMemoryMachine leader) {
     AtomicBoolean holds = new AtomicBoolean();
     onLoop(leader, () -> leader.group.readIndex(result -> {}));
     simulation.runFor(5 * MILLI);
@@ -79,11 +80,11 @@ final class LaggingLeaderTest {
     return holds.get();
   }
 
-  private static long applied(ScantMachine machine) {
+  private static long applied(LowMemoryMachine machine) {
     return machine.group.status().applied().index();
   }
 
-  private void onLoop(ScantMachine machine, Runnable task) {
+  private void onLoop(LowMemoryMachine machine, Runnable task) {
     nodes.get(machines.indexOf(machine)).process().loop("main").execute(task);
   }
 }

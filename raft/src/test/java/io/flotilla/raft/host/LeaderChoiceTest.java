@@ -1,6 +1,6 @@
 package io.flotilla.raft.host;
 
-import static io.flotilla.raft.host.LeaderChoice.HOMESICK_MILLIS;
+import static io.flotilla.raft.host.LeaderChoice.RETURN_HOME_MILLIS;
 import static io.flotilla.raft.host.LeaderChoice.SLOW_MILLIS;
 import static io.flotilla.raft.host.LeaderChoice.STAY_MILLIS;
 import static io.flotilla.raft.host.LeaderChoice.successor;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** When and where a leader transfers leadership automatically. */
 class LeaderChoiceTest {
   private static final int SELF = 1;
-  private static final long LONG = 10 * HOMESICK_MILLIS;
+  private static final long LONG = 10 * RETURN_HOME_MILLIS;
 
   @Test
   void leaderOnASlowDiskChoosesTheFastestPeer() {
@@ -40,10 +40,10 @@ class LeaderChoiceTest {
   @Test
   void leadershipReturnsToAHealthyHomeNode() {
     List<Candidate> others = List.of(new Candidate(2, 0), new Candidate(3, SLOW_MILLIS / 2));
-    assertThat(successor(0, HOMESICK_MILLIS, 2, others)).contains(2);
-    assertThat(successor(0, HOMESICK_MILLIS - 1, 2, others)).isEmpty();
-    assertThat(successor(0, HOMESICK_MILLIS, 3, others)).as("its disk is slow").isEmpty();
-    assertThat(successor(0, HOMESICK_MILLIS, 4, others)).as("it is away").isEmpty();
-    assertThat(successor(0, HOMESICK_MILLIS, SELF, others)).as("it is there").isEmpty();
+    assertThat(successor(0, RETURN_HOME_MILLIS, 2, others)).contains(2);
+    assertThat(successor(0, RETURN_HOME_MILLIS - 1, 2, others)).isEmpty();
+    assertThat(successor(0, RETURN_HOME_MILLIS, 3, others)).as("its disk is slow").isEmpty();
+    assertThat(successor(0, RETURN_HOME_MILLIS, 4, others)).as("it is away").isEmpty();
+    assertThat(successor(0, RETURN_HOME_MILLIS, SELF, others)).as("it is there").isEmpty();
   }
 }

@@ -64,7 +64,7 @@ final class LogBudgetTest {
   @Test
   void aDiskThatIsFullOfLogFreesItselfAndRefusesWritesMeanwhile() {
     begin(4);
-    cluster.nodes().forEach(this::leaveLittleRoom);
+    cluster.nodes().forEach(this::leaveLittleSpace);
     long end = simulation.now() + 60 * SECOND;
     while (simulation.now() < end) {
       ledgers.forEach(this::propose);
@@ -102,7 +102,7 @@ final class LogBudgetTest {
     }
   }
 
-  private void leaveLittleRoom(SimRaftNode node) {
+  private void leaveLittleSpace(SimRaftNode node) {
     node.process().disk().capacity(node.process().disk().used() + (100 << 10));
   }
 

@@ -50,7 +50,7 @@ final class PromisesTest {
 
   @Test // observers take a message's term as its sender's current term
   void aVoteThatBecomesDurableInALaterTermIsNotAnswered() {
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     node.process().disk().slow(SLOW);
 
     say(2, new RequestVote(5, LogPosition.ZERO, false));
@@ -67,7 +67,7 @@ final class PromisesTest {
 
   @Test // a leader retries with every heartbeat, and a disk may stay full for days
   void repeatedPendingAcknowledgementIsKeptOnce() {
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     node.process().disk().slow(10 * SLOW);
 
     Entry entry = new Entry(5, 1, Entry.Kind.COMMAND, ByteString.EMPTY);
@@ -108,7 +108,7 @@ final class PromisesTest {
             asksAt.compareAndSet(0, simulation.now());
           }
         });
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     simulation.runUntil(() -> heard.stream().anyMatch(PreVote.class::isInstance), 5_000 * MILLI);
     say(2, new PreVoteReply(term(), term() + 1, true));
     simulation.runFor(Math.min(10 * MILLI, laterTermNanos - simulation.now()));
@@ -140,7 +140,7 @@ final class PromisesTest {
             answersAt.compareAndSet(0, simulation.now());
           }
         });
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     ByteString half = ByteString.copyFrom(new byte[1_000]);
     CRC32C crc = new CRC32C();
     crc.update(half.toByteArray());

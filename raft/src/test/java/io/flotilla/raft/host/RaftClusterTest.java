@@ -48,7 +48,7 @@ class RaftClusterTest {
   private static final AtomicLong SNAPSHOTS = new AtomicLong();
   private static final AtomicLong READS = new AtomicLong();
   private static final AtomicLong LATCHED = new AtomicLong();
-  private static final AtomicLong ASLEEP = new AtomicLong();
+  private static final AtomicLong QUIESCENT = new AtomicLong();
   private static final Map<Class<?>, Integer> CHANGES = new LinkedHashMap<>();
   private static final Map<Class<?>, Integer> TRANSFERS = new LinkedHashMap<>();
 
@@ -66,7 +66,7 @@ class RaftClusterTest {
   static void everyKindOfThingHappened() {
     assertThat(SNAPSHOTS.get()).isPositive();
     assertThat(LATCHED.get()).isPositive();
-    assertThat(ASLEEP.get()).isPositive();
+    assertThat(QUIESCENT.get()).isPositive();
     assertThat(READS.get()).isPositive();
     assertThat(CHANGES).containsKey(ChangeResult.Done.class);
     assertThat(TRANSFERS).containsKey(TransferResult.Done.class);
@@ -89,7 +89,7 @@ class RaftClusterTest {
     while (simulation.now() < stormEnds) {
       strike();
       if (random.nextInt(4) == 0) {
-        sleep();
+        idle();
       }
       long calmEnds = simulation.now() + random.nextLong(100 * MILLI, 1_500 * MILLI);
       while (simulation.now() < calmEnds) {
@@ -105,11 +105,11 @@ class RaftClusterTest {
   }
 
   /** Pauses the load, so that groups go quiescent. */
-  private void sleep() {
+  private void idle() {
     simulation.runFor(random.nextLong(200 * MILLI, 1_500 * MILLI));
     cluster.nodes().stream()
         .filter(SimRaftNode::isStarted)
-        .forEach(node -> ASLEEP.addAndGet(node.host().asleep()));
+        .forEach(node -> QUIESCENT.addAndGet(node.host().asleep()));
   }
 
   /** Logs so short that replicas which were away need snapshots. */

@@ -23,7 +23,7 @@ public final class SimBootstrap {
   private SimBootstrap() {}
 
   /** Collects the nodes' identities, initializes them all as voters, and waits until they start. */
-  public static void bear(Simulation simulation, List<SimRaftNode> nodes) {
+  public static void initialize(Simulation simulation, List<SimRaftNode> nodes) {
     simulation.runFor(SECOND / 100); // until each node waits for init
     Rpc rpc = simulation.network().rpc(simulation.node("operator"));
     List<NodeAddress> voters = new ArrayList<>();

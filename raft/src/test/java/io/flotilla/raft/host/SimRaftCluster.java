@@ -43,7 +43,7 @@ final class SimRaftCluster {
                 return roles.get(node);
               }));
     }
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
   }
 
   List<SimRaftNode> nodes() {

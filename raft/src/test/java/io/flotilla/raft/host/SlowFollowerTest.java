@@ -27,15 +27,15 @@ final class SlowFollowerTest {
   void slowFollowerDoesNotDelayCommits() {
     simulation.runFor(2_000 * MILLI);
     SimRaftNode leader = cluster.leader(ledger).orElseThrow();
-    long usual = slowestOfAHundred(leader);
+    long usual = p99Nanos(leader);
 
     cluster.node(leader.id() % 3 + 1).process().disk().slow(SLOW);
 
-    assertThat(slowestOfAHundred(leader)).isLessThan(usual * 3 / 2);
+    assertThat(p99Nanos(leader)).isLessThan(usual * 3 / 2);
   }
 
   /** The p99 latency of a proposal, in nanoseconds. */
-  private long slowestOfAHundred(SimRaftNode leader) {
+  private long p99Nanos(SimRaftNode leader) {
     RaftGroup<Long> group = cluster.replica(leader.id(), ledger);
     List<Long> latencies = new ArrayList<>();
     for (int i = 0; i < PROPOSALS; i++) {

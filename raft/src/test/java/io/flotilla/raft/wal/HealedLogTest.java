@@ -30,7 +30,7 @@ class HealedLogTest {
   /** What each group had when the log was last whole. */
   private final TreeMap<GroupId, RecoveredGroup> promised = new TreeMap<>();
 
-  private final TreeSet<GroupId> robbed = new TreeSet<>();
+  private final TreeSet<GroupId> damagedGroups = new TreeSet<>();
 
   @Test
   void startRepairsACorruptBatchAtAnyPosition() {
@@ -39,7 +39,7 @@ class HealedLogTest {
     for (int number : List.of(1, 2, 3, 40, border - 1, border, lastBatch(any) - 1)) {
       for (int bit : BITS) {
         WalStore store = written(1);
-        rot(store, number, bit);
+        corrupt(store, number, bit);
         judge(store, "bit " + bit + " of batch " + number);
       }
     }
@@ -51,7 +51,7 @@ class HealedLogTest {
     int border = secondSegment(store);
     List<Integer> numbers = List.of(1, 11, 12, 13, 31, border - 2, border - 1, border, border + 1);
     for (int number : numbers) {
-      rot(store, number, BITS[number % BITS.length]);
+      corrupt(store, number, BITS[number % BITS.length]);
     }
     judge(store, "batches " + numbers);
   }
@@ -59,10 +59,10 @@ class HealedLogTest {
   @Test
   void corruptionBeforeAReplacedBatchIsDetected() {
     WalStore store = written(1);
-    rot(store, 42, BITS[0]);
+    corrupt(store, 42, BITS[0]);
     judge(store, "the later one");
     regain(store);
-    rot(store, 20, BITS[0]);
+    corrupt(store, 20, BITS[0]);
     judge(store, "the earlier one");
   }
 
@@ -70,13 +70,13 @@ class HealedLogTest {
   void corruptLossMarksAreDetected() {
     for (int bit : BITS) {
       WalStore store = written(1);
-      rot(store, 42, BITS[0]);
+      corrupt(store, 42, BITS[0]);
       store.open();
       store.kill();
       List<WalDump.Batch> batches = store.batches();
       WalDump.Batch marks = batches.get(batches.size() - 2);
       assertThat(marks.records().get(1).record()).isInstanceOf(WalRecord.Lost.class);
-      store.rot(marks, bit);
+      store.corrupt(marks, bit);
       judge(store, "bit " + bit + " of the marks");
     }
   }
@@ -87,8 +87,8 @@ class HealedLogTest {
     for (int call = 1; isCutShort; call++) {
       WalStore store = written(call);
       int last = lastBatch(store);
-      rot(store, last - 2, BITS[0]);
-      rot(store, last, BITS[4]);
+      corrupt(store, last - 2, BITS[0]);
+      corrupt(store, last, BITS[4]);
       isCutShort = !openUntil(store, call, call % 2 == 0);
       judge(store, "ended by call " + call);
     }
@@ -123,7 +123,7 @@ class HealedLogTest {
       for (int round = 0; round < 8; round++) {
         int last = lastBatch(store);
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-          rot(store, 1 + random.nextInt(last - 4), random.nextInt(512 * 8));
+          corrupt(store, 1 + random.nextInt(last - 4), random.nextInt(512 * 8));
         }
         openUntil(store, 1 + random.nextInt(20), random.nextBoolean());
         if (random.nextBoolean()) {
@@ -169,7 +169,7 @@ class HealedLogTest {
     promised.clear();
     store.open().groups().forEach(group -> promised.put(group.group(), group));
     store.kill();
-    robbed.clear();
+    damagedGroups.clear();
   }
 
   private static int secondSegment(WalStore store) {
@@ -183,11 +183,11 @@ class HealedLogTest {
     return (int) batches.get(batches.size() - 1).number();
   }
 
-  private void rot(WalStore store, int number, int bit) {
+  private void corrupt(WalStore store, int number, int bit) {
     for (WalDump.Batch batch : store.batches()) {
       if (batch.number() == number) {
-        store.rot(batch, bit);
-        batch.records().forEach(item -> robbed.add(item.record().group()));
+        store.corrupt(batch, bit);
+        batch.records().forEach(item -> damagedGroups.add(item.record().group()));
       }
     }
   }
@@ -214,7 +214,7 @@ class HealedLogTest {
         assertThat(group).as(what).isEqualTo(promised.get(group.group()));
       }
     }
-    assertThat(lost).as(what).containsAll(robbed);
+    assertThat(lost).as(what).containsAll(damagedGroups);
     store.kill();
     List<WalDump.Batch> batches = store.batches();
     long next = batches.get(0).first();

@@ -95,11 +95,11 @@ final class WalLife {
   }
 
   /** Flips bits in durable batches of the closed log. */
-  void rot(int flips) {
+  void corrupt(int flips) {
     List<WalDump.Batch> batches = store.batches();
     for (int i = 0; i < flips; i++) {
       WalDump.Batch batch = batches.get(random.nextInt(batches.size() - 3));
-      store.rot(batch, random.nextInt(8 * batch.bytes()));
+      store.corrupt(batch, random.nextInt(8 * batch.bytes()));
     }
     store.kill();
   }

@@ -93,7 +93,7 @@ class WalLifeTest {
       for (int round = 0; round < 6; round++) {
         life.live(40);
         life.store.kill();
-        life.rot(1 + random.nextInt(3));
+        life.corrupt(1 + random.nextInt(3));
         life.store.disk().crashBefore(1 + random.nextInt(40), random.nextBoolean());
         if (life.store.tryOpen(WalStore.STORE)) {
           life.store.kill();

@@ -195,7 +195,7 @@ final class WalStore {
   }
 
   /** Inverts one bit of a batch. */
-  void rot(WalDump.Batch batch, int bit) {
+  void corrupt(WalDump.Batch batch, int bit) {
     disk().flipBit(batch.file(), batch.offset() * 8 + bit);
   }
 

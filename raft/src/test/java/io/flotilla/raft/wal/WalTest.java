@@ -347,7 +347,7 @@ class WalTest {
       store.append(entries(G1, 1, i, 1, 1_000));
     }
     store.kill();
-    store.rot(store.batches().get(3), 8);
+    store.corrupt(store.batches().get(3), 8);
     store.kill();
     assertThat(store.open().damage().orElseThrow().groups()).containsExactly(G1);
     store.disk().capacity(store.disk().used());

@@ -17,10 +17,10 @@ public sealed interface Message {
   long term();
 
   /** Whether only the term's leader sends this message, so that the receiver follows the sender. */
-  default boolean isLeaders() {
+  default boolean isFromLeader() {
     return this instanceof AppendEntries
         || this instanceof Heartbeat
-        || this instanceof Sleep
+        || this instanceof Quiesce
         || this instanceof SnapshotChunk;
   }
 
@@ -161,10 +161,10 @@ public sealed interface Message {
    * @param commit the commit index, which is also the leader's last index
    * @param attempt numbers the leader's offers
    */
-  record Sleep(long term, long commit, long attempt) implements Message {}
+  record Quiesce(long term, long commit, long attempt) implements Message {}
 
-  /** Accepts a {@link Sleep}: the follower has the whole log and is now quiescent. */
-  record Asleep(long term, long attempt) implements Message {}
+  /** Accepts a {@link Quiesce}: the follower has the whole log and is now quiescent. */
+  record QuiesceReply(long term, long attempt) implements Message {}
 
   /** Ends quiescence: the sender is active, so the whole group must be. */
   record Wake(long term) implements Message {}

@@ -5,15 +5,15 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -73,10 +73,10 @@ public final class MessageCheck {
     if (message instanceof ReadReply reply) {
       return bounded(reply.readId()) && bounded(reply.index());
     }
-    if (message instanceof Sleep word) {
-      return bounded(word.commit()) && bounded(word.attempt());
+    if (message instanceof Quiesce offer) {
+      return bounded(offer.commit()) && bounded(offer.attempt());
     }
-    if (message instanceof Asleep reply) {
+    if (message instanceof QuiesceReply reply) {
       return bounded(reply.attempt());
     }
     if (message instanceof SnapshotChunk chunk) {
@@ -85,7 +85,8 @@ public final class MessageCheck {
     if (message instanceof SnapshotReply reply) {
       return plausible(reply.snapshot(), reply.term()) && reply.nextOffset() >= 0;
     }
-    return !(message instanceof TimeoutNow word) || plausible(word.last(), word.term());
+    return !(message instanceof TimeoutNow timeoutNow)
+        || plausible(timeoutNow.last(), timeoutNow.term());
   }
 
   private static boolean contiguous(AppendEntries append) {
@@ -97,7 +98,7 @@ public final class MessageCheck {
     long index = previous.index();
     for (Entry entry : append.entries()) {
       index++;
-      if (entry.index() != index || entry.term() < term || !legible(entry)) {
+      if (entry.index() != index || entry.term() < term || !wellFormed(entry)) {
         return false;
       }
       term = entry.term();
@@ -106,7 +107,7 @@ public final class MessageCheck {
   }
 
   /** The core parses only membership entries; the state machine validates commands. */
-  private static boolean legible(Entry entry) {
+  private static boolean wellFormed(Entry entry) {
     return entry.kind() != Entry.Kind.MEMBERSHIP
         || Membership.parse(entry.data()).filter(it -> !it.voters().isEmpty()).isPresent();
   }

@@ -9,13 +9,13 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
-import io.flotilla.raft.core.message.Message.Asleep;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
+import io.flotilla.raft.core.message.Message.Quiesce;
+import io.flotilla.raft.core.message.Message.QuiesceReply;
 import io.flotilla.raft.core.message.Message.RequestVote;
-import io.flotilla.raft.core.message.Message.Sleep;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
@@ -66,8 +66,8 @@ class MessageCheckTest {
               AppendReply.accepted(term, 0),
               new Heartbeat(term, 0, 0),
               new HeartbeatReply(term, 0),
-              new Sleep(term, 0, 1),
-              new Asleep(term, 1),
+              new Quiesce(term, 0, 1),
+              new QuiesceReply(term, 1),
               new Wake(term),
               new SnapshotReply(term, TWO, 0, true),
               new TimeoutNow(term, LogPosition.ZERO));

@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checkpoints that run or fail while their group is quiescent. */
-class SleepingCheckpointsTest {
+class QuiescentCheckpointsTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
   private final Simulation simulation = new Simulation(3);
-  private final List<ScantMachine> machines =
-      List.of(new ScantMachine(), new ScantMachine(), new ScantMachine());
+  private final List<LowMemoryMachine> machines =
+      List.of(new LowMemoryMachine(), new LowMemoryMachine(), new LowMemoryMachine());
   private final List<SimRaftNode> nodes =
       IntStream.rangeClosed(1, 3)
           .mapToObj(id -> new SimRaftNode(simulation, id, RaftConfig.FAST, () -> machine(id)))
@@ -23,7 +23,7 @@ class SleepingCheckpointsTest {
   @Test // all replicas begin theirs at the same entry, and on a full disk one may never end
   void checkpointingFollowersDetectADeadLeader() {
     machines.forEach(machine -> machine.isShort = true);
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
     simulation.runFor(5 * SECOND);
     assertThat(machines).allMatch(machine -> machine.asked.size() == 1);
     SimRaftNode dead = nodes.stream().filter(this::leads).findFirst().orElseThrow();
@@ -36,10 +36,10 @@ class SleepingCheckpointsTest {
 
   @Test
   void failedCheckpointIsRetriedWhileQuiescent() {
-    SimBootstrap.bear(simulation, nodes);
+    SimBootstrap.initialize(simulation, nodes);
     simulation.runFor(5 * SECOND);
     assertThat(nodes).allMatch(node -> node.host().asleep() == 1);
-    ScantMachine machine = machine(2);
+    LowMemoryMachine machine = machine(2);
     onLoop(2, () -> machine.group.checkpoint(() -> {}));
     simulation.runFor(SECOND);
     onLoop(2, () -> machine.asked.get(0).failed(CheckpointsTest.FULL));
@@ -47,7 +47,7 @@ class SleepingCheckpointsTest {
     assertThat(machine.asked).hasSize(2);
   }
 
-  private ScantMachine machine(int id) {
+  private LowMemoryMachine machine(int id) {
     return machines.get(id - 1);
   }
 

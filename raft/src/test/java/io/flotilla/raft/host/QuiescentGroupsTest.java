@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Quiescent groups on whole nodes: their cost, and which of them a node's failure wakes. */
-class SleepingGroupsTest {
+class QuiescentGroupsTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final long MILLI = 1_000_000L;
 
@@ -61,7 +61,7 @@ class SleepingGroupsTest {
     back.crash(false);
     back.restart();
     await(() -> cluster.ledgers().stream().allMatch(this::isLed));
-    await(this::allSleep);
+    await(this::allQuiescent);
   }
 
   @Test
@@ -100,7 +100,7 @@ class SleepingGroupsTest {
     assertThat(read)
         .as("it led when it went quiescent")
         .hasOnlyElementsOfType(ReadResult.NotLeader.class);
-    await(this::allSleep);
+    await(this::allQuiescent);
     assertThat(replica.status().isLeader()).isFalse();
   }
 
@@ -113,7 +113,7 @@ class SleepingGroupsTest {
     simulation.runFor(2 * SECOND);
     assertThat(deaf.host().asleep()).isLessThan(20);
     simulation.network().heal();
-    await(this::allSleep);
+    await(this::allQuiescent);
   }
 
   @Test
@@ -130,7 +130,7 @@ class SleepingGroupsTest {
         () ->
             follower.isStarted()
                 && cluster.replica(follower.id(), ledger).status().leader() == leader.id());
-    await(this::allSleep);
+    await(this::allQuiescent);
   }
 
   @Test
@@ -144,7 +144,7 @@ class SleepingGroupsTest {
     await(() -> !results.isEmpty());
     assertThat(results).allMatch(result -> result instanceof ProposeResult.Applied<Long>);
     cluster.nodes().forEach(node -> assertThat(node.host().asleep()).isGreaterThanOrEqualTo(19));
-    await(this::allSleep);
+    await(this::allQuiescent);
   }
 
   /** Starts this many groups on three nodes and waits until all are quiescent. */
@@ -154,10 +154,10 @@ class SleepingGroupsTest {
             .mapToObj(gid -> new LedgerGroup(new GroupId(gid, 1)))
             .toList();
     cluster = new SimRaftCluster(simulation, 3, RaftConfig.FAST, ledgers, 16);
-    await(this::allSleep);
+    await(this::allQuiescent);
   }
 
-  private boolean allSleep() {
+  private boolean allQuiescent() {
     return cluster.nodes().stream()
         .allMatch(node -> node.isStarted() && node.host().asleep() == cluster.ledgers().size());
   }

@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An empty state machine that reports low memory on demand, and opens its own group. */
-final class ScantMachine implements StateMachine<Long>, NodeRole {
+final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
   final List<CheckpointDone> asked = new ArrayList<>();
-  int questions;
+  int requests;
   boolean isShort;
   boolean isClosed;
   Room room = Room.ENOUGH;
@@ -26,11 +26,11 @@ final class ScantMachine implements StateMachine<Long>, NodeRole {
   RaftGroup<Long> group;
   private final int gid;
 
-  ScantMachine() {
+  LowMemoryMachine() {
     this(1);
   }
 
-  ScantMachine(int gid) {
+  LowMemoryMachine(int gid) {
     this.gid = gid;
   }
 
@@ -68,7 +68,7 @@ final class ScantMachine implements StateMachine<Long>, NodeRole {
 
   @Override
   public boolean wantsCheckpoint(boolean isQuiet) {
-    questions++;
+    requests++;
     return isShort;
   }
 

@@ -9,18 +9,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An idle group with a replica that has a large apply backlog. */
-class SleepingBacklogTest {
+class QuiescentBacklogTest {
   private static final long SECOND = SimRaftCluster.SECOND;
   private static final int COMMANDS = 500;
   private static final int COMMAND_BYTES = 1_000;
 
   private final Simulation simulation = new Simulation(3);
-  private final ScantMachine machine = new ScantMachine();
+  private final LowMemoryMachine machine = new LowMemoryMachine();
   private final SimRaftNode node = new SimRaftNode(simulation, 1, config(), () -> machine);
 
   @Test
   void backlogIsAppliedBeforeTheGroupGoesQuiescent() {
-    SimBootstrap.bear(simulation, List.of(node));
+    SimBootstrap.initialize(simulation, List.of(node));
     simulation.runUntil(() -> machine.group.status().isLeader(), SECOND);
     for (int i = 0; i < COMMANDS; i++) {
       node.process()

@@ -13,7 +13,7 @@ import java.util.List;
  * The read requests of one replica: those that only a leader serves, and those that may be
  * forwarded to the leader. Owned by the loop.
  */
-final class ReadDesk {
+final class ReadRequests {
   private final RaftCore core;
   private final Applier<?> applier;
   private final Lease lease;
@@ -27,9 +27,9 @@ final class ReadDesk {
   private final Reads forwarded;
 
   /** The highest commit index that may have been sent to peers. */
-  private long toldCommit;
+  private long sentCommit;
 
-  ReadDesk(RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports) {
+  ReadRequests(RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports) {
     this.core = core;
     this.applier = applier;
     this.lease = ports.lease();
@@ -86,18 +86,18 @@ final class ReadDesk {
   }
 
   /** Records that outgoing messages may carry the commit index {@code commit}. */
-  void told(long commit) {
-    toldCommit = commit;
+  void commitSent(long commit) {
+    sentCommit = commit;
   }
 
   /** Whether the leader may answer a read alone. */
   boolean holdsLease() {
     // SAFETY lease-reads-lag-nobody: followers may already serve up to the sent commit index
-    if (applier.applied().index() < toldCommit) {
+    if (applier.applied().index() < sentCommit) {
       return false;
     }
     // A quiescent leader gets no confirmations.
-    return !core.isAsleep() && lease.holds(core.leaseBasis());
+    return !core.isQuiescent() && lease.holds(core.leaseBasis());
   }
 
   /** Returns true once when the lease is about to expire. */
@@ -128,7 +128,7 @@ final class ReadDesk {
   }
 
   /** Refuses the reads that a change of role, term or leader invalidates. */
-  void heard(GroupStatus status) {
+  void statusChanged(GroupStatus status) {
     if (!status.isLeader()) {
       own.lose(status.leader());
     }

@@ -10,17 +10,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A quiescent group releases its memory when other groups need it. */
-class SleepingMemoryTest {
+class QuiescentMemoryTest {
   private static final long SECOND = SimRaftCluster.SECOND;
 
   private final Simulation simulation = new Simulation(3);
-  private final ScantMachine machine = new ScantMachine(1);
-  private final ScantMachine neighbour = new ScantMachine(2);
+  private final LowMemoryMachine machine = new LowMemoryMachine(1);
+  private final LowMemoryMachine neighbour = new LowMemoryMachine(2);
   private final SimRaftNode node = new SimRaftNode(simulation, 1, RaftConfig.DEFAULT, Both::new);
 
   @Test
   void quiescentGroupCheckpointsOnLowMemoryAndRetries() {
-    fallAsleep();
+    goQuiescent();
     assertThat(machine.asked).isEmpty();
     machine.isShort = true;
     grow();
@@ -38,19 +38,19 @@ class SleepingMemoryTest {
 
   @Test
   void idleNodeDoesNotPollQuiescentGroups() {
-    fallAsleep();
+    goQuiescent();
     simulation.runFor(2 * SECOND);
-    int questions = machine.questions;
+    int requests = machine.requests;
     simulation.runFor(60 * SECOND);
-    assertThat(machine.questions).isEqualTo(questions);
+    assertThat(machine.requests).isEqualTo(requests);
     grow();
     simulation.runFor(2 * SECOND);
-    assertThat(machine.questions).isGreaterThan(questions);
+    assertThat(machine.requests).isGreaterThan(requests);
   }
 
   @Test // its log may be what keeps the disk full
   void quiescentGroupRetriesACheckpointOnAFullDisk() {
-    fallAsleep();
+    goQuiescent();
     node.process().disk().capacity(node.process().disk().used());
     for (int i = 0; i < 200; i++) {
       onLoop(() -> neighbour.group.propose(ByteString.copyFrom(new byte[1_000]), result -> {}));
@@ -62,8 +62,8 @@ class SleepingMemoryTest {
     assertThat(machine.asked).hasSize(2);
   }
 
-  private void fallAsleep() {
-    SimBootstrap.bear(simulation, List.of(node));
+  private void goQuiescent() {
+    SimBootstrap.initialize(simulation, List.of(node));
     assertThat(simulation.runUntil(() -> node.host().asleep() == 2, 10 * SECOND)).isTrue();
   }
 
