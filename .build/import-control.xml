@@ -63,10 +63,15 @@
       <allow class="io\.flotilla\.raft\.[A-Z].*" regex="true"/>
       <allow pkg="io.flotilla.raft.core"/>
     </subpackage>
+    <subpackage name="(replica|directory)" regex="true">
+      <disallow pkg="io.flotilla.raft.host"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="shardctrler">
     <disallow pkg="io.flotilla.raft.core"/>
+    <disallow pkg="io.flotilla.raft.replica"/>
+    <disallow pkg="io.flotilla.raft.directory"/>
     <disallow pkg="io.flotilla.raft.wal"/>
     <disallow pkg="io.flotilla.raft.transport"/>
     <disallow pkg="io.flotilla.shardkv"/>
@@ -75,6 +80,8 @@
 
   <subpackage name="shardkv">
     <disallow pkg="io.flotilla.raft.core"/>
+    <disallow pkg="io.flotilla.raft.replica"/>
+    <disallow pkg="io.flotilla.raft.directory"/>
     <disallow pkg="io.flotilla.raft.wal"/>
     <disallow pkg="io.flotilla.raft.transport"/>
     <disallow pkg="io.flotilla.shardctrler"/>

@@ -4,7 +4,6 @@ import io.flotilla.base.check.Check;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import java.util.List;
 
 /**

@@ -2,7 +2,6 @@ package io.flotilla.raft.core;
 
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Membership;
-import io.flotilla.raft.core.log.HardState;
 import java.util.Optional;
 
 /** The state that the last {@link Ready} reported to the host; the next one reports the changes. */

@@ -10,7 +10,6 @@ import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.TransferResult;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotReply;

@@ -3,7 +3,6 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.ChangeResult;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.TransferResult;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import java.util.ArrayList;
 import java.util.Collections;

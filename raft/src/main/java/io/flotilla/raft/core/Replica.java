@@ -3,7 +3,6 @@ package io.flotilla.raft.core;
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.VoteReply;

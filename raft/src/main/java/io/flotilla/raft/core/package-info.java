@@ -8,6 +8,7 @@
  * ├ ProposeOutcome                    whether a proposal was appended
  * ├ Admission                         checks the term of each message (5.1)
  * ├ Replica                           term, vote, log; role changes (figure 4)
+ * │ ├ HardState                       the persisted term, vote and commit index
  * │ ├ VoteRules                       grants or refuses a vote (5.2, 5.4)
  * │ ├ LostLogGuard                    no vote until lost entries are back
  * │ ├ ElectionTimer, VoteSync         election timeout; the wait for slow fsyncs

@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.raft.replica.GroupRunner;
 import java.util.List;
 
 /**

@@ -6,6 +6,9 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.directory.Ballast;
+import io.flotilla.raft.directory.BootFile;
+import io.flotilla.raft.directory.DirectoryWatch;
 import io.flotilla.raft.rollback.HistoryFile;
 import io.flotilla.raft.rollback.HistoryWriter;
 import io.flotilla.raft.rollback.RollbackGuard;
@@ -65,7 +68,8 @@ public final class Node {
     this.roles = List.copyOf(roles);
     this.listener = listener;
     this.ballast = new Ballast(seams.disk(), config.wal());
-    this.watch = new DirectoryWatch(seams, LOCK, this::latch);
+    this.watch =
+        new DirectoryWatch(seams.loop(), seams.fileLoop(), seams.disk(), LOCK, this::latch);
   }
 
   /** Starts asynchronously and reports the result to the listener. Any thread, once. */

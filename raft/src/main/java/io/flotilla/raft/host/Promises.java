@@ -4,6 +4,8 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.Outbound;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
 import io.flotilla.raft.wal.WalRecord;
@@ -30,7 +32,7 @@ final class Promises {
   private final Wal wal;
   private final EventLoop loop;
   private final PeerLinks links;
-  private final Turns turns;
+  private final TurnQueue turns;
   private final WriteDelay delay;
 
   /**
@@ -44,7 +46,7 @@ final class Promises {
 
   private long waitingBytes;
 
-  Promises(Wal wal, EventLoop loop, PeerLinks links, Turns turns, WriteDelay delay) {
+  Promises(Wal wal, EventLoop loop, PeerLinks links, TurnQueue turns, WriteDelay delay) {
     this.wal = wal;
     this.loop = loop;
     this.links = links;

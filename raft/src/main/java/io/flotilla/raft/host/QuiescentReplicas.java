@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.transport.PeerLinks;
 import java.util.List;
 import java.util.TreeMap;

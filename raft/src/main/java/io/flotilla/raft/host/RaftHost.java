@@ -15,6 +15,13 @@ import io.flotilla.raft.core.CoreConfig;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.core.message.Message.AppendEntries;
+import io.flotilla.raft.replica.GroupRecovery;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.LeaderPlacement;
+import io.flotilla.raft.replica.Lease;
+import io.flotilla.raft.replica.LogBudget;
+import io.flotilla.raft.replica.ReplicaPorts;
+import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.transport.Received;
@@ -93,14 +100,20 @@ public final class RaftHost {
     Optional<LogPosition> lost = log == null ? machine.lost() : further(log.lost(), machine.lost());
     GroupRecovery recovery =
         log == null
-            ? GroupRecovery.fresh(spec, machine.recovered())
-            : GroupRecovery.of(spec, machine.recovered(), log, lost);
+            ? GroupRecovery.fresh(spec.id(), spec.initial(), machine.recovered())
+            : GroupRecovery.of(spec.initial(), machine.recovered(), log, lost);
     if (log != null && log.compacted().index() < machine.recovered().position().index()) {
       seams.meter().count("flotilla_raft_checkpoints_unmarked_total", 1);
     }
     GroupRunner<R> runner =
         new GroupRunner<>(
-            spec.id(), coreOf(spec, recovery, lost), machine, listener, config, portsOf(spec));
+            spec.id(),
+            coreOf(spec, recovery, lost),
+            machine,
+            listener::onStatus,
+            turns::wake,
+            config,
+            portsOf(spec));
     runners.put(spec.id(), runner);
     quiescent.turned(runner);
     runner.repair(recovery);
@@ -122,7 +135,6 @@ public final class RaftHost {
 
   private ReplicaPorts portsOf(GroupSpec spec) {
     return new ReplicaPorts(
-        turns,
         links,
         snapshotLoops,
         seams.meter(),
@@ -130,7 +142,7 @@ public final class RaftHost {
         new LeaderPlacement(spec.home(), delay, links, config.heartbeatNanos() / 2),
         budget,
         wal::keepAfter,
-        Reads.FORWARDED_FIRST + seams.random().nextLong(Reads.FORWARDED_FIRST));
+        seams.random());
   }
 
   /** Combines the losses of the log and the checkpoint. */

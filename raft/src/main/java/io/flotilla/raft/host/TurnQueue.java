@@ -1,6 +1,7 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.raft.replica.GroupRunner;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
  * <p>A turn is one task, queued for the first such replica. All work that arrives before it runs
  * shares one frame per peer and one fsync.
  */
-final class TurnQueue implements Turns {
+final class TurnQueue {
   private final EventLoop loop;
   private final Consumer<List<GroupRunner<?>>> onTurn;
   private List<GroupRunner<?>> waiting = new ArrayList<>();
@@ -26,8 +27,8 @@ final class TurnQueue implements Turns {
     this.onTurn = onTurn;
   }
 
-  @Override
-  public void wake(GroupRunner<?> runner) {
+  /** Adds {@code runner} to the next turn, and schedules that turn if necessary. */
+  void wake(GroupRunner<?> runner) {
     if (runner.markDirty()) {
       waiting.add(runner);
     }

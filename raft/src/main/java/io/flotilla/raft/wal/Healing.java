@@ -3,7 +3,7 @@ package io.flotilla.raft.wal;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.HardState;
 
 /**
  * Repairs a log with corrupt batches. It first appends a mark for each group that may have lost

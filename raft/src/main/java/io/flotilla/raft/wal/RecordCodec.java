@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.HardState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.flotilla.raft.core;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,6 @@ import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.PreVote;

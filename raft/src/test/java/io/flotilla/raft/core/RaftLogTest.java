@@ -9,7 +9,6 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

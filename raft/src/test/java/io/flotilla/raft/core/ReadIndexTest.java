@@ -6,7 +6,6 @@ import static io.flotilla.raft.core.OneCore.sentTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.raft.GroupStatus.Role;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupProbe.PeerState;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.Heartbeat;

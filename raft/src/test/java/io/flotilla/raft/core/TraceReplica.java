@@ -6,7 +6,6 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.core.log.HardState;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
 import java.util.ArrayList;

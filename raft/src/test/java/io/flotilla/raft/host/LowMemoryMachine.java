@@ -16,21 +16,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An empty state machine that reports low memory on demand, and opens its own group. */
-final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
-  final List<CheckpointDone> asked = new ArrayList<>();
+public final class LowMemoryMachine implements StateMachine<Long>, NodeRole {
+  public final List<CheckpointDone> asked = new ArrayList<>();
   int requests;
-  boolean isShort;
+  public boolean isShort;
   boolean isClosed;
-  Room room = Room.ENOUGH;
+  public Room room = Room.ENOUGH;
   ByteString urgent = ByteString.EMPTY;
   RaftGroup<Long> group;
   private final int gid;
 
-  LowMemoryMachine() {
+  public LowMemoryMachine() {
     this(1);
   }
 
-  LowMemoryMachine(int gid) {
+  public LowMemoryMachine(int gid) {
     this.gid = gid;
   }
 

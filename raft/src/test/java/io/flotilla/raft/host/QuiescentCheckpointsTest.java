@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
 import java.util.List;
@@ -42,7 +43,7 @@ class QuiescentCheckpointsTest {
     LowMemoryMachine machine = machine(2);
     onLoop(2, () -> machine.group.checkpoint(() -> {}));
     simulation.runFor(SECOND);
-    onLoop(2, () -> machine.asked.get(0).failed(CheckpointsTest.FULL));
+    onLoop(2, () -> machine.asked.get(0).failed(new DiskException.Full("no space left")));
     simulation.runFor(20 * SECOND);
     assertThat(machine.asked).hasSize(2);
   }

@@ -57,7 +57,7 @@ class QuiescentMemoryTest {
       simulation.runFor(SECOND / 100);
     }
     assertThat(machine.asked).hasSize(1);
-    onLoop(() -> machine.asked.get(0).failed(CheckpointsTest.FULL));
+    onLoop(() -> machine.asked.get(0).failed(new DiskException.Full("no space left")));
     simulation.runFor(20 * SECOND);
     assertThat(machine.asked).hasSize(2);
   }

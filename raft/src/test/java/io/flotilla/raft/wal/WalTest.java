@@ -8,7 +8,7 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.core.FetchRequest;
-import io.flotilla.raft.core.log.HardState;
+import io.flotilla.raft.core.HardState;
 import io.flotilla.sim.IoKind;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,64 @@
+package io.flotilla.raft.directory;
+
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.EventLoop;
+import java.util.function.Consumer;
+
+/**
+ * Detects that the data directory of a running node was removed. Open files still accept writes and
+ * syncs, so the node would acknowledge data that no restart can find. Owned by the loop; polls on
+ * the file loop.
+ */
+public final class DirectoryWatch {
+  private static final long EVERY_NANOS = 2_000_000_000L;
+
+  private final EventLoop loop;
+  private final EventLoop fileLoop;
+  private final Disk disk;
+  private final String file;
+  private final Consumer<DiskException> onGone;
+  private boolean isStopped;
+
+  /**
+   * Creates a watch without starting it.
+   *
+   * @param file exists in the directory while the node runs
+   * @param onGone called once if the file disappears
+   */
+  public DirectoryWatch(
+      EventLoop loop, EventLoop fileLoop, Disk disk, String file, Consumer<DiskException> onGone) {
+    this.loop = loop;
+    this.fileLoop = fileLoop;
+    this.disk = disk;
+    this.file = file;
+    this.onGone = onGone;
+  }
+
+  public void start() {
+    if (!isStopped) {
+      loop.schedule(EVERY_NANOS, () -> fileLoop.execute(this::poll));
+    }
+  }
+
+  public void stop() {
+    isStopped = true;
+  }
+
+  private void poll() {
+    boolean isThere;
+    try {
+      isThere = disk.exists(file);
+    } catch (DiskException unknown) {
+      isThere = true; // The next real disk access reports the fault.
+    }
+    loop.execute(isThere ? this::start : this::gone);
+  }
+
+  private void gone() {
+    if (!isStopped) {
+      isStopped = true;
+      onGone.accept(new DiskException.Broken("the data directory was removed while in use"));
+    }
+  }
+}

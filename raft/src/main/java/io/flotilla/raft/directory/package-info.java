@@ -1,0 +1,11 @@
+/**
+ * Maintains a node's data directory, apart from its log and groups. Internal; used by {@code
+ * raft.host} only.
+ *
+ * <pre>
+ * BootFile        counts starts and stores the lease promise
+ * Ballast         reserves space for a start on a full disk
+ * DirectoryWatch  detects a removed data directory
+ * </pre>
+ */
+package io.flotilla.raft.directory;

@@ -1,0 +1,187 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Schedules a state machine's checkpoints, so that its log can be compacted. Owned by the loop.
+ *
+ * <p>One runs at a time. A failed one is retried after a delay, or an idle group would keep its log
+ * forever. The log is marked as compacted only after the checkpoint is durable; the other order
+ * loses data in a crash.
+ */
+final class Checkpoints {
+  /** Backoff after a failure such as a full disk; 10 s with the default heartbeat. */
+  private static final int TICKS_BEFORE_RETRY = 200;
+
+  /** Backoff while writes wait for the checkpoint; 1 s. */
+  private static final int TICKS_BEFORE_HURRY = 20;
+
+  /** A group counts as quiet after this long with few writes; 5 s. */
+  private static final int TICKS_BEFORE_QUIET = 100;
+
+  /**
+   * Divides the checkpoint threshold of a quiet group. Checkpoints cost throughput only under load,
+   * and they shorten the replay after a restart.
+   */
+  private static final int QUIET_SHARE = 16;
+
+  private final StateMachine<?> machine;
+  private final Applier<?> applier;
+  private final Supplier<SnapshotHeader> applied;
+  private final long logBytes;
+  private final Consumer<LogPosition> onDurable;
+  private final List<Runnable> whenIdle = new ArrayList<>();
+  private LogPosition newest;
+  private long bytesAtNewest;
+  private long bytesAtLast;
+  private long bytesAtQuiet;
+  private int ticksQuiet;
+  private boolean isRunning;
+  private int ticksToRetry;
+
+  /**
+   * @param applied the header for a checkpoint written now
+   * @param logBytes log size after which a checkpoint is due
+   * @param onDurable receives the position up to which the log may be compacted
+   */
+  Checkpoints(
+      StateMachine<?> machine,
+      Applier<?> applier,
+      Supplier<SnapshotHeader> applied,
+      long logBytes,
+      Consumer<LogPosition> onDurable) {
+    this.machine = machine;
+    this.applier = applier;
+    this.applied = applied;
+    this.logBytes = logBytes;
+    this.onDurable = onDurable;
+    this.newest = machine.recovered().position();
+  }
+
+  /** Starts a checkpoint if the log has grown enough or memory is short. */
+  void maybeStart() {
+    boolean isWanted = ticksToRetry == 0 && machine.wantsCheckpoint(false);
+    if (isWanted || applier.bytesApplied() - bytesAtLast >= logBytes) {
+      start();
+    }
+  }
+
+  /** Starts a checkpoint or a retry if one is due. */
+  void tick() {
+    if (ticksToRetry > 0 && --ticksToRetry == 0) {
+      start();
+    }
+    maybeStart();
+    checkQuiet();
+  }
+
+  private void checkQuiet() {
+    ticksQuiet++;
+    if (applier.bytesApplied() - bytesAtQuiet > quietBytes()) {
+      bytesAtQuiet = applier.bytesApplied();
+      ticksQuiet = 0;
+    } else if (ticksQuiet >= TICKS_BEFORE_QUIET) {
+      bytesAtQuiet = applier.bytesApplied();
+      ticksQuiet = 0;
+      if (isDueInQuiet()) {
+        start();
+      }
+    }
+  }
+
+  /** Whether a checkpoint is due by the threshold for quiet groups. */
+  boolean isDueInQuiet() {
+    return !isRunning
+        && ticksToRetry == 0
+        && (machine.wantsCheckpoint(true) || logBytes() > quietBytes());
+  }
+
+  private long quietBytes() {
+    return logBytes / QUIET_SHARE;
+  }
+
+  /** Whether no checkpoint is running or waiting for a retry. */
+  boolean isIdle() {
+    return !isRunning && ticksToRetry == 0;
+  }
+
+  /** Starts a checkpoint with the shorter backoff, because writes wait for it or soon will. */
+  void hurry() {
+    if (ticksToRetry <= TICKS_BEFORE_RETRY - TICKS_BEFORE_HURRY) {
+      start();
+    }
+  }
+
+  /** Log bytes that are applied and in no durable checkpoint. */
+  long logBytes() {
+    return applier.bytesApplied() - bytesAtNewest;
+  }
+
+  /**
+   * Starts a checkpoint, unless one is running, a snapshot is being installed, or nothing changed.
+   */
+  void start() {
+    SnapshotHeader header = applied.get();
+    // A checkpoint must record the membership, which a new replica does not know yet.
+    boolean lacksMembership = header.membership().voters().isEmpty();
+    if (isRunning || lacksMembership || applier.isHeld() || header.position().equals(newest)) {
+      return;
+    }
+    isRunning = true;
+    ticksToRetry = 0;
+    long bytes = applier.bytesApplied();
+    bytesAtLast = bytes;
+    machine.checkpoint(
+        header,
+        new StateMachine.CheckpointDone() {
+          @Override
+          public void durable() {
+            newest = header.position();
+            bytesAtNewest = bytes;
+            onDurable.accept(newest);
+            idle();
+          }
+
+          @Override
+          public void failed(DiskException failure) {
+            ticksToRetry = TICKS_BEFORE_RETRY;
+            idle();
+          }
+        });
+  }
+
+  /** Whether there is a durable checkpoint to send to a follower. */
+  boolean hasOne() {
+    return newest.index() > 0;
+  }
+
+  /** A received snapshot has become the newest checkpoint. */
+  void installed(LogPosition position) {
+    newest = position;
+    bytesAtNewest = applier.bytesApplied();
+    bytesAtLast = bytesAtNewest;
+  }
+
+  /** Runs {@code task} as soon as no checkpoint is being written. */
+  void whenIdle(Runnable task) {
+    if (isRunning) {
+      whenIdle.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  private void idle() {
+    isRunning = false;
+    List<Runnable> waiting = List.copyOf(whenIdle);
+    whenIdle.clear();
+    waiting.forEach(Runnable::run);
+  }
+}

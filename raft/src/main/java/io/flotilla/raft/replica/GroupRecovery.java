@@ -1,0 +1,122 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.raft.Entry;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.core.CoreStart;
+import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.wal.RecoveredGroup;
+import io.flotilla.raft.wal.WalRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reconciles a replica's checkpoint with its log. Pure.
+ *
+ * <p>If a damaged checkpoint was discarded, the log lacks its prefix and is discarded too. The
+ * replica then enters the next term, because the current leader may assume that it still has those
+ * entries and would never resend them.
+ *
+ * <p>A log that may have gaps is not used. Its remains stay on disk until a leader has replaced
+ * them: without an intact majority they may be the only copy.
+ *
+ * <p>A crash can occur between a checkpoint and the log's compaction, or between a snapshot and the
+ * log's reset. So the checkpoint can be ahead of the log, but never behind its first entry.
+ *
+ * @param start the core's initial state
+ * @param repairs records that align the log with the checkpoint; appended first
+ * @param replacing records that discard the remains of a damaged log; appended before the first new
+ *     entry
+ */
+public record GroupRecovery(CoreStart start, List<WalRecord> repairs, List<WalRecord> replacing) {
+
+  public static GroupRecovery of(
+      Membership initial,
+      SnapshotHeader checkpoint,
+      RecoveredGroup log,
+      Optional<LogPosition> lost) {
+    SnapshotHeader base =
+        checkpoint.position().equals(LogPosition.ZERO)
+            ? new SnapshotHeader(LogPosition.ZERO, initial)
+            : checkpoint;
+    LogPosition applied = base.position();
+    boolean isCut = log.compacted().index() > applied.index();
+    Check.that(
+        !isCut || lost.isPresent(),
+        "group %s: the log starts after %s but the checkpoint ends at %s",
+        log.group(),
+        log.compacted(),
+        applied);
+    List<WalRecord> repairs = new ArrayList<>();
+    List<WalRecord> replacing = new ArrayList<>();
+    List<Entry> tail = tailAfter(applied, log);
+    if (tail.isEmpty() && log.lost().isPresent()) {
+      replacing.add(new WalRecord.Reset(log.group(), applied));
+      // SAFETY log-begins-at-checkpoint: a log that a snapshot has superseded is reset
+    } else if (tail.isEmpty() && !endsAt(applied, log)) {
+      repairs.add(new WalRecord.Reset(log.group(), applied));
+    }
+    long last = applied.index() + tail.size();
+    HardState hard = hardState(log.hardState(), applied, last);
+    if (isCut) {
+      hard = new HardState(hard.term() + 1, 0, hard.commit());
+      // Before the reset: a crash may keep only the first record, and a reset hides the loss.
+      repairs.add(0, new WalRecord.Hard(log.group(), hard));
+    }
+    return new GroupRecovery(new CoreStart(hard, base, tail), repairs, replacing);
+  }
+
+  /** Recovery for a replica without log records. */
+  public static GroupRecovery fresh(GroupId group, Membership initial, SnapshotHeader checkpoint) {
+    return of(
+        initial,
+        checkpoint,
+        new RecoveredGroup(group, new HardState(0, 0, 0), LogPosition.ZERO, List.of()),
+        Optional.empty());
+  }
+
+  /**
+   * The entries after the checkpoint, if the log continues it. A log that ends earlier, or has
+   * another term at the checkpoint's index, was superseded by a snapshot.
+   */
+  private static List<Entry> tailAfter(LogPosition applied, RecoveredGroup log) {
+    if (!contains(applied, log)) {
+      return List.of();
+    }
+    int from = (int) (applied.index() - log.compacted().index());
+    List<Entry> tail = log.entries().subList(from, log.entries().size());
+    // On a full disk a compaction record overtakes waiting entries. After a crash, the stale
+    // entries that those would have replaced can follow the checkpoint, with a lower term.
+    boolean isReplaced = !tail.isEmpty() && tail.get(0).term() < applied.term();
+    return isReplaced ? List.of() : tail;
+  }
+
+  private static boolean contains(LogPosition position, RecoveredGroup log) {
+    if (position.equals(log.compacted())) {
+      return true;
+    }
+    long offset = position.index() - log.compacted().index() - 1;
+    return offset >= 0
+        && offset < log.entries().size()
+        && log.entries().get((int) offset).term() == position.term();
+  }
+
+  private static boolean endsAt(LogPosition position, RecoveredGroup log) {
+    return contains(position, log) && lastIndex(log) == position.index();
+  }
+
+  private static long lastIndex(RecoveredGroup log) {
+    return log.compacted().index() + log.entries().size();
+  }
+
+  private static HardState hardState(HardState found, LogPosition applied, long last) {
+    long commit = Math.max(applied.index(), Math.min(found.commit(), last));
+    return found.term() >= applied.term()
+        ? new HardState(found.term(), found.vote(), commit)
+        : new HardState(applied.term(), 0, commit);
+  }
+}

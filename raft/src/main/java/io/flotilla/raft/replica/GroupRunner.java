@@ -1,0 +1,365 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.base.Meter;
+import io.flotilla.raft.Entry;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupProbe;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.raft.StateMachine;
+import io.flotilla.raft.core.FetchRequest;
+import io.flotilla.raft.core.HardState;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.wal.RecoveredGroup;
+import io.flotilla.raft.wal.WalRecord;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Runs one replica: passes ticks and messages to its core, and carries out the core's {@link Ready}
+ * in each turn. The core makes all decisions. Owned by the loop.
+ */
+public final class GroupRunner<R>
+    implements Comparable<GroupRunner<?>>, LogBudget.Member, SnapshotReplica.Owner {
+  private final GroupId id;
+  private final RaftCore core;
+  private final StateMachine<R> machine;
+  private final Consumer<GroupStatus> onStatus;
+  private final Consumer<GroupRunner<?>> onWork;
+  private final Meter meter;
+  private final GroupHandle<R> handle;
+  private final ReadRequests reads;
+  private final Applier<R> applier;
+  private final Checkpoints checkpoints;
+  private final SnapshotTraffic snapshots;
+  private final RetainedLog retained;
+  private final TurnRecords records;
+  private long reportedLogBytes;
+  private boolean isSuspect;
+  private boolean isDirty;
+
+  /**
+   * Creates the replica around its core and state machine.
+   *
+   * @param onStatus receives changes of role, term, leader and membership
+   * @param onWork schedules a turn for the replica
+   */
+  public GroupRunner(
+      GroupId id,
+      RaftCore core,
+      StateMachine<R> machine,
+      Consumer<GroupStatus> onStatus,
+      Consumer<GroupRunner<?>> onWork,
+      RaftConfig config,
+      ReplicaPorts ports) {
+    this.id = id;
+    this.core = core;
+    this.machine = machine;
+    this.isSuspect = core.lost().isPresent();
+    this.records = new TurnRecords(id);
+    this.onStatus = onStatus;
+    this.onWork = onWork;
+    this.meter = ports.meter();
+    Proposals<R> proposals = new Proposals<>();
+    this.applier = new Applier<>(machine, proposals, machine.recovered().position(), this::wake);
+    this.checkpoints =
+        new Checkpoints(
+            machine, applier, core::appliedHeader, config.checkpointLogBytes(), this::compact);
+    this.snapshots =
+        new SnapshotTraffic(
+            new SnapshotReplica(this, core, machine, applier, checkpoints, records, ports),
+            ports.snapshotLoops());
+    this.retained = new RetainedLog(id, core, applier, snapshots, ports);
+    this.reads = new ReadRequests(core, applier, config, ports);
+    this.handle =
+        new GroupHandle<>(id, core, machine, proposals, reads, checkpoints, ports, this::wake);
+  }
+
+  @Override
+  public GroupId id() {
+    return id;
+  }
+
+  public int replica() {
+    return core.self();
+  }
+
+  public GroupStatus status() {
+    return core.status();
+  }
+
+  public long term() {
+    return core.status().term();
+  }
+
+  public GroupProbe probe() {
+    return core.probe();
+  }
+
+  /** The handle for the code that opened this replica. */
+  public RaftGroup<R> group() {
+    return handle;
+  }
+
+  /** This replica's log state, with all its entries treated as lost. */
+  public RecoveredGroup promised() {
+    GroupProbe probe = core.probe();
+    HardState hard = new HardState(probe.status().term(), probe.votedFor(), 0);
+    return new RecoveredGroup(id, hard, probe.status().last(), List.of(), core.lost());
+  }
+
+  /** Whether acknowledged entries may be missing from its log. */
+  public boolean isSuspect() {
+    return isSuspect;
+  }
+
+  /** Log bytes a restart would read back and apply again; they change only in turns. */
+  @Override
+  public long logBytes() {
+    return isClosed() ? 0 : checkpoints.logBytes();
+  }
+
+  /** The change of {@link #logBytes} since the last call. */
+  public long logGrowth() {
+    long before = reportedLogBytes;
+    reportedLogBytes = logBytes();
+    return reportedLogBytes - before;
+  }
+
+  /** Writes a checkpoint now, if there is anything new. */
+  @Override
+  public void checkpoint() {
+    checkpoints.hurry();
+    if (!checkpoints.isIdle()) {
+      wake(); // Retries need ticks, which a quiescent replica does not get.
+    }
+  }
+
+  /**
+   * Writes a checkpoint if a restart would replay much; calls {@code then} on success or failure.
+   */
+  public void checkpointForShutdown(Runnable then) {
+    if (!isClosed() && checkpoints.isDueInQuiet()) {
+      checkpoints.start();
+    }
+    checkpoints.whenIdle(then);
+  }
+
+  /** Marks this replica for the next turn; false if it was marked already. */
+  public boolean markDirty() {
+    boolean first = !isDirty;
+    isDirty = true;
+    return first;
+  }
+
+  /** Clears the mark when the turn starts. */
+  public void clearDirty() {
+    isDirty = false;
+  }
+
+  /** Queues the log records that recovery requires. */
+  public void repair(GroupRecovery recovery) {
+    records.repair(recovery);
+    wake();
+  }
+
+  /** Whether the group is quiescent, so that no heartbeats are exchanged. */
+  public boolean isGroupQuiescent() {
+    return core.isQuiescent();
+  }
+
+  /** Whether this replica needs no ticks: its group is quiescent, and no local work is pending. */
+  public boolean needsNoTicks() {
+    return isGroupQuiescent()
+        && handle.isIdle()
+        && applier.isIdle()
+        && snapshots.isIdle()
+        && retained.isEmpty()
+        && checkpoints.isIdle();
+  }
+
+  /**
+   * Checkpoints a quiescent replica if that is due. Other groups may need its memory, and a restart
+   * would replay its log.
+   */
+  public void checkpointIfDue() {
+    if (checkpoints.isDueInQuiet()) {
+      checkpoints.start();
+      wake();
+    }
+  }
+
+  /** The leader's node has gone silent while this follower is quiescent. */
+  public void leaderSilent() {
+    core.leaderSilent();
+    wake();
+  }
+
+  /** The leader's node has restarted or closed a replica, so it may no longer lead. */
+  public void askLeader() {
+    core.wake();
+    wake();
+  }
+
+  /** Nothing can be sent to {@code node}. */
+  public void unreachable(int node) {
+    core.unreachable(node);
+  }
+
+  /** Nodes that could lead in its place without delay; none if it does not lead. */
+  public List<Integer> successors() {
+    return core.successors();
+  }
+
+  /** The nodes of the other members. */
+  public List<Integer> followers() {
+    return core.status().membership().all().stream()
+        .filter(replica -> replica != core.self())
+        .map(ReplicaNumber::node)
+        .toList();
+  }
+
+  public void tick(long nowNanos) {
+    core.tick(nowNanos);
+    snapshots.tick();
+    retained.tick();
+    checkpoints.tick();
+    handle.tick();
+    // No event signals that another group's checkpoint has freed memory, so poll.
+    if (core.hasReady() || applier.hasBacklog()) {
+      wake();
+    }
+  }
+
+  public void step(int from, Message message) {
+    boolean wasQuiescent = core.isQuiescent();
+    core.step(from, message);
+    if (message instanceof Message.SnapshotReply reply && core.status().isLeader()) {
+      snapshots.onReply(from, reply);
+      wake();
+    }
+    wakeIfNeeded(wasQuiescent);
+  }
+
+  /** Schedules a turn only if needed: replies after the quorum's often change nothing. */
+  private void wakeIfNeeded(boolean wasQuiescent) {
+    if (!isDirty && (core.hasReady() || core.isQuiescent() != wasQuiescent)) {
+      wake();
+    }
+  }
+
+  /** First half of a turn: closes the turn's reads into one round and drains the core. */
+  public Ready takeReady(List<WalRecord> into) {
+    reads.startRounds();
+    Ready ready = core.ready();
+    reads.commitSent(core.status().commitIndex());
+    if (isSuspect && core.lost().isEmpty()) {
+      isSuspect = false;
+      machine.regained();
+      records.regained();
+    }
+    records.drain(ready, into);
+    return ready;
+  }
+
+  /** Entries and reads left over from earlier turns. */
+  public int backlog() {
+    return applier.backlog() + reads.backlog();
+  }
+
+  /** Second half of a turn: the work that need not wait for its fsync. */
+  public void settle(Ready ready, LogReader log, TurnBudget budget) {
+    applier.commit(ready.committed());
+    reads.grant(ready.readGrants());
+    for (FetchRequest fetch : ready.fetches()) {
+      meter.count("flotilla_raft_fetches_total", 1);
+      log.read(id, fetch, entries -> fetched(fetch.peer(), fetch.fromIndex(), entries));
+    }
+    ready.snapshotsTo().forEach(this::sendSnapshot);
+    ready.chunks().forEach(snapshots::onChunk);
+    apply(budget);
+    handle.ended(ready);
+    if (ready.statusChanged()) {
+      if (!core.status().isLeader()) {
+        snapshots.stopSending();
+      }
+      onStatus.accept(core.status());
+    }
+  }
+
+  /** This replica's log is durable up to {@code last}. */
+  public void persisted(LogPosition last) {
+    core.persisted(last);
+    wakeIfNeeded(core.isQuiescent());
+  }
+
+  /** A message that waited for the disk has been sent. */
+  public void sentAfterPersist(Message message) {
+    core.sentAfterPersist(message);
+  }
+
+  @Override
+  public boolean isClosed() {
+    return handle.isClosed();
+  }
+
+  /**
+   * Closes this replica and fails its pending requests. Results of work still running on other
+   * loops are ignored.
+   */
+  public void close() {
+    handle.close();
+    snapshots.close();
+    retained.close();
+    machine.close();
+    onStatus.accept(handle.status());
+  }
+
+  @Override
+  public int compareTo(GroupRunner<?> other) {
+    return id.compareTo(other.id);
+  }
+
+  private void apply(TurnBudget budget) {
+    if (applier.applySome(budget)) {
+      core.applied(applier.applied());
+      checkpoints.maybeStart();
+    }
+    boolean hasReads = reads.release(budget);
+    // The core returns committed entries in portions. The rest cannot wait for a tick, because a
+    // quiescent replica gets none.
+    if (hasReads || applier.hasBacklog() || core.hasReady()) {
+      wake();
+    }
+  }
+
+  private void fetched(int peer, long fromIndex, List<Entry> entries) {
+    core.fetched(peer, fromIndex, entries);
+    wake();
+  }
+
+  private void sendSnapshot(int peer) {
+    if (checkpoints.hasOne()) {
+      retained.behind(snapshots.sendTo(peer), peer);
+    } else {
+      checkpoints.start();
+      core.snapshotFailed(peer);
+    }
+  }
+
+  private void compact(LogPosition position) {
+    retained.covered(position);
+    records.compacted(position);
+    wake();
+  }
+
+  @Override
+  public void wake() {
+    onWork.accept(this);
+  }
+}

@@ -1,0 +1,65 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.transport.PeerLinks;
+import java.util.Optional;
+
+/** Tracks how long a replica has led, and checks for a better leader. Owned by the loop. */
+public final class LeaderPlacement {
+  private static final long MILLI = 1_000_000;
+
+  /** Ticks between two checks. */
+  private static final int TICKS_BETWEEN = 20;
+
+  private final int home;
+  private final WriteDelay own;
+  private final PeerLinks links;
+  private final long tickNanos;
+  private long term;
+  private long ticksLed;
+  private long termAskedFor;
+
+  /**
+   * The placement of one replica.
+   *
+   * @param home the preferred leader's node, 0 for none
+   * @param own this node's write delay
+   * @param links provide the peers' write delays
+   */
+  public LeaderPlacement(int home, WriteDelay own, PeerLinks links, long tickNanos) {
+    this.home = home;
+    this.own = own;
+    this.links = links;
+    this.tickNanos = tickNanos;
+  }
+
+  /** This leader was explicitly requested: no transfer to the home node in term {@code led}. */
+  void stay(long led) {
+    termAskedFor = led;
+  }
+
+  /** Counts a tick; returns the target if a transfer is due. */
+  Optional<Integer> tick(RaftCore core) {
+    GroupStatus status = core.status();
+    if (!status.isLeader() || status.term() != term) {
+      term = status.term();
+      ticksLed = 0;
+      return Optional.empty();
+    }
+    if (++ticksLed % TICKS_BETWEEN != 0) {
+      return Optional.empty();
+    }
+    Optional<Integer> successor =
+        LeaderChoice.successor(
+            own.millis(),
+            ticksLed * tickNanos / MILLI,
+            term == termAskedFor ? 0 : home,
+            core.successors().stream()
+                .map(node -> new LeaderChoice.Candidate(node, links.writeDelayMillisOf(node)))
+                .toList());
+    // A failed transfer blocks writes briefly, so the next one waits the full time again.
+    ticksLed = successor.isPresent() ? 0 : ticksLed;
+    return successor;
+  }
+}

@@ -1,0 +1,100 @@
+package io.flotilla.raft.replica;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Bounds the log that a restart of this node would replay. Many groups can each stay below the
+ * checkpoint threshold and still have too much in total. Owned by the loop.
+ *
+ * <p>Above half the bound, the replicas with the most log write checkpoints. At the bound, or while
+ * the disk is full, proposals are refused.
+ */
+public final class LogBudget {
+  /** The bound for all groups, as a multiple of one group's checkpoint threshold. */
+  private static final int GROUPS_DUE = 8;
+
+  /**
+   * The bound for log retained for followers, in the same unit. Added to half of {@link
+   * #GROUPS_DUE}, it gives the log size at which the cleaner starts copying old records.
+   */
+  private static final int GROUPS_KEPT = 4;
+
+  private final long bytesMax;
+  private final long keptBytesMax;
+  private long bytes;
+  private long keptBytes;
+  private boolean isDiskFull;
+
+  /** A replica whose log counts against the budget. */
+  public interface Member {
+    /** Log bytes that no checkpoint covers. */
+    long logBytes();
+
+    /** Starts a checkpoint, if there is anything new. */
+    void checkpoint();
+  }
+
+  /**
+   * An unused budget.
+   *
+   * @param checkpointLogBytes one group's checkpoint threshold
+   */
+  public LogBudget(long checkpointLogBytes) {
+    this.bytesMax = GROUPS_DUE * checkpointLogBytes;
+    this.keptBytesMax = GROUPS_KEPT * checkpointLogBytes;
+  }
+
+  /** Only checkpoints free space on a full disk, so then every replica writes one. */
+  public void diskFull(boolean isFull) {
+    isDiskFull = isFull;
+  }
+
+  /** Whether proposals are refused. */
+  boolean isSpent() {
+    return isDiskFull || bytes >= bytesMax;
+  }
+
+  /** Log bytes that no checkpoint covers yet, of all replicas. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Adds the change in a replica's log size after a turn or a close; may be negative. */
+  public void changed(long more) {
+    bytes += more;
+  }
+
+  /** Adds the change in a replica's retained log; may be negative. */
+  void kept(long more) {
+    keptBytes += more;
+  }
+
+  /** Whether retained log must be released. */
+  boolean isTooMuchKept() {
+    return isDiskFull || keptBytes > keptBytesMax;
+  }
+
+  /** Starts checkpoints if needed; only then does it iterate over {@code replicas}. */
+  public void tick(Collection<? extends Member> replicas) {
+    long enough = isDiskFull ? 0 : bytesMax / 2;
+    if (bytes > enough) {
+      checkpointLargest(replicas, enough);
+    }
+  }
+
+  private void checkpointLargest(Collection<? extends Member> replicas, long enough) {
+    List<Member> largest = new ArrayList<>(replicas);
+    largest.sort(Comparator.comparingLong(Member::logBytes).reversed());
+    long left = bytes;
+    for (Member replica : largest) {
+      if (left <= enough) {
+        return;
+      }
+      left -= replica.logBytes();
+      replica.checkpoint();
+    }
+  }
+}

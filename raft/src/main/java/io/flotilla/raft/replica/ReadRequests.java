@@ -1,0 +1,144 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.RaftConfig;
+import io.flotilla.raft.RaftGroup.ReadCallback;
+import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.core.RaftCore;
+import io.flotilla.raft.core.ReadGrant;
+import java.util.List;
+
+/**
+ * The read requests of one replica: those that only a leader serves, and those that may be
+ * forwarded to the leader. Owned by the loop.
+ */
+final class ReadRequests {
+  private final RaftCore core;
+  private final Applier<?> applier;
+  private final Lease lease;
+
+  /** Timeout of a forwarded read, in ticks. */
+  private final int ticksWithoutAnswer;
+
+  private final Reads own;
+
+  /** Its ids start at a random number, so that responses from before a restart match none. */
+  private final Reads forwarded;
+
+  /** The highest commit index that may have been sent to peers. */
+  private long sentCommit;
+
+  ReadRequests(RaftCore core, Applier<?> applier, RaftConfig config, ReplicaPorts ports) {
+    this.core = core;
+    this.applier = applier;
+    this.lease = ports.lease();
+    this.ticksWithoutAnswer = (int) (config.electionMaxNanos() / (config.heartbeatNanos() / 2)) + 1;
+    this.own = new Reads(config.maxWaitingReads(), 0);
+    long lastId = Reads.FORWARDED_FIRST + ports.random().nextLong(Reads.FORWARDED_FIRST);
+    this.forwarded = new Reads(config.maxWaitingReads(), lastId);
+  }
+
+  /** Queues a leader-only read; false if it was refused at once. */
+  boolean askHere(GroupStatus status, ReadCallback read) {
+    return ask(status.isLeader(), own, status, read);
+  }
+
+  /** Queues a read on any replica that knows a leader; false if it was refused at once. */
+  boolean askAnywhere(GroupStatus status, ReadCallback read) {
+    return ask(status.leader() != 0, forwarded, status, read);
+  }
+
+  private static boolean ask(boolean may, Reads reads, GroupStatus status, ReadCallback read) {
+    if (may && reads.ask(read)) {
+      return true;
+    }
+    read.onResult(may ? new ReadResult.Busy() : new ReadResult.NotLeader(status.leader()));
+    return false;
+  }
+
+  /** Closes the turn's reads into one round of each kind. */
+  void startRounds() {
+    if (own.hasAsked()) {
+      startOwn();
+    }
+    if (forwarded.hasAsked() && !core.readAnywhere(forwarded.startRound())) {
+      forwarded.lose(0);
+    }
+  }
+
+  private void startOwn() {
+    long round = own.startRound();
+    lease.asking(round, core.leaseBasis());
+    if (!core.readIndex(round)) {
+      own.lose(core.status().leader());
+    }
+  }
+
+  void grant(List<ReadGrant> grants) {
+    for (ReadGrant grant : grants) {
+      if (grant.readId() >= Reads.FORWARDED_FIRST) {
+        forwarded.grant(grant.readId(), grant.index());
+      } else {
+        own.grant(grant.readId(), grant.index());
+        lease.granted(grant.readId());
+      }
+    }
+  }
+
+  /** Records that outgoing messages may carry the commit index {@code commit}. */
+  void commitSent(long commit) {
+    sentCommit = commit;
+  }
+
+  /** Whether the leader may answer a read alone. */
+  boolean holdsLease() {
+    // SAFETY lease-reads-lag-nobody: followers may already serve up to the sent commit index
+    if (applier.applied().index() < sentCommit) {
+      return false;
+    }
+    // A quiescent leader gets no confirmations.
+    return !core.isQuiescent() && lease.holds(core.leaseBasis());
+  }
+
+  /** Returns true once when the lease is about to expire. */
+  boolean mustRenewLease() {
+    return lease.mustRenew();
+  }
+
+  /** Answers ready reads within the budget; true if some remain for the next turn. */
+  boolean release(TurnBudget budget) {
+    LogPosition applied = applier.applied();
+    own.release(applied, budget);
+    forwarded.release(applied, budget);
+    return own.mayRelease(applied) || forwarded.mayRelease(applied);
+  }
+
+  /** Reads that are confirmed but not answered yet. */
+  int backlog() {
+    return own.backlog() + forwarded.backlog();
+  }
+
+  void tick() {
+    forwarded.tick(ticksWithoutAnswer, core.status().leader());
+  }
+
+  /** Whether no read needs ticks to time out. */
+  boolean isIdle() {
+    return forwarded.isIdle();
+  }
+
+  /** Refuses the reads that a change of role, term or leader invalidates. */
+  void statusChanged(GroupStatus status) {
+    if (!status.isLeader()) {
+      own.lose(status.leader());
+    }
+    forwarded.lose(status.leader());
+  }
+
+  /** Refuses all pending reads. */
+  void close() {
+    own.lose(0);
+    forwarded.lose(0);
+  }
+}

@@ -1,0 +1,32 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.base.Meter;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.snapshot.SnapshotLoops;
+import io.flotilla.raft.transport.PeerLinks;
+import io.flotilla.raft.wal.Wal;
+import java.util.function.ObjLongConsumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * The node's services for one replica.
+ *
+ * @param links carries messages to peers
+ * @param snapshotLoops where snapshot transfers run
+ * @param meter records metrics
+ * @param lease the leader's lease
+ * @param placement decides when another replica should lead
+ * @param budget bounds the size of the node's log
+ * @param retainedLogs receives the index after which a group's log is retained; see {@link
+ *     Wal#keepAfter}
+ * @param random the node's source of randomness
+ */
+public record ReplicaPorts(
+    PeerLinks links,
+    SnapshotLoops snapshotLoops,
+    Meter meter,
+    Lease lease,
+    LeaderPlacement placement,
+    LogBudget budget,
+    ObjLongConsumer<GroupId> retainedLogs,
+    RandomGenerator random) {}

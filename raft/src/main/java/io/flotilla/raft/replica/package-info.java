@@ -1,0 +1,23 @@
+/**
+ * Runs one replica: connects its core to requests, the state machine, checkpoints and snapshots.
+ * Internal; used by {@code raft.host} only.
+ *
+ * <pre>
+ * GroupRecovery                       reconciles checkpoint and log at a start
+ * GroupRunner                         carries out the core's work in each turn
+ * ├ GroupHandle                       takes requests and answers each once
+ * │ ├ Proposals                       writes that wait to be applied
+ * │ ├ ReadRequests, Reads, Lease      reads by quorum round or by lease
+ * │ └ ChangeRequests                  membership changes and leadership transfers
+ * ├ TurnRecords, LogReader            log records for the next turn; load old entries
+ * ├ Applier, TurnBudget               apply entries; bound the time for it
+ * ├ Checkpoints                       schedules checkpoints
+ * ├ SnapshotTraffic, SnapshotReplica  send, receive and install snapshots
+ * ├ RetainedLog                       keeps the entries after a sent snapshot
+ * └ ReplicaPorts                      the node's services for a replica
+ *   ├ LogBudget                       bounds the log of all replicas together
+ *   └ LeaderPlacement, LeaderChoice   when and where leadership should move
+ *     └ WriteDelay                    the write latency of the node's log
+ * </pre>
+ */
+package io.flotilla.raft.replica;
