@@ -48,7 +48,7 @@ public final class KvCommandCodec {
     if (command instanceof KvCommand.Mutate operation) {
       return mutate(operation);
     } else if (command instanceof KvCommand.Piece piece) {
-      return tagged(PIECE, MoveMessages.toProto(piece).toByteString());
+      return encodePiece(MoveMessages.toProto(piece).toByteString());
     } else if (command instanceof KvCommand.Freeze freeze) {
       return tagged(FREEZE, MoveMessages.toProto(freeze.stamp()).toByteString());
     } else if (command instanceof KvCommand.Trim trim) {
@@ -63,6 +63,13 @@ public final class KvCommandCodec {
               .toByteString());
     }
     return tagged(CONTROL, MoveMessages.toProto(command).toByteString());
+  }
+
+  /**
+   * The command for a serialized {@link PieceRequest} that {@link MoveMessages#piece} has accepted.
+   */
+  public static ByteString encodePiece(ByteString request) {
+    return tagged(PIECE, request);
   }
 
   /**

@@ -241,7 +241,7 @@ public final class MoveService {
     GroupId id = new GroupId(request.getGid(), request.getIncarnation());
     propose(
         id,
-        command,
+        KvCommandCodec.encode(command),
         reply,
         () -> whenRoom(leftNanos, reply, left -> command(request, command, left, reply)),
         result -> reply.answer(standing(result).toByteString()),
@@ -256,15 +256,17 @@ public final class MoveService {
     KvCommand.Piece piece =
         MoveMessages.piece(PieceRequest.parseFrom(call.request()))
             .orElseThrow(MoveService::unreadable);
-    piece(piece, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
+    // The log stores the request as it came, which saves encoding and checksumming it again.
+    ByteString command = KvCommandCodec.encodePiece(call.request());
+    piece(piece.stamp().group(), command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
   }
 
-  private void piece(KvCommand.Piece piece, long leftNanos, RpcReply reply) {
+  private void piece(GroupId id, ByteString command, long leftNanos, RpcReply reply) {
     propose(
-        piece.stamp().group(),
-        piece,
+        id,
+        command,
         reply,
-        () -> whenRoom(leftNanos, reply, left -> piece(piece, left, reply)),
+        () -> whenRoom(leftNanos, reply, left -> piece(id, command, left, reply)),
         result -> reply.answer(received(result).toByteString()),
         leader ->
             PieceResponse.newBuilder()
@@ -285,7 +287,7 @@ public final class MoveService {
   /** Proposes a command, if this node leads that incarnation of the group. */
   private void propose(
       GroupId id,
-      KvCommand command,
+      ByteString command,
       RpcReply reply,
       Runnable onBusy,
       Consumer<KvResult> onApplied,
@@ -299,7 +301,7 @@ public final class MoveService {
         .get()
         .raft()
         .propose(
-            KvCommandCodec.encode(command),
+            command,
             result -> {
               if (result instanceof ProposeResult.Applied<KvResult> applied) {
                 onApplied.accept(applied.result());

@@ -12,14 +12,17 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.internal.v1.GroupCommandRequest;
 import io.flotilla.internal.v1.GroupCommandResponse;
 import io.flotilla.internal.v1.MoveReport;
+import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.raft.host.ClusterLevel;
 import io.flotilla.shardkv.group.Change;
 import io.flotilla.shardkv.group.KvCommand;
+import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.group.MoveSizes;
 import io.flotilla.shardkv.group.OpId;
 import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.group.PieceCursor;
 import io.flotilla.shardkv.group.Stamp;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.SoloGroup;
@@ -28,6 +31,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +108,27 @@ class MoveServiceTest {
     settle();
     assertThat(reports).hasSize(1_500);
     assertThat(reportCalls).isEqualTo(2);
+  }
+
+  @Test
+  void onlyAnIntactPieceIsLoggedAndItsBytesAreTheCodecs() {
+    ByteString key = ByteString.copyFromUtf8("key");
+    KvCommand.Piece piece =
+        new KvCommand.Piece(
+            group.stamp(1, SHARD, 1),
+            ByteString.EMPTY,
+            new PieceCursor(PieceCursor.Stage.ROWS, key, 4).encode(),
+            List.of(new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, key, key, 4)),
+            Optional.empty());
+    PieceRequest intact = MoveMessages.toProto(piece);
+
+    ask("Piece", intact.toBuilder().setCrc32C(intact.getCrc32C() + 1).build().toByteString());
+    ask("Piece", intact.toByteString());
+
+    assertThat(failures)
+        .extracting(RpcFailure::code)
+        .containsExactly(RpcFailure.Code.INVALID_ARGUMENT);
+    assertThat(group.uncommitted()).containsExactly(KvCommandCodec.encode(piece));
   }
 
   @Test
@@ -220,12 +245,16 @@ class MoveServiceTest {
   }
 
   private void ask(ByteString request) {
+    ask("Command", request);
+  }
+
+  private void ask(String method, ByteString request) {
     simulation
         .network()
         .rpc(simulation.node("asker"))
         .ask(
             ADDRESS,
-            "flotilla.internal.v1.Group/Command",
+            "flotilla.internal.v1.Group/" + method,
             request,
             10_000_000_000L,
             new RpcReply() {

@@ -69,6 +69,11 @@ public final class SoloGroup implements RaftGroup<KvResult> {
     return apply(KvCommandCodec.encode(command));
   }
 
+  /** The commands that wait for {@link #commit}. */
+  public List<ByteString> uncommitted() {
+    return proposed.stream().map(Proposal::command).toList();
+  }
+
   /** Applies all that was proposed. */
   public void commit() {
     while (!proposed.isEmpty()) {
