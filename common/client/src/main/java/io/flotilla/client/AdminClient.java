@@ -43,7 +43,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AdminClient {
   private static final String SERVICE = "flotilla.v1.Controller/";
-  private static final long QUESTION_NANOS = 2_000_000_000L;
+  private static final long READ_NANOS = 2_000_000_000L;
 
   private final ClientSeams seams;
   private final Endpoints endpoints;
@@ -116,7 +116,7 @@ public final class AdminClient {
 
   private CompletableFuture<RebalanceResponse> rebalance(RebalanceRequest request) {
     return request.getDryRun()
-        ? question("Rebalance", request, RebalanceResponse::parseFrom)
+        ? read("Rebalance", request, RebalanceResponse::parseFrom)
         : change("Rebalance", request, RebalanceResponse::parseFrom);
   }
 
@@ -184,7 +184,7 @@ public final class AdminClient {
    * version 0 is the empty map.
    */
   public CompletableFuture<ShardMap> query(long version) {
-    return question(
+    return read(
         "Query",
         QueryRequest.newBuilder().setVersion(version).build(),
         answer -> ShardMaps.decode(QueryResponse.parseFrom(answer).getMap()));
@@ -192,21 +192,21 @@ public final class AdminClient {
 
   /** Returns the moves in progress and, if {@code finished} is set, the latest finished ones. */
   public CompletableFuture<MovesResponse> moves(boolean finished) {
-    return question(
+    return read(
         "Moves", MovesRequest.newBuilder().setFinished(finished).build(), MovesResponse::parseFrom);
   }
 
   /** The nodes that have registered. */
   public CompletableFuture<NodesResponse> nodes() {
-    return question("Nodes", NodesRequest.getDefaultInstance(), NodesResponse::parseFrom);
+    return read("Nodes", NodesRequest.getDefaultInstance(), NodesResponse::parseFrom);
   }
 
   /** Leaders, positions and shard counts of all groups. */
   public CompletableFuture<StatusResponse> status() {
-    return question("Status", StatusRequest.getDefaultInstance(), StatusResponse::parseFrom);
+    return read("Status", StatusRequest.getDefaultInstance(), StatusResponse::parseFrom);
   }
 
-  private <T> CompletableFuture<T> question(String method, MessageLite request, Answer<T> parser) {
+  private <T> CompletableFuture<T> read(String method, MessageLite request, Answer<T> parser) {
     return start(method, request, parser, true);
   }
 
@@ -215,13 +215,13 @@ public final class AdminClient {
   }
 
   private <T> CompletableFuture<T> start(
-      String method, MessageLite request, Answer<T> parser, boolean isQuestion) {
+      String method, MessageLite request, Answer<T> parser, boolean isReadOnly) {
     Attempt<T> attempt =
         new Attempt<>(
             SERVICE + method,
             request.toByteString(),
             parser,
-            isQuestion,
+            isReadOnly,
             seams.loop().nanoTime() + deadlineNanos);
     inbox.add(attempt);
     return attempt.future;
@@ -237,7 +237,7 @@ public final class AdminClient {
     private final String method;
     private final ByteString request;
     private final Answer<T> parser;
-    private final boolean isQuestion;
+    private final boolean isReadOnly;
     private final long deadline;
     private final CompletableFuture<T> future = seams.loop().newFuture();
 
@@ -248,11 +248,11 @@ public final class AdminClient {
     private boolean isAsking;
 
     Attempt(
-        String method, ByteString request, Answer<T> parser, boolean isQuestion, long deadline) {
+        String method, ByteString request, Answer<T> parser, boolean isReadOnly, long deadline) {
       this.method = method;
       this.request = request;
       this.parser = parser;
-      this.isQuestion = isQuestion;
+      this.isReadOnly = isReadOnly;
       this.deadline = deadline;
     }
 
@@ -267,7 +267,7 @@ public final class AdminClient {
     }
 
     void close() {
-      boolean mayHaveHappened = isAsking && !isQuestion;
+      boolean mayHaveHappened = isAsking && !isReadOnly;
       fail(
           mayHaveHappened ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
           "the client was closed before there was an answer");
@@ -284,9 +284,9 @@ public final class AdminClient {
             refusal.map(RpcFailure::message).orElse("deadline exceeded: " + endpoints.cause()));
       } else {
         isAsking = true;
-        long patience =
-            isQuestion ? Math.min(remaining, endpoints.timeoutNanos(QUESTION_NANOS)) : remaining;
-        seams.rpc().ask(endpoints.current(), method, request, patience, this);
+        long timeoutNanos =
+            isReadOnly ? Math.min(remaining, endpoints.timeoutNanos(READ_NANOS)) : remaining;
+        seams.rpc().ask(endpoints.current(), method, request, timeoutNanos, this);
       }
     }
 
@@ -324,7 +324,7 @@ public final class AdminClient {
       switch (failure.code()) {
         case INVALID_ARGUMENT -> fail(Code.INVALID_ARGUMENT, failure.message());
         case NO_ANSWER, UNKNOWN_OUTCOME -> {
-          if (isQuestion) {
+          if (isReadOnly) {
             retry();
           } else {
             // The node may stay down, so the next change must start with another one.

@@ -55,9 +55,9 @@ final class Attempt extends DueHeap.Entry {
   }
 
   /** Whether the node is merely busy and is expected to reach this attempt. */
-  boolean isOnItsWay(long nowNanos) {
-    return stream.isHeard(nowNanos)
-        && (isQueued() ? lane.isMoving(nowNanos) : lane.isComingTo(sentNanos, nowNanos));
+  boolean isProgressing(long nowNanos) {
+    return stream.isResponsive(nowNanos)
+        && (isQueued() ? lane.isMoving(nowNanos) : lane.isStillQueued(sentNanos, nowNanos));
   }
 
   void withdrawn() {
@@ -80,7 +80,7 @@ final class Attempt extends DueHeap.Entry {
             .setShard(call.shard())
             .setShardCount(call.shardCount())
             .setRemainingNanos(Math.max(1, call.dueNanos() - nowNanos));
-    call.name().ifPresent(name -> operation.setOp(name.session().opId(call.shard(), name.seq())));
+    call.id().ifPresent(id -> operation.setOp(id.session().opId(call.shard(), id.seq())));
     return operation.build();
   }
 

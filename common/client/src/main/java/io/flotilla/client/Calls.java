@@ -25,7 +25,7 @@ final class Calls {
   private static final long ATTEMPT_NANOS = 1_000_000_000;
 
   /** Interval between checks of a slow attempt. */
-  private static final long LOOK_NANOS = 250_000_000;
+  private static final long RECHECK_NANOS = 250_000_000;
 
   private final EventLoop loop;
   private final ShardRouter router;
@@ -69,9 +69,9 @@ final class Calls {
     sessions.forget();
     for (PendingCall call : pending.entries()) {
       if (call.mayHaveHappened()) {
-        fail(call, call.given("another cluster has taken the place of the one that was asked"));
+        fail(call, call.failure("a different cluster took over the endpoints"));
       } else {
-        call.forgetName();
+        call.forgetId();
         // A queued attempt would be sent without an operation id, so a retry could execute it
         // twice.
         call.queued().ifPresent(this::giveUp);
@@ -104,7 +104,7 @@ final class Calls {
   void close() {
     isClosed = true;
     while (!pending.isEmpty()) {
-      fail(pending.first(), pending.first().given("the client was closed"));
+      fail(pending.first(), pending.first().failure("the client was closed"));
     }
     waiting.clear();
     streams.close();
@@ -124,12 +124,12 @@ final class Calls {
       return;
     }
     call.place(router.map().get().shardCount());
-    if (call.isMutation && !isNamed(call, now)) {
+    if (call.isMutation && !ensureId(call, now)) {
       waiting.add(call);
       return;
     }
     Optional<Route> route =
-        call.isForAnybody() ? router.anywhere(call.shard()) : router.route(call.shard());
+        call.isForAnyReplica() ? router.anywhere(call.shard()) : router.route(call.shard());
     if (route.isEmpty()) {
       // The next map or sweep resumes the call. A retry timer would never back off, because an
       // unsent call counts no attempts.
@@ -141,8 +141,8 @@ final class Calls {
   }
 
   /** Whether the mutation has an operation id. Assigns one if a session is open. */
-  private boolean isNamed(PendingCall call, long now) {
-    if (call.name().isPresent()) {
+  private boolean ensureId(PendingCall call, long now) {
+    if (call.id().isPresent()) {
       return true;
     }
     Optional<Session> session = sessions.next(call.shard(), now);
@@ -152,7 +152,7 @@ final class Calls {
       }
       return false;
     }
-    call.name(new PendingCall.Name(session.get(), session.get().begin(call.shard())));
+    call.id(new PendingCall.Id(session.get(), session.get().begin(call.shard())));
     return true;
   }
 
@@ -173,7 +173,7 @@ final class Calls {
     }
     // A request and its result have the same field number.
     if (outcome.getResultCase().getNumber() == call.request.getRequestCase().getNumber()) {
-      if (!attempt.isGivenUp() && !call.isForAnybody()) {
+      if (!attempt.isGivenUp() && !call.isForAnyReplica()) {
         router.leads(attempt.route.gid(), attempt.route.node().node());
       }
       finish(call);
@@ -194,7 +194,7 @@ final class Calls {
       case STALE -> {
         // STALE means that the operation's record may be pruned, so its outcome is unknown.
         call.unanswered();
-        fail(call, call.given("the cluster has closed the book on it"));
+        fail(call, call.failure("the cluster stopped tracking the operation id"));
       }
       case INVALID_ARGUMENT ->
           // This depends only on the operation, or is recorded under its id, so retries get it too.
@@ -244,11 +244,11 @@ final class Calls {
    * attempt may have been executed before the session expired, and the outcome is unknown.
    */
   private void sessionExpired(PendingCall call) {
-    call.name().ifPresent(name -> sessions.expired(name.session()));
+    call.id().ifPresent(id -> sessions.expired(id.session()));
     if (call.mayHaveHappened()) {
-      fail(call, call.given("its session has expired"));
+      fail(call, call.failure("its session has expired"));
     } else {
-      call.forgetName();
+      call.forgetId();
       call.refused(Code.SESSION_EXPIRED);
       retryLater(call);
     }
@@ -291,7 +291,7 @@ final class Calls {
   }
 
   private FlotillaException timedOut(PendingCall call) {
-    return call.given("deadline exceeded", causeOfTimeout(call));
+    return call.failure("deadline exceeded", causeOfTimeout(call));
   }
 
   private String causeOfTimeout(PendingCall call) {
@@ -303,7 +303,7 @@ final class Calls {
     if (group.isEmpty()) {
       return "no group serves shard " + call.shard();
     }
-    if (call.isMutation && call.name().isEmpty()) {
+    if (call.isMutation && call.id().isEmpty()) {
       return sessions.cause();
     }
     return "no answer from a leader of group "
@@ -327,8 +327,8 @@ final class Calls {
     }
     while (!awaited.isEmpty() && awaited.first().isDue(now)) {
       Attempt late = awaited.first();
-      if (late.isOnItsWay(now)) {
-        awaited.postpone(late, now + LOOK_NANOS);
+      if (late.isProgressing(now)) {
+        awaited.postpone(late, now + RECHECK_NANOS);
       } else {
         giveUp(late);
       }

@@ -61,7 +61,7 @@ final class DueHeap<T extends DueHeap.Entry> {
 
   /** Changes the due time of {@code entry}, which must be in the heap. */
   void postpone(T entry, long dueNanos) {
-    Check.that(place(entry) != ABSENT, "postponed what is not in");
+    Check.that(place(entry) != ABSENT, "postponed an entry that is not in the heap");
     remove(entry);
     due(entry, dueNanos);
     add(entry);

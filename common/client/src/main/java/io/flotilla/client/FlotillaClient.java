@@ -36,7 +36,7 @@ public final class FlotillaClient implements AutoCloseable {
   private static final long PENDING_BYTES_MAX = 256L << 20;
 
   private final ClientSeams seams;
-  private final Room room;
+  private final PendingLimit pending;
   private final Calls calls;
   private final MapWatch watch;
   private final Sessions sessions;
@@ -53,7 +53,7 @@ public final class FlotillaClient implements AutoCloseable {
     this.seams = seams;
     this.onClosed = onClosed;
     this.deadlineNanos = config.deadline().toNanos();
-    this.room = new Room(config.maxPending(), PENDING_BYTES_MAX);
+    this.pending = new PendingLimit(config.maxPending(), PENDING_BYTES_MAX);
     Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
     this.router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
@@ -65,7 +65,7 @@ public final class FlotillaClient implements AutoCloseable {
     this.inbox =
         new Inbox<>(seams.loop(), calls::submit, call -> call.completion.failed(Calls.closed()));
     this.scanInbox = new Inbox<>(seams.loop(), this::start, Scan::refuse);
-    watch.onSuccessor(this::forgetCluster);
+    watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
           admin.learn(map);
@@ -216,7 +216,7 @@ public final class FlotillaClient implements AutoCloseable {
     Scan scan =
         new Scan(
             new Scan.Request(request, deadline),
-            new Scan.Surroundings(seams, router, watch, calls),
+            new Scan.Context(seams, router, watch, calls),
             page,
             rows -> page.complete(result.apply(rows)),
             this::over);
@@ -252,8 +252,7 @@ public final class FlotillaClient implements AutoCloseable {
     calls.forgetCluster();
     failScans(
         new FlotillaException(
-            FlotillaException.Code.UNAVAILABLE,
-            "another cluster has taken the place of the one that was asked"));
+            FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
   }
 
   private void failScans(FlotillaException failure) {
@@ -292,7 +291,7 @@ public final class FlotillaClient implements AutoCloseable {
 
   private void over(Scan scan) {
     scans.remove(scan);
-    room.give(0);
+    pending.release(0);
   }
 
   private <T> CompletableFuture<T> call(
@@ -311,7 +310,7 @@ public final class FlotillaClient implements AutoCloseable {
               operation.getRequestCase() != Operation.RequestCase.GET,
               KeySlot.slot(key),
               seams.loop().nanoTime() + deadlineNanos,
-              new FutureCompletion<>(future, result, room, bytes));
+              new FutureCompletion<>(future, result, pending, bytes));
       inbox.add(call);
     } catch (FlotillaException refused) {
       future.completeExceptionally(refused);
@@ -320,9 +319,9 @@ public final class FlotillaClient implements AutoCloseable {
   }
 
   private void enter(int bytes) {
-    if (!room.take(bytes)) {
+    if (!pending.tryAcquire(bytes)) {
       throw new FlotillaException(
-          FlotillaException.Code.BUSY, "too many calls, or too large ones, are pending");
+          FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
     }
   }
 
@@ -350,17 +349,17 @@ public final class FlotillaClient implements AutoCloseable {
 
   /** Converts an outcome to the caller's result and completes the future. */
   private record FutureCompletion<T>(
-      CompletableFuture<T> future, Function<Outcome, T> result, Room room, int bytes)
+      CompletableFuture<T> future, Function<Outcome, T> result, PendingLimit pending, int bytes)
       implements PendingCall.Completion {
     @Override
     public void answered(Outcome outcome) {
-      room.give(bytes);
+      pending.release(bytes);
       future.complete(result.apply(outcome));
     }
 
     @Override
     public void failed(FlotillaException failure) {
-      room.give(bytes);
+      pending.release(bytes);
       future.completeExceptionally(failure);
     }
   }

@@ -38,7 +38,7 @@ final class Lane {
    * Whether an attempt sent at {@code left} is probably still queued: others were executed since,
    * but none that was sent much later.
    */
-  boolean isComingTo(long left, long nowNanos) {
+  boolean isStillQueued(long left, long nowNanos) {
     return isMoving(nowNanos) && answeredNanos - left > 0 && leftNanos - left < LEAD_NANOS_MAX;
   }
 }

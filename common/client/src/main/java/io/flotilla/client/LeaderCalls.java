@@ -17,17 +17,17 @@ final class LeaderCalls {
   private final ClientSeams seams;
   private final GroupCalls calls;
   private final Backoff backoff;
-  private final long patienceNanos;
+  private final long timeoutNanos;
 
   /**
    * @param answerNanos how long one member may take to answer
-   * @param patienceNanos how long a group may have no leader
+   * @param timeoutNanos how long a group may have no leader
    */
-  LeaderCalls(ClientSeams seams, long answerNanos, long patienceNanos) {
+  LeaderCalls(ClientSeams seams, long answerNanos, long timeoutNanos) {
     this.seams = seams;
     this.calls = new GroupCalls(seams.loop(), seams.rpc(), answerNanos);
     this.backoff = new Backoff(seams.random());
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
   }
 
   /**
@@ -41,24 +41,24 @@ final class LeaderCalls {
       ByteString request,
       GroupCalls.Reader<T> reader,
       Consumer<T> then) {
-    new Question<>(whole, group, method, request, reader, then).ask();
+    new Request<>(whole, group, method, request, reader, then).ask();
   }
 
-  private final class Question<T> implements GroupCalls.Reader<T> {
+  private final class Request<T> implements GroupCalls.Reader<T> {
     private final CompletableFuture<?> whole;
     private final GroupMembers group;
     private final String method;
     private final ByteString request;
     private final GroupCalls.Reader<T> reader;
     private final Consumer<T> then;
-    private final long endNanos = seams.loop().nanoTime() + patienceNanos;
+    private final long endNanos = seams.loop().nanoTime() + timeoutNanos;
 
     /** The failures in the current round through the members, as a message suffix. */
     private final StringBuilder causes = new StringBuilder();
 
     private int failures;
 
-    Question(
+    Request(
         CompletableFuture<?> whole,
         GroupMembers group,
         String method,

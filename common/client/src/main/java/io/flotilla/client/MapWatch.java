@@ -32,7 +32,7 @@ public final class MapWatch {
   private final Backoff backoff;
   private final boolean isBound;
   private Consumer<ShardMap> onMap = map -> {};
-  private Runnable onSuccessor = () -> {};
+  private Runnable onClusterChanged = () -> {};
   private String cluster;
   private Optional<ShardMap> newest = Optional.empty();
   private int failures;
@@ -62,8 +62,8 @@ public final class MapWatch {
   }
 
   /** Sets the listener that runs when a different cluster responds, before its first map. */
-  void onSuccessor(Runnable listener) {
-    onSuccessor = listener;
+  void onClusterChanged(Runnable listener) {
+    onClusterChanged = listener;
   }
 
   /** Begins to watch. */
@@ -140,13 +140,13 @@ public final class MapWatch {
         endpoints.next();
         return;
       }
-      map.filter(this::isNews).ifPresent(this::adopt);
+      map.filter(this::isNewer).ifPresent(this::adopt);
     } catch (InvalidProtocolBufferException malformed) {
       endpoints.next();
     }
   }
 
-  private boolean isNews(ShardMap map) {
+  private boolean isNewer(ShardMap map) {
     return newest.isEmpty() || map.version() > newest.get().version();
   }
 
@@ -166,7 +166,7 @@ public final class MapWatch {
     }
     if (!cluster.isEmpty()) {
       newest = Optional.empty();
-      onSuccessor.run();
+      onClusterChanged.run();
     }
     cluster = answering;
     return true;

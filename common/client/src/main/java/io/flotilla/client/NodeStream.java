@@ -49,7 +49,7 @@ final class NodeStream {
   private final List<Long> cancelled = new ArrayList<>();
 
   private final TreeMap<Integer, Lane> lanes = new TreeMap<>();
-  private long heardNanos;
+  private long receivedNanos;
   private int withdrawn;
   private boolean isFlushQueued;
   private boolean isAlarmSet;
@@ -61,7 +61,7 @@ final class NodeStream {
     this.reachability = reachability;
     this.loop = loop;
     this.listener = listener;
-    this.heardNanos = loop.nanoTime();
+    this.receivedNanos = loop.nanoTime();
     this.stream =
         rpc.open(
             address,
@@ -98,8 +98,8 @@ final class NodeStream {
   }
 
   /** Whether a frame was received recently. */
-  boolean isHeard(long nowNanos) {
-    return nowNanos - heardNanos < SILENCE_NANOS_MAX;
+  boolean isResponsive(long nowNanos) {
+    return nowNanos - receivedNanos < SILENCE_NANOS_MAX;
   }
 
   /** The lane of a call. Each group has one for mutations, one for scans and one for gets. */
@@ -210,7 +210,7 @@ final class NodeStream {
 
   private void received(ByteString frame) {
     long now = loop.nanoTime();
-    heardNanos = now;
+    receivedNanos = now;
     try {
       for (Outcome outcome : BatchResponse.parseFrom(frame).getOutcomesList()) {
         pace.answered(outcome.getCall());

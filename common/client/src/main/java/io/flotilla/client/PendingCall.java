@@ -27,7 +27,7 @@ final class PendingCall extends DueHeap.Entry {
   }
 
   /** The operation id of a mutation: its session and sequence number. */
-  record Name(Session session, long seq) {}
+  record Id(Session session, long seq) {}
 
   /** The request. Each attempt fills in the routing fields when it is sent. */
   final Operation.Builder request;
@@ -36,7 +36,7 @@ final class PendingCall extends DueHeap.Entry {
   final Completion completion;
   private final int slot;
   private final List<Attempt> open = new ArrayList<>(1);
-  private Optional<Name> name = Optional.empty();
+  private Optional<Id> id = Optional.empty();
   private Code lastRefusal = Code.UNAVAILABLE;
   private int shard = UNPLACED;
   private int shardCount;
@@ -58,7 +58,7 @@ final class PendingCall extends DueHeap.Entry {
   }
 
   /** Whether any replica of the group may answer, not only its leader. */
-  boolean isForAnybody() {
+  boolean isForAnyReplica() {
     return request.getGet().getLevel() == GetRequest.Level.STALE;
   }
 
@@ -75,7 +75,7 @@ final class PendingCall extends DueHeap.Entry {
 
   /** The shard of this call, once placed. */
   int shard() {
-    Check.that(shard != UNPLACED, "no map was there to place the call");
+    Check.that(shard != UNPLACED, "the call has no shard yet");
     return shard;
   }
 
@@ -83,19 +83,19 @@ final class PendingCall extends DueHeap.Entry {
     return shardCount;
   }
 
-  Optional<Name> name() {
-    return name;
+  Optional<Id> id() {
+    return id;
   }
 
-  void name(Name given) {
-    name = Optional.of(given);
+  void id(Id given) {
+    id = Optional.of(given);
   }
 
   /** Discards the operation id. Allowed only if no attempt can have taken effect. */
-  void forgetName() {
-    Check.that(!mayHaveHappened(), "an operation that may have happened gets a second name");
-    endName();
-    name = Optional.empty();
+  void forgetId() {
+    Check.that(!mayHaveHappened(), "an operation that may have taken effect gets a second id");
+    endId();
+    id = Optional.empty();
   }
 
   int attempts() {
@@ -109,7 +109,7 @@ final class PendingCall extends DueHeap.Entry {
   /** Marks the call as complete. Returns its open attempts, to be dropped. */
   List<Attempt> done() {
     isDone = true;
-    endName();
+    endId();
     return open;
   }
 
@@ -171,12 +171,12 @@ final class PendingCall extends DueHeap.Entry {
    *
    * @param why what ended the call
    */
-  FlotillaException given(String why) {
-    return given(why, "");
+  FlotillaException failure(String why) {
+    return failure(why, "");
   }
 
   /** Also names the {@code cause} that kept the call from being served; empty if unknown. */
-  FlotillaException given(String why, String cause) {
+  FlotillaException failure(String why, String cause) {
     if (mayHaveHappened()) {
       return new FlotillaException(
           Code.UNKNOWN_OUTCOME, why + " before there was an answer; it may have taken effect");
@@ -186,13 +186,13 @@ final class PendingCall extends DueHeap.Entry {
 
   private String reason(String cause) {
     return switch (lastRefusal) {
-      case BUSY -> ": a bound of the cluster or the session is reached";
+      case BUSY -> ": a limit of the cluster or the session is reached";
       case SESSION_EXPIRED -> ": the session has expired";
       default -> cause.isEmpty() ? "" : ": " + cause;
     };
   }
 
-  private void endName() {
-    name.ifPresent(given -> given.session().end(shard, given.seq()));
+  private void endId() {
+    id.ifPresent(given -> given.session().end(shard, given.seq()));
   }
 }

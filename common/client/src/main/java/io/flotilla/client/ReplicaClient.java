@@ -278,7 +278,7 @@ public final class ReplicaClient {
   private static BackupPage readPage(ByteString answer) throws InvalidProtocolBufferException {
     BackupPageResponse response = BackupPageResponse.parseFrom(answer);
     if (response.getMore() && response.getRowsCount() == 0) {
-      throw new InvalidProtocolBufferException("a page that leads nowhere");
+      throw new InvalidProtocolBufferException("an empty page announces more rows");
     }
     return new BackupPage(
         response.getRowsList().stream()

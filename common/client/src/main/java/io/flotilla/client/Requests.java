@@ -58,7 +58,7 @@ final class Requests {
   static Operation.Builder putIfVersion(ByteString key, ByteString value, long version) {
     checkPair(key, value);
     if (version < 0) {
-      throw invalid("a version is never negative");
+      throw invalid("a version must not be negative");
     }
     return Operation.newBuilder()
         .setPutIfVersion(
@@ -67,7 +67,7 @@ final class Requests {
 
   static void checkScan(ScanRequest scan) {
     if (scan.getShardsCount() > 0) {
-      throw invalid("shards are for scans in a Batch");
+      throw invalid("only a scan in a Batch may list shards");
     }
     if (scan.getTo().size() > KEY_BYTES_MAX + 1) {
       throw invalid("the end of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");

@@ -34,10 +34,10 @@ final class Scan {
   }
 
   /** The parts of the client that a scan uses. */
-  record Surroundings(ClientSeams seams, ShardRouter router, MapWatch watch, Calls calls) {}
+  record Context(ClientSeams seams, ShardRouter router, MapWatch watch, Calls calls) {}
 
   private final Request request;
-  private final Surroundings client;
+  private final Context client;
   private final Backoff backoff;
   private final CompletableFuture<?> page;
   private final Consumer<ScanRows> onRows;
@@ -56,7 +56,7 @@ final class Scan {
    */
   Scan(
       Request request,
-      Surroundings client,
+      Context client,
       CompletableFuture<?> page,
       Consumer<ScanRows> onRows,
       Consumer<Scan> onOver) {

@@ -21,7 +21,7 @@ final class Sequence {
   }
 
   long begin() {
-    Check.that(outstanding() < Session.OUTSTANDING_MAX, "no room for another operation");
+    Check.that(outstanding() < Session.OUTSTANDING_MAX, "too many outstanding operations");
     last++;
     incomplete |= 1L << last;
     return last;

@@ -39,7 +39,7 @@ final class Session {
     return nowNanos - retireAtNanos >= 0;
   }
 
-  boolean hasRoom(int shard) {
+  boolean hasCapacity(int shard) {
     Sequence sequence = sequences.get(shard);
     return sequence == null || sequence.outstanding() < OUTSTANDING_MAX;
   }

@@ -37,7 +37,7 @@ final class Sessions {
   private final List<Session> sessions = new ArrayList<>();
   private Runnable onOpened = () -> {};
   private int failures;
-  private long life;
+  private long generation;
   private boolean isOpening;
   private boolean isClosed;
 
@@ -66,7 +66,7 @@ final class Sessions {
    */
   Optional<Session> next(int shard, long nowNanos) {
     for (Session session : sessions) {
-      if (session.hasRoom(shard) && !session.isRetired(nowNanos)) {
+      if (session.hasCapacity(shard) && !session.isRetired(nowNanos)) {
         if (session.needsRenewal(nowNanos)) {
           open();
         }
@@ -101,7 +101,7 @@ final class Sessions {
    */
   void forget() {
     sessions.clear();
-    life++;
+    generation++;
   }
 
   /** Why there is no session yet, for error messages. */
@@ -115,7 +115,7 @@ final class Sessions {
     }
     isOpening = true;
     long asked = seams.loop().nanoTime();
-    long askedIn = life;
+    long askedIn = generation;
     seams
         .rpc()
         .ask(
@@ -146,7 +146,7 @@ final class Sessions {
     try {
       OpenSessionResponse session = OpenSessionResponse.parseFrom(response);
       long span = Math.min(session.getRemainingNanos(), SPAN_NANOS_MAX);
-      if (span <= 0 || askedIn != life) {
+      if (span <= 0 || askedIn != generation) {
         notOpened();
         return;
       }

@@ -26,7 +26,7 @@ final class Verification {
   private static final String SERVICE = "flotilla.internal.v1.Audit/";
 
   /** Runs before a replica that keeps missing steps is reported as unknown. */
-  private static final int READINGS_MAX = 3;
+  private static final int RUNS_MAX = 3;
 
   /** How long a follower may lag behind the last step. */
   private static final long LAG_NANOS = 3_000_000_000L;
@@ -46,7 +46,7 @@ final class Verification {
   private final TreeMap<Integer, ReplicaDigest> digests = new TreeMap<>();
   private long run;
   private long lastIndex;
-  private int readings;
+  private int runs;
   private boolean mayDoBetter;
   private long lastHeard;
 
@@ -66,7 +66,7 @@ final class Verification {
 
   void start() {
     run = seams.random().nextLong();
-    readings++;
+    runs++;
     digests.clear();
     mayDoBetter = false;
     lastHeard = seams.loop().nanoTime();
@@ -148,7 +148,7 @@ final class Verification {
   }
 
   private void collectedAll() {
-    if (mayDoBetter && readings < READINGS_MAX) {
+    if (mayDoBetter && runs < RUNS_MAX) {
       start();
     } else {
       future.complete(List.copyOf(digests.values()));

@@ -9,7 +9,7 @@
  * ├ VersionedValue, PutResult, ScanPage   results
  * ├ FlotillaException                     why a call failed
  * ├ Requests                              checks arguments and builds requests
- * ├ Room, Inbox                           bound pending calls; pass them to the loop
+ * ├ PendingLimit, Inbox                   bound pending calls; pass them to the loop
  * ├ Calls                                 sends and retries until the deadline
  * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way
  * │ ├ DueHeap, Backoff                    timeouts; delays between tries

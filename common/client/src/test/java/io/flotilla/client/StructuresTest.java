@@ -107,7 +107,7 @@ final class StructuresTest {
     TreeSet<Long> incomplete = new TreeSet<>();
     long last = 0;
     for (int step = 0; step < 5 * STEPS; step++) {
-      if (session.hasRoom(3) && random.nextInt(100) < 52) {
+      if (session.hasCapacity(3) && random.nextInt(100) < 52) {
         last++;
         assertThat(session.begin(3)).isEqualTo(last);
         incomplete.add(last);
@@ -121,7 +121,7 @@ final class StructuresTest {
       }
       long first = incomplete.isEmpty() ? last + 1 : incomplete.first();
       assertThat(session.opId(3, 1).getFirstIncomplete()).isEqualTo(first);
-      assertThat(session.hasRoom(3)).isEqualTo(last - first + 1 < Session.OUTSTANDING_MAX);
+      assertThat(session.hasCapacity(3)).isEqualTo(last - first + 1 < Session.OUTSTANDING_MAX);
     }
     assertThat(session.opId(4, 1).getFirstIncomplete()).isEqualTo(1);
   }
@@ -137,14 +137,14 @@ final class StructuresTest {
 
   @Test
   void pendingCallsAreLimitedByCountAndBytes() {
-    Room room = new Room(3, 100);
-    assertThat(room.take(60)).isTrue();
-    assertThat(room.take(41)).isFalse();
-    assertThat(room.take(40)).isTrue();
-    assertThat(room.take(0)).isTrue();
-    assertThat(room.take(0)).isFalse();
-    room.give(60);
-    assertThat(room.take(61)).isFalse();
-    assertThat(room.take(60)).isTrue();
+    PendingLimit pending = new PendingLimit(3, 100);
+    assertThat(pending.tryAcquire(60)).isTrue();
+    assertThat(pending.tryAcquire(41)).isFalse();
+    assertThat(pending.tryAcquire(40)).isTrue();
+    assertThat(pending.tryAcquire(0)).isTrue();
+    assertThat(pending.tryAcquire(0)).isFalse();
+    pending.release(60);
+    assertThat(pending.tryAcquire(61)).isFalse();
+    assertThat(pending.tryAcquire(60)).isTrue();
   }
 }

@@ -82,7 +82,7 @@ public final class ChainWatch {
       return;
     }
     start();
-    forgetThoseThatLeft();
+    forgetRemovedGroups();
     TreeMap<Integer, ChainsRequest.Builder> questions = new TreeMap<>();
     for (OpenGroup group : operations.groups()) {
       GroupId id = group.raft().id();
@@ -98,7 +98,7 @@ public final class ChainWatch {
   }
 
   /** A removed replica is never compared again, so its alarm would never clear. */
-  private void forgetThoseThatLeft() {
+  private void forgetRemovedGroups() {
     Set<GroupId> here = new TreeSet<>();
     operations.groups().forEach(group -> here.add(group.raft().id()));
     alarms.keySet().retainAll(here);
@@ -168,7 +168,7 @@ public final class ChainWatch {
     node.seams().meter().count("flotilla_shard_replicas_diverged_total", 1);
     String verdict =
         findings.outvoted().isEmpty()
-            ? "differ and no majority says who is right; nothing is repaired by itself"
+            ? "differ and no majority agrees; there is no automatic repair"
             : "differ from the majority and fetch their state again";
     node.listener()
         .damaged("group " + id + ": replicas on nodes " + findings.differing() + " " + verdict);

@@ -84,7 +84,8 @@ public final class DigestService {
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {
       reply.answer(notLeader(refused.leader()));
     } else {
-      reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "not seen applied; ask again"));
+      reply.fail(
+          new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the command was not confirmed; retry"));
     }
   }
 

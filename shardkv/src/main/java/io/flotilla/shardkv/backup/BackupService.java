@@ -51,9 +51,9 @@ public final class BackupService {
   private static final long IDLE_NANOS = 60_000_000_000L;
 
   /** How often a salvage rechecks that the replica really has a leader before it is refused. */
-  private static final int LEADER_DOUBTS = 10;
+  private static final int LEADER_CHECKS = 10;
 
-  private static final long DOUBT_NANOS = 500_000_000L;
+  private static final long LEADER_CHECK_NANOS = 500_000_000L;
 
   private final NodeAccess node;
   private final Operations operations;
@@ -95,9 +95,9 @@ public final class BackupService {
       return;
     }
     if (kept.size() >= OPEN_MAX) {
-      fail(reply, RpcFailure.Code.BUSY, "too many backups are read already");
+      fail(reply, RpcFailure.Code.BUSY, "too many backups are open");
     } else if (request.getAlone()) {
-      salvage(group.get(), LEADER_DOUBTS, reply);
+      salvage(group.get(), LEADER_CHECKS, reply);
     } else {
       group.get().raft().readIndex(read -> allowed(group.get(), read, reply));
     }
@@ -107,14 +107,16 @@ public final class BackupService {
    * Backs up one replica of a group without a majority, treating its whole log as committed. A read
    * makes the replica forget a leader that no longer exists.
    */
-  private void salvage(OpenGroup group, int doubts, RpcReply reply) {
+  private void salvage(OpenGroup group, int checksLeft, RpcReply reply) {
     GroupId id = group.raft().id();
     if (group.raft().status().leader() != 0) {
-      if (doubts == 0) {
+      if (checksLeft == 0) {
         fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "group " + id + " has a leader");
       } else {
         group.raft().readAnywhere(read -> {});
-        node.seams().loop().schedule(DOUBT_NANOS, () -> salvage(group, doubts - 1, reply));
+        node.seams()
+            .loop()
+            .schedule(LEADER_CHECK_NANOS, () -> salvage(group, checksLeft - 1, reply));
       }
       return;
     }
@@ -142,7 +144,7 @@ public final class BackupService {
     if (read instanceof ReadResult.NotLeader refused) {
       reply.answer(notLeader(refused.leader()));
     } else if (read instanceof ReadResult.Busy) {
-      fail(reply, RpcFailure.Code.BUSY, "too much is read already");
+      fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
     } else {
       written(group, reply, pinned -> keep(pinned, pinned.served(), reply));
     }
@@ -175,7 +177,7 @@ public final class BackupService {
   private void keep(PinnedGroup pinned, List<Integer> shards, RpcReply reply) {
     long id = node.seams().random().nextLong();
     kept.put(id, new Kept(pinned, node.seams().loop().nanoTime()));
-    node.seams().loop().schedule(IDLE_NANOS, () -> letGo(id));
+    node.seams().loop().schedule(IDLE_NANOS, () -> releaseIfIdle(id));
     BackupOpenResponse.Builder response =
         BackupOpenResponse.newBuilder()
             .setBackup(id)
@@ -197,14 +199,14 @@ public final class BackupService {
         .build();
   }
 
-  private void letGo(long id) {
+  private void releaseIfIdle(long id) {
     Kept one = kept.get(id);
     if (one == null) {
       return;
     }
     long left = one.readNanos + IDLE_NANOS - node.seams().loop().nanoTime();
     if (left > 0) {
-      node.seams().loop().schedule(left, () -> letGo(id));
+      node.seams().loop().schedule(left, () -> releaseIfIdle(id));
     } else {
       kept.remove(id);
       one.group.close();
@@ -234,11 +236,14 @@ public final class BackupService {
   private void read(long backup, int shard, ByteString after, RpcReply reply, PageReader reader) {
     Kept one = kept.get(backup);
     if (one == null) {
-      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "this backup is not kept here any more");
+      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "this backup is no longer open");
       return;
     }
     if (!one.group.holds(shard) || after.size() > Limits.KEY_BYTES_MAX) {
-      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "no such place in this backup");
+      fail(
+          reply,
+          RpcFailure.Code.INVALID_ARGUMENT,
+          "the shard or start key is invalid for this backup");
       return;
     }
     one.readNanos = node.seams().loop().nanoTime();

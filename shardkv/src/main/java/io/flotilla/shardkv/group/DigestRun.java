@@ -48,7 +48,7 @@ public final class DigestRun {
 
   /** Whether everything was read. */
   public boolean isDone() {
-    return next.equals(DigestPlace.END);
+    return next.equals(DigestCursor.END);
   }
 
   /** Index of the last step. */
@@ -81,20 +81,20 @@ public final class DigestRun {
   /** Continues at {@code from}. A repeated step only returns the current progress. */
   KvResult.Digested step(ShardStates states, RowSource group, ByteString from, long at)
       throws StoreDamage {
-    int order = DigestPlace.ORDER.compare(from, next);
+    int order = DigestCursor.ORDER.compare(from, next);
     if (order >= 0 && !isDone()) {
       isWhole &= order == 0;
-      next = read(states, group, DigestPlace.decode(from));
+      next = read(states, group, DigestCursor.decode(from));
       index = at;
     }
-    int shard = isDone() ? states.bound() : DigestPlace.decode(next).shard();
+    int shard = isDone() ? states.bound() : DigestCursor.decode(next).shard();
     return new KvResult.Digested(next, isDone(), shard, rows, index);
   }
 
-  private ByteString read(ShardStates states, RowSource group, DigestPlace from)
+  private ByteString read(ShardStates states, RowSource group, DigestCursor from)
       throws StoreDamage {
     long left = STEP_COST;
-    for (DigestPlace place = from; place.shard() < states.bound(); place = place.nextTable()) {
+    for (DigestCursor place = from; place.shard() < states.bound(); place = place.nextTable()) {
       if (left <= 0) {
         return place.encode();
       }
@@ -113,10 +113,10 @@ public final class DigestRun {
         rows++;
         left -= ROW_COST + cursor.key().size() + cursor.row().value().size();
         if (left <= 0) {
-          return new DigestPlace(place.shard(), place.kind(), cursor.key()).encode();
+          return new DigestCursor(place.shard(), place.kind(), cursor.key()).encode();
         }
       }
     }
-    return DigestPlace.END;
+    return DigestCursor.END;
   }
 }

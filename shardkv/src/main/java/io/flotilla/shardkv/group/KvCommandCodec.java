@@ -101,7 +101,7 @@ public final class KvCommandCodec {
         case TRIM -> MoveMessages.trim(Trim.parseFrom(body)).map(KvCommand.class::cast);
         case DIGEST -> {
           DigestStep step = DigestStep.parseFrom(body);
-          yield step.getFrom().size() <= DigestPlace.BYTES_MAX
+          yield step.getFrom().size() <= DigestCursor.BYTES_MAX
               ? Optional.of(new KvCommand.Digest(step.getRun(), step.getFrom()))
               : Optional.empty();
         }

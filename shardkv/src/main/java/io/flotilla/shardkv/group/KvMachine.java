@@ -37,8 +37,8 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final MoveSizes sizes;
   private final StoreRows rows;
   private final ShardReads reads;
-  private final ShardNews news = new ShardNews();
-  private final Soundness soundness = new Soundness();
+  private final ShardEvents events = new ShardEvents();
+  private final DamageGuard guard = new DamageGuard();
   private final List<OperationListener> operationListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
@@ -56,7 +56,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     this.store = store;
     this.sizes = sizes;
     this.rows = new StoreRows(store);
-    this.reads = new ShardReads(() -> states, store, rows, soundness);
+    this.reads = new ShardReads(() -> states, store, rows, guard);
     this.isWhole = store.lost().isEmpty();
     this.states = load();
     this.rules = new GroupRules(states, rows, sizes);
@@ -64,7 +64,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Adds a listener, for as long as this machine lives. */
   public void listen(ShardListener listener) {
-    news.listen(listener);
+    events.listen(listener);
   }
 
   /** Adds a listener to clients' operations, for as long as this machine lives. */
@@ -77,8 +77,8 @@ public final class KvMachine implements StateMachine<KvResult> {
    * and answers nothing. It must be closed, and reopened on a store that has discarded its data.
    */
   public void onDamage(Consumer<StoreDamage> listener) {
-    soundness.listen(listener);
-    store.onDamage(soundness::lost);
+    guard.listen(listener);
+    store.onDamage(guard::lost);
   }
 
   @Override
@@ -99,7 +99,7 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public boolean prefetch(List<Entry> commands, Runnable then) {
-    return soundness.damage().isEmpty() && new Prefetch(states, store, queue, then).begin(commands);
+    return guard.damage().isEmpty() && new Prefetch(states, store, queue, then).begin(commands);
   }
 
   @Override
@@ -108,13 +108,13 @@ public final class KvMachine implements StateMachine<KvResult> {
       marks.passed(entry.index() - 1, chain());
       KvResult result;
       try {
-        result = soundness.ask(() -> apply(entry));
+        result = guard.ask(() -> apply(entry));
       } catch (StoreDamage found) {
         return;
       }
       applied = entry.position();
-      news.mixInto(rows.chain());
-      news.tell();
+      events.mixInto(rows.chain());
+      events.publish();
       batch.answers().answer(entry, result);
     }
     applied = batch.last();
@@ -142,12 +142,12 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   @Override
   public void checkpoint(SnapshotHeader header, CheckpointDone done) {
-    Optional<StoreDamage> damage = soundness.damage();
+    Optional<StoreDamage> damage = guard.damage();
     if (damage.isPresent()) {
       done.failed(new DiskException.Broken(damage.get().file() + " is damaged", damage.get()));
       return;
     }
-    Check.that(header.position().equals(applied), "checkpoint beside what is applied");
+    Check.that(header.position().equals(applied), "checkpoint is not at the applied position");
     store.checkpoint(
         header,
         CheckpointMeta.encode(states, rows.chain().value()),
@@ -206,10 +206,10 @@ public final class KvMachine implements StateMachine<KvResult> {
     rules = new GroupRules(states, rows, sizes);
     for (int shard = 0; shard < Math.max(old.bound(), states.bound()); shard++) {
       if (!old.get(shard).standsLike(states.get(shard))) {
-        news.changed(shard, old.get(shard), states.get(shard));
+        events.changed(shard, old.get(shard), states.get(shard));
       }
     }
-    news.tell();
+    events.publish();
   }
 
   @Override
@@ -244,7 +244,7 @@ public final class KvMachine implements StateMachine<KvResult> {
    * evidence against others.
    */
   public List<ChainPoint> chainPoints() {
-    if (!isWhole || soundness.damage().isPresent()) {
+    if (!isWhole || guard.damage().isPresent()) {
       return List.of();
     }
     List<ChainPoint> points = marks.and(applied.index(), chain());
@@ -259,8 +259,8 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Marks the state as damaged, because a majority of replicas has a different one. */
   public void outvoted(long place) {
-    String where = place < 0 ? "when everything is read" : "at index " + place;
-    soundness.lost(new StoreDamage("state of " + group, "most replicas have another " + where));
+    String where = place < 0 ? "in the full digest" : "at index " + place;
+    guard.lost(new StoreDamage("state of " + group, "differs from the majority " + where));
   }
 
   /** The state of a shard in this group. */
@@ -304,11 +304,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   private ShardStates load() {
-    ShardStates loaded = new ShardStates(group, news::changed);
+    ShardStates loaded = new ShardStates(group, events::changed);
     rows.resume(new EffectChain(CheckpointMeta.decode(store.recoveredMeta(), loaded)));
     applied = store.recovered().position();
     marks.restart(applied.index());
-    news.forget();
+    events.forget();
     for (Namespace namespace : store.namespaces()) {
       ShardState state = loaded.get(namespace.shard());
       if (state.rowEpoch() == 0 || state.rowEpoch() != namespace.epoch()) {

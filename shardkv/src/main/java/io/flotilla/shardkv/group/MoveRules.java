@@ -170,7 +170,7 @@ final class MoveRules {
     return take(
         stamp,
         state -> {
-          if (state.phase().leaves() && state.transit().isBurntBy(stamp)) {
+          if (state.phase().leaves() && state.transit().isAbortedBy(stamp)) {
             changes.clear(stamp.shard(), state);
             return Optional.of(expiry.caughtUp(stamp.shard(), state.servedAt(stamp.epoch())));
           }
@@ -186,7 +186,7 @@ final class MoveRules {
     return take(
         stamp,
         state -> {
-          if (state.phase().arrives() && state.transit().isBurntBy(stamp)) {
+          if (state.phase().arrives() && state.transit().isAbortedBy(stamp)) {
             dropRows(stamp.shard(), state);
             Forward source = new Forward(state.transit().peer(), stamp.epoch());
             return Optional.of(state.gone(stamp.epoch(), source));

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  */
 public final class PinnedGroup implements AutoCloseable {
   private final PinnedRows pinned;
-  private final LaterRows rows;
+  private final ReplayedRows rows;
   private final ShardStates states;
   private final MoveSizes sizes;
   private LogPosition position;
@@ -31,7 +31,7 @@ public final class PinnedGroup implements AutoCloseable {
   PinnedGroup(GroupId group, PinnedRows pinned, MoveSizes sizes) {
     this.sizes = sizes;
     this.pinned = pinned;
-    this.rows = new LaterRows(pinned);
+    this.rows = new ReplayedRows(pinned);
     this.states = new ShardStates(group, (shard, before, after) -> {});
     this.position = pinned.header().position();
     CheckpointMeta.decode(pinned.meta(), states);

@@ -25,23 +25,23 @@ public final class ShardReads {
   private final Supplier<ShardStates> states;
   private final KvStore store;
   private final StoreRows rows;
-  private final Soundness soundness;
+  private final DamageGuard guard;
 
   /**
    * @param states supplies the current states, which a snapshot replaces
    */
-  ShardReads(Supplier<ShardStates> states, KvStore store, StoreRows rows, Soundness soundness) {
+  ShardReads(Supplier<ShardStates> states, KvStore store, StoreRows rows, DamageGuard guard) {
     this.states = states;
     this.store = store;
     this.rows = rows;
-    this.soundness = soundness;
+    this.guard = guard;
   }
 
   /** The row of a key of a shard that is served here; empty if the key is absent. */
   public Optional<Row> get(int shard, ByteString key) throws StoreDamage {
     ShardState state = states.get().get(shard);
     Check.that(state.phase().serves(), "read of shard %d, which is %s", shard, state.phase());
-    return soundness
+    return guard
         .ask(() -> store.get(state.namespace(shard), RowKind.DATA, key))
         .filter(row -> !row.isTombstone());
   }
@@ -50,7 +50,7 @@ public final class ShardReads {
   public boolean read(int shard, ByteString key, KvStore.RowReader reader) {
     ShardState state = states.get().get(shard);
     Check.that(state.phase().serves(), "read of shard %d, which is %s", shard, state.phase());
-    if (soundness.damage().isPresent()) {
+    if (guard.damage().isPresent()) {
       reader.lost();
       return true;
     }
@@ -61,7 +61,7 @@ public final class ShardReads {
   public SortedMap<ByteString, Row> rows(int shard) throws StoreDamage {
     TreeMap<ByteString, Row> found = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     Namespace namespace = states.get().get(shard).namespace(shard);
-    return soundness.ask(
+    return guard.ask(
         () -> {
           RowCursor cursor = store.scan(namespace, RowKind.DATA, ByteString.EMPTY);
           while (cursor.next()) {
@@ -99,7 +99,7 @@ public final class ShardReads {
    * @return false if too many reads are pending; the listener is then not called
    */
   public boolean page(List<Integer> shards, PageQuery query, PageListener listener) {
-    if (soundness.damage().isPresent()) {
+    if (guard.damage().isPresent()) {
       listener.lost();
       return true;
     }
@@ -144,7 +144,7 @@ public final class ShardReads {
    */
   public Optional<KvCommand.Piece> piece(int shard, ByteString from, int bytesMax)
       throws StoreDamage {
-    return soundness.ask(() -> new PieceBuilder(states.get(), rows, bytesMax).next(shard, from));
+    return guard.ask(() -> new PieceBuilder(states.get(), rows, bytesMax).next(shard, from));
   }
 
   /** Reads ahead in the files for the next piece; see {@link KvStore#readAhead}. */

@@ -62,7 +62,7 @@ public record ShardState(
     }
 
     /** Whether {@code stamp} aborts this move: same id, later epoch. */
-    boolean isBurntBy(Stamp stamp) {
+    boolean isAbortedBy(Stamp stamp) {
       return move == stamp.move() && epoch < stamp.epoch();
     }
 

@@ -19,12 +19,12 @@
  * ├ ShardRows, StoreRows                 the rules' access to the store
  * ├ ShardReads, ScanPage                 read keys and pages
  * │ └ PieceBuilder, PieceCut             cut a shard into pieces for export
- * ├ PinnedGroup, LaterRows               a fixed state; rows changed after it
+ * ├ PinnedGroup, ReplayedRows            a fixed state; rows changed after it
  * ├ EffectChain, ChainMarks, ChainPoint  hash of all effects, to compare replicas
  * ├ DigestRuns, DigestRun                hash of all rows, on request
- * │ └ DigestPlace, ShardSum              its position; its result for a shard
- * ├ Soundness                            stops the machine when the store is damaged
- * ├ ShardNews, ShardListener             report changes of shard states
+ * │ └ DigestCursor, ShardSum             its position; its result for a shard
+ * ├ DamageGuard                          stops the machine when the store is damaged
+ * ├ ShardEvents, ShardListener           report changes of shard states
  * └ OperationListener                    observes the results of operations
  * MoveMessages                           move commands to wire messages and back
  * </pre>

@@ -191,7 +191,7 @@ final class Exporter {
         at,
         group.machine().sizes(),
         export.tripNanos,
-        operations.traffic().isGoingOn());
+        operations.traffic().isActive());
   }
 
   private static Optional<KvCommand.Piece> cut(

@@ -48,7 +48,7 @@ public final class MoveService {
   /**
    * Retry interval for a full log. It is short, or client retries would take all freed capacity.
    */
-  private static final long ROOM_NANOS = 5_000_000;
+  private static final long FULL_LOG_RETRY_NANOS = 5_000_000;
 
   /** Shards per report; keeps a report below 100 KB. */
   private static final int REPORTED_MAX = 1_000;
@@ -63,7 +63,7 @@ public final class MoveService {
   private final ClusterLevel level;
 
   /** The next report to the controller. */
-  private MoveReport.Builder news = MoveReport.newBuilder();
+  private MoveReport.Builder nextReport = MoveReport.newBuilder();
 
   /** The index of the controller node to try first. */
   private int preferredController;
@@ -175,19 +175,19 @@ public final class MoveService {
    * shard would overload the controller.
    */
   private void report(ShardStatus status) {
-    if (news.getStatusCount() == 0) {
-      loop.execute(this::tellNews);
+    if (nextReport.getStatusCount() == 0) {
+      loop.execute(this::flushReport);
     }
-    news.addStatus(status);
-    if (news.getStatusCount() == REPORTED_MAX) {
-      tellNews();
+    nextReport.addStatus(status);
+    if (nextReport.getStatusCount() == REPORTED_MAX) {
+      flushReport();
     }
   }
 
-  private void tellNews() {
-    if (news.getStatusCount() > 0) {
-      ByteString report = news.build().toByteString();
-      news = MoveReport.newBuilder();
+  private void flushReport() {
+    if (nextReport.getStatusCount() > 0) {
+      ByteString report = nextReport.build().toByteString();
+      nextReport = MoveReport.newBuilder();
       report(report, controllers.size());
     }
   }
@@ -200,9 +200,9 @@ public final class MoveService {
     if (triesLeft == 0) {
       return;
     }
-    int told = preferredController;
+    int tried = preferredController;
     rpc.ask(
-        controllers.get(told),
+        controllers.get(tried),
         SERVICE + "Report",
         report,
         REPORT_NANOS,
@@ -212,14 +212,14 @@ public final class MoveService {
 
           @Override
           public void fail(RpcFailure failure) {
-            loop.execute(() -> unheard(told, report, triesLeft - 1));
+            loop.execute(() -> reportFailed(tried, report, triesLeft - 1));
           }
         });
   }
 
-  private void unheard(int told, ByteString report, int triesLeft) {
-    if (preferredController == told) {
-      preferredController = (told + 1) % controllers.size();
+  private void reportFailed(int tried, ByteString report, int triesLeft) {
+    if (preferredController == tried) {
+      preferredController = (tried + 1) % controllers.size();
     }
     report(report, triesLeft);
   }
@@ -243,7 +243,7 @@ public final class MoveService {
         id,
         KvCommandCodec.encode(command),
         reply,
-        () -> whenRoom(leftNanos, reply, left -> command(request, command, left, reply)),
+        () -> retryWhenFree(leftNanos, reply, left -> command(request, command, left, reply)),
         result -> reply.answer(standing(result).toByteString()),
         leader ->
             GroupCommandResponse.newBuilder()
@@ -266,7 +266,7 @@ public final class MoveService {
         id,
         command,
         reply,
-        () -> whenRoom(leftNanos, reply, left -> piece(id, command, left, reply)),
+        () -> retryWhenFree(leftNanos, reply, left -> piece(id, command, left, reply)),
         result -> reply.answer(received(result).toByteString()),
         leader ->
             PieceResponse.newBuilder()
@@ -276,11 +276,11 @@ public final class MoveService {
   }
 
   /** Tries again soon, as long as time is left. */
-  private void whenRoom(long leftNanos, RpcReply reply, LongConsumer again) {
-    if (leftNanos < ROOM_NANOS) {
-      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the log is full; ask again"));
+  private void retryWhenFree(long leftNanos, RpcReply reply, LongConsumer again) {
+    if (leftNanos < FULL_LOG_RETRY_NANOS) {
+      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "the log is full; retry"));
     } else {
-      loop.schedule(ROOM_NANOS, () -> again.accept(leftNanos - ROOM_NANOS));
+      loop.schedule(FULL_LOG_RETRY_NANOS, () -> again.accept(leftNanos - FULL_LOG_RETRY_NANOS));
     }
   }
 
@@ -311,7 +311,8 @@ public final class MoveService {
                 onBusy.run();
               } else {
                 reply.fail(
-                    new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "not seen applied; ask again"));
+                    new RpcFailure(
+                        RpcFailure.Code.UNKNOWN_OUTCOME, "the command was not confirmed; retry"));
               }
             });
   }
@@ -337,6 +338,6 @@ public final class MoveService {
   }
 
   private static InvalidProtocolBufferException unreadable() {
-    return new InvalidProtocolBufferException("not of a move");
+    return new InvalidProtocolBufferException("invalid move request");
   }
 }

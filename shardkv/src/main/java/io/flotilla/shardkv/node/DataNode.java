@@ -109,7 +109,7 @@ public final class DataNode {
     map.ifPresent(groups::reconcile);
     groups.start();
     watch.start();
-    node.host().onMissing(this::calledFor);
+    node.host().onMissing(this::replicaMissing);
     new GroupsReportService(node, operations).bind();
   }
 
@@ -117,7 +117,7 @@ public final class DataNode {
    * Refreshes the map when a peer addresses an unknown replica. The long poll may have been lost,
    * and a new group that has lost another replica has no majority until this node opens its own.
    */
-  private void calledFor(GroupId group, int replica) {
+  private void replicaMissing(GroupId group, int replica) {
     if (group.gid() >= 1 && !isKnown(group, replica)) {
       watch.refresh();
     }
@@ -133,14 +133,14 @@ public final class DataNode {
   }
 
   private void mapChanged(ShardMap map) {
-    if (isNews(map)) {
+    if (isNewer(map)) {
       operations.mapChanged(map);
       memory.remember(map);
     }
   }
 
   /** A controller node may serve an older map than this node saw before its restart. */
-  private boolean isNews(ShardMap map) {
+  private boolean isNewer(ShardMap map) {
     return operations.map().map(ShardMap::version).orElse(-1L) < map.version();
   }
 

@@ -26,7 +26,7 @@ final class Forwarding {
   private final EventLoop loop;
   private final Rpc rpc;
   private final Operations operations;
-  private final TreeMap<Integer, Turns> turns = new TreeMap<>();
+  private final TreeMap<Integer, TaskLimiter> limiters = new TreeMap<>();
   private long requestBytes;
 
   Forwarding(EventLoop loop, Rpc rpc, Operations operations) {
@@ -65,8 +65,9 @@ final class Forwarding {
 
   private void enqueue(PendingOperation operation, NodeAddress node) {
     requestBytes += operation.sizeBytes();
-    Turns queue =
-        turns.computeIfAbsent(node.node(), id -> new Turns(loop, RUNNING_MAX, WAITING_MAX));
+    TaskLimiter queue =
+        limiters.computeIfAbsent(
+            node.node(), id -> new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX));
     if (requestBytes > REQUEST_BYTES_MAX
         || !queue.add(over -> new Hop(operation, over).send(node))) {
       complete(operation, Refusals.busy());

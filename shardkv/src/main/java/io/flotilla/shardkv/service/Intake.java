@@ -48,7 +48,7 @@ final class Intake {
           "a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
     }
     if (KeySlot.shard(key, shardCount) != shard) {
-      return Optional.of("the key is not of shard " + shard);
+      return Optional.of("the key does not belong to shard " + shard);
     }
     if (valueBytes(operation) > Limits.VALUE_BYTES_MAX) {
       return Optional.of("a value has at most " + Limits.VALUE_BYTES_MAX + " bytes");
@@ -114,18 +114,18 @@ final class Intake {
             operation.getScan().getPrefix().size(),
             Math.max(operation.getScan().getAfter().size(), operation.getScan().getTo().size()));
     if (keyBytes > Limits.KEY_BYTES_MAX + 1) {
-      return Optional.of("a scan's prefix and ends are no longer than keys");
+      return Optional.of("a scan's prefix and bounds must not be longer than keys");
     }
     if (operation.getScan().getShardsCount() == 0) {
       return Optional.of("a scan in a Batch must list its shards");
     }
     if (operation.getScan().getShardsCount() > shardCount) {
-      return Optional.of("more shards than there are");
+      return Optional.of("the scan lists more shards than exist");
     }
     boolean isInRange =
         operation.getScan().getShardsList().stream()
             .allMatch(shard -> shard >= 0 && shard < shardCount);
-    return isInRange ? Optional.empty() : Optional.of("a shard out of range");
+    return isInRange ? Optional.empty() : Optional.of("a shard of the scan is out of range");
   }
 
   private static Optional<String> opProblem(Operation operation) {
@@ -138,7 +138,7 @@ final class Intake {
             && operation.getOp().getFirstIncomplete() > 0
             && operation.getOp().getSeq() - operation.getOp().getFirstIncomplete()
                 < Limits.OUTSTANDING_MAX;
-    return isSound ? Optional.empty() : Optional.of("an operation id out of range");
+    return isSound ? Optional.empty() : Optional.of("the operation id is out of range");
   }
 
   private static int valueBytes(Operation operation) {

@@ -122,7 +122,7 @@ public final class KvService {
     Optional<OpenGroup> here = operations.group(operation.getGroup());
     GroupMembers members = map.groups().get(operation.getGroup());
     if (members == null || members.nodes().isEmpty()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "nobody serves the shard now"));
+      reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "no group serves the shard now"));
       return;
     }
     if (here.isPresent()) {

@@ -22,12 +22,12 @@ final class PlainScan {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final Turns turns;
+  private final TaskLimiter limiter;
 
   PlainScan(EventLoop loop, FlotillaClient client) {
     this.loop = loop;
     this.client = client;
-    this.turns = new Turns(loop, RUNNING_MAX, WAITING_MAX);
+    this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
   }
 
   void bind(RpcServer server) {
@@ -37,7 +37,7 @@ final class PlainScan {
   private void scan(Call call, RpcReply reply) {
     try {
       ScanRequest request = ScanRequest.parseFrom(call.request());
-      if (!turns.add(over -> begin(request, reply, over))) {
+      if (!limiter.add(over -> begin(request, reply, over))) {
         fail(reply, RpcFailure.Code.BUSY, "too many scans wait on this node");
       }
     } catch (InvalidProtocolBufferException malformed) {

@@ -26,7 +26,7 @@ final class Refusals {
   }
 
   static Outcome busy() {
-    return of(Refusal.Code.BUSY, "a bound of this node is reached");
+    return of(Refusal.Code.BUSY, "a limit of this node is reached");
   }
 
   static Outcome invalid(String message) {
@@ -52,9 +52,9 @@ final class Refusals {
   static Outcome refused(KvResult.Reason reason) {
     return switch (reason) {
       case BUSY -> of(Refusal.Code.BUSY, "the session table is full");
-      case STALE -> of(Refusal.Code.STALE, "the client has given this call up");
+      case STALE -> of(Refusal.Code.STALE, "seq is below first_incomplete");
       case SESSION_EXPIRED -> of(Refusal.Code.SESSION_EXPIRED, "the session has expired");
-      case MALFORMED -> invalid("the operation cannot be understood");
+      case MALFORMED -> invalid("the operation is malformed");
     };
   }
 

@@ -30,18 +30,18 @@ final class Scans {
   private final EventLoop loop;
   private final Traffic traffic;
   private final Pace pace = new Pace(SHARED_BYTES_PER_SECOND);
-  private final Turns turns;
+  private final TaskLimiter limiter;
 
   Scans(EventLoop loop, Traffic traffic) {
     this.traffic = traffic;
     this.loop = loop;
-    this.turns = new Turns(loop, RUNNING_MAX, WAITING_MAX);
+    this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
   }
 
   /** Answers with a page as of one moment during the call, or with a refusal. */
   void read(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {
     boolean isTaken =
-        turns.add(
+        limiter.add(
             over ->
                 begin(
                     group,
@@ -57,11 +57,11 @@ final class Scans {
   }
 
   private void charge(Outcome page) {
-    if (traffic.isGoingOn()) {
+    if (traffic.isActive()) {
       long now = loop.nanoTime();
       pace.sent(now, page.getSerializedSize());
       if (pace.delayNanos(now) >= PAUSE_NANOS_MIN) {
-        turns.pause(pace.delayNanos(now));
+        limiter.pause(pace.delayNanos(now));
       }
     }
   }

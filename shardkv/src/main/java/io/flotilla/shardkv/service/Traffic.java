@@ -49,7 +49,7 @@ public final class Traffic {
   }
 
   /** Whether clients use this node now. */
-  public boolean isGoingOn() {
+  public boolean isActive() {
     return loop.nanoTime() - askedNanos < PAUSE_NANOS;
   }
 

@@ -12,7 +12,7 @@
  *   ├ Reads, Scans               serve gets and pages
  *   ├ Writes, WriteBrake         propose; slow writes during an export
  *   └ Answers, Refusals          build outcomes
- * Turns, Pace                    limit concurrent tasks; limit a byte rate
+ * TaskLimiter, Pace              limit concurrent tasks; limit a byte rate
  * </pre>
  */
 package io.flotilla.shardkv.service;

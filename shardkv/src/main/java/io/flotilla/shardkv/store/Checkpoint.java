@@ -59,14 +59,14 @@ final class Checkpoint {
   }
 
   /** False if the in-memory filters rule the key out. May return false positives. */
-  boolean mayKnow(Namespace namespace, RowKind kind, ByteString key) {
+  boolean mayContain(Namespace namespace, RowKind kind, ByteString key) {
     if (!namespaces.contains(namespace)) {
       return false;
     }
     byte[] tableKey = TableKey.of(namespace, kind, key);
     long fingerprint = KeyFilter.fingerprint(tableKey);
     for (Layer layer : layers) {
-      if (layer.mayKnow(tableKey, fingerprint)) {
+      if (layer.mayContain(tableKey, fingerprint)) {
         return true;
       }
       if (layer.hidesBelow(namespace)) {

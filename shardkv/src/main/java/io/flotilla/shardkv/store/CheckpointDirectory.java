@@ -154,7 +154,7 @@ final class CheckpointDirectory {
   }
 
   /** Refuses a checkpoint that does not fit, because the log needs the remaining space. */
-  void checkRoom(long bytes) throws DiskException {
+  void checkFreeSpace(long bytes) throws DiskException {
     if (disk.freeSpace() < bytes) {
       throw new DiskException.Full("no space for a checkpoint of " + bytes + " bytes");
     }

@@ -48,7 +48,7 @@ final class CheckpointSink implements SnapshotSink {
   public void write(long offset, ByteString bytes) throws DiskException {
     Check.that(offset == position, "snapshot bytes at %d, expected at %d", offset, position);
     if (offset == 0) {
-      directory.checkRoom(length);
+      directory.checkFreeSpace(length);
     }
     position += bytes.size();
     ByteString rest = bytes;

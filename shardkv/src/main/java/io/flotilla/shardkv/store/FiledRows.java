@@ -60,8 +60,8 @@ final class FiledRows {
   }
 
   /** Whether the files may have the key, according to their filters. */
-  boolean mayKnow(RowKey row) {
-    return newest.mayKnow(row.namespace(), row.kind(), row.key());
+  boolean mayContain(RowKey row) {
+    return newest.mayContain(row.namespace(), row.kind(), row.key());
   }
 
   /** Receives rows. */

@@ -48,7 +48,7 @@ final class KeyFilter {
   }
 
   /** Whether the table may have the key. */
-  boolean mayKnow(long fingerprint) {
+  boolean mayContain(long fingerprint) {
     return filter.mightContain(fingerprint);
   }
 

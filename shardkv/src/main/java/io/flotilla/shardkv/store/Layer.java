@@ -43,9 +43,9 @@ final class Layer {
   }
 
   /** Whether the layer may have the key. Reads no files. */
-  boolean mayKnow(byte[] tableKey, long fingerprint) {
+  boolean mayContain(byte[] tableKey, long fingerprint) {
     int table = tableOf(tableKey);
-    return table >= 0 && tables.get(table).mayKnow(fingerprint);
+    return table >= 0 && tables.get(table).mayContain(fingerprint);
   }
 
   /** Walks the entries of a namespace and kind, starting at a key. */

@@ -36,7 +36,7 @@ final class RowPages {
   /** Longest value in a record. */
   private static final int INLINE_BYTES_MAX = 1 << 10;
 
-  private static final int ROOM = 4;
+  private static final int CAPACITY = 4;
   private static final int VALUE = 8;
   private static final int COUNTER = 12;
   private static final int KEY = 20;
@@ -90,13 +90,13 @@ final class RowPages {
     byte[] page = page(address);
     int at = at(address);
     ByteString value = valueOf(slot);
-    int room = (int) INT.get(page, at + ROOM);
+    int capacity = (int) INT.get(page, at + CAPACITY);
     int now = address;
-    if (room == ELSEWHERE) {
+    if (capacity == ELSEWHERE) {
       int index = (int) INT.get(page, at + VALUE);
       bytes += value.size() - large.get(index).size();
       large.set(index, value);
-    } else if (value.size() <= room) {
+    } else if (value.size() <= capacity) {
       value.copyTo(page, at + KEY + keyBytes(page, at));
       INT.set(page, at + VALUE, value.size());
     } else {
@@ -129,7 +129,7 @@ final class RowPages {
     byte[] page = page(address);
     int at = at(address);
     int value = (int) INT.get(page, at + VALUE);
-    return (int) INT.get(page, at + ROOM) == ELSEWHERE ? large.get(value).size() : value;
+    return (int) INT.get(page, at + CAPACITY) == ELSEWHERE ? large.get(value).size() : value;
   }
 
   /** The key of a record. */
@@ -163,8 +163,8 @@ final class RowPages {
 
   private int record(ByteString key, ByteString value, int spare) {
     boolean isInline = value.size() <= INLINE_BYTES_MAX;
-    int room = isInline ? value.size() + spare : 0;
-    int size = aligned(KEY + key.size() + room);
+    int capacity = isInline ? value.size() + spare : 0;
+    int size = aligned(KEY + key.size() + capacity);
     if (pageCount == 0 || end + size > pages[pageCount - 1].length) {
       addPage(size);
     }
@@ -176,11 +176,11 @@ final class RowPages {
     key.copyTo(page, at + KEY);
     if (isInline) {
       // The alignment padding counts as capacity.
-      INT.set(page, at + ROOM, size - KEY - key.size());
+      INT.set(page, at + CAPACITY, size - KEY - key.size());
       INT.set(page, at + VALUE, value.size());
       value.copyTo(page, at + KEY + key.size());
     } else {
-      INT.set(page, at + ROOM, ELSEWHERE);
+      INT.set(page, at + CAPACITY, ELSEWHERE);
       INT.set(page, at + VALUE, large.size());
       large.add(value);
       bytes += value.size();
@@ -243,7 +243,7 @@ final class RowPages {
 
   private ByteString value(byte[] page, int at) {
     int value = (int) INT.get(page, at + VALUE);
-    return (int) INT.get(page, at + ROOM) == ELSEWHERE
+    return (int) INT.get(page, at + CAPACITY) == ELSEWHERE
         ? large.get(value)
         : ByteString.copyFrom(page, at + KEY + keyBytes(page, at), value);
   }
@@ -251,7 +251,7 @@ final class RowPages {
   private int recordBytes(int address) {
     byte[] page = page(address);
     int at = at(address);
-    return aligned(KEY + keyBytes(page, at) + Math.max(0, (int) INT.get(page, at + ROOM)));
+    return aligned(KEY + keyBytes(page, at) + Math.max(0, (int) INT.get(page, at + CAPACITY)));
   }
 
   private static ByteString valueOf(Slot slot) {

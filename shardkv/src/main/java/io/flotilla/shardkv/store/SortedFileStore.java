@@ -126,7 +126,7 @@ public final class SortedFileStore implements KvStore {
       return true;
     }
     RowKey row = new RowKey(namespace, kind, key);
-    if (!files.mayKnow(row)) {
+    if (!files.mayContain(row)) {
       reader.found(Optional.empty());
       return true;
     }
@@ -154,7 +154,7 @@ public final class SortedFileStore implements KvStore {
     LinkedHashSet<RowKey> filed = new LinkedHashSet<>();
     for (RowKey row : rows) {
       boolean isHere = recent.knows(row.namespace(), row.kind(), row.key());
-      if (!isHere && files.mayKnow(row)) {
+      if (!isHere && files.mayContain(row)) {
         filed.add(row);
       }
     }

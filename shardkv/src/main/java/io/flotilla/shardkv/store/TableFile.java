@@ -116,13 +116,13 @@ final class TableFile {
   }
 
   /** Whether the table may have a key with this {@link KeyFilter#fingerprint}. Reads no files. */
-  boolean mayKnow(long fingerprint) {
-    return filter.mayKnow(fingerprint);
+  boolean mayContain(long fingerprint) {
+    return filter.mayContain(fingerprint);
   }
 
   /** The entry for a key with this {@link KeyFilter#fingerprint}. */
   Slot get(byte[] key, long fingerprint) throws StoreDamage {
-    if (!mayKnow(fingerprint)) {
+    if (!mayContain(fingerprint)) {
       return Slot.UNKNOWN;
     }
     Optional<byte[]> record = guarded(() -> Optional.ofNullable(map.get(key)));

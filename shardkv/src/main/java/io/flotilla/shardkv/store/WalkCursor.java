@@ -26,7 +26,7 @@ final class WalkCursor implements RowCursor {
   /** Returns a copy, because the walk's memory may be reused. */
   @Override
   public ByteString key() {
-    Check.that(row.isPresent(), "no row stepped to");
+    Check.that(row.isPresent(), "the cursor is not on a row");
     return UnsafeByteOperations.unsafeWrap(walk.key().toByteArray());
   }
 

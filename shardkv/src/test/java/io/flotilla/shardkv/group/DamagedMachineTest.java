@@ -30,10 +30,10 @@ class DamagedMachineTest {
 
   private final QueueLoop loop = new QueueLoop();
   private final KvStore memory = new MemoryStore(new MemoryCheckpoints(), loop, loop);
-  private final KvMachine machine = new KvMachine(GROUP, rotting(memory), MoveSizes.DEFAULT);
+  private final KvMachine machine = new KvMachine(GROUP, corruptible(memory), MoveSizes.DEFAULT);
   private final List<StoreDamage> reported = new ArrayList<>();
   private final List<KvResult> results = new ArrayList<>();
-  private boolean isRotten;
+  private boolean isCorrupt;
   private long index;
 
   @BeforeEach
@@ -47,11 +47,11 @@ class DamagedMachineTest {
 
   @Test
   void damageMetWhileApplyingEndsTheBatchUnanswered() {
-    isRotten = true;
+    isCorrupt = true;
     apply(put("a"), put("b"));
     assertThat(results).isEmpty();
     assertThat(reported).hasSize(1);
-    isRotten = false;
+    isCorrupt = false;
     apply(put("c"));
     assertThat(results).as("nothing more is done over half an effect").isEmpty();
     assertThat(reported).hasSize(1);
@@ -62,9 +62,9 @@ class DamagedMachineTest {
   void damageMetByAReadIsReportedAndNothingIsReadAfterIt() throws Exception {
     assertThat(machine.reads().get(0, KEY).map(Row::value))
         .contains(ByteString.copyFromUtf8("before"));
-    isRotten = true;
+    isCorrupt = true;
     assertThatThrownBy(() -> machine.reads().get(0, KEY)).isInstanceOf(StoreDamage.class);
-    isRotten = false;
+    isCorrupt = false;
     assertThatThrownBy(() -> machine.reads().get(0, KEY)).isInstanceOf(StoreDamage.class);
     Pages pages = new Pages();
     machine.reads().page(List.of(0), Pages.query(ByteString.EMPTY, ByteString.EMPTY, 9), pages);
@@ -74,7 +74,7 @@ class DamagedMachineTest {
 
   @Test
   void aDamagedMachineWritesNoCheckpoint() {
-    isRotten = true;
+    isCorrupt = true;
     apply(put("a"));
     List<DiskException> failures = new ArrayList<>();
     machine.checkpoint(
@@ -111,13 +111,13 @@ class DamagedMachineTest {
   }
 
   /** Wraps a store so that reads fail while it is marked as corrupt. */
-  private KvStore rotting(KvStore store) {
+  private KvStore corruptible(KvStore store) {
     return (KvStore)
         Proxy.newProxyInstance(
             KvStore.class.getClassLoader(),
             new Class<?>[] {KvStore.class},
             (proxy, method, arguments) -> {
-              if (isRotten && method.getName().equals("get")) {
+              if (isCorrupt && method.getName().equals("get")) {
                 throw new StoreDamage("7.sdb", "checksum of a row");
               }
               try {

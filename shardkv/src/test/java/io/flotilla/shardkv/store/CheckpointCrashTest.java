@@ -14,7 +14,7 @@ final class CheckpointCrashTest {
   @Test
   void interruptedScriptIncludesMerges() throws Exception {
     StoreWorld world = new StoreWorld(1);
-    new ScriptedLife(world).run();
+    new StoreScript(world).run();
     assertThat(world.simulation.meter().counted("flotilla_store_checkpoint_seconds")).isEqualTo(5);
     assertThat(world.simulation.meter().counted("flotilla_store_merge_seconds")).isPositive();
   }
@@ -41,14 +41,14 @@ final class CheckpointCrashTest {
   /** Returns false if the script ends before that change. */
   private static boolean crashAt(long change, boolean powerLoss, long seed) throws Exception {
     StoreWorld world = new StoreWorld(seed * 1_000_003 + change);
-    ScriptedLife life = new ScriptedLife(world);
+    StoreScript script = new StoreScript(world);
     world.disk().crashBefore(change, powerLoss);
-    life.run();
+    script.run();
     if (world.node.isAlive()) {
       return false;
     }
     world.restart();
-    life.goOn();
+    script.goOn();
     return true;
   }
 }

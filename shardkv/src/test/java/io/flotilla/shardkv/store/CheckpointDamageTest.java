@@ -26,43 +26,43 @@ import org.mapdb.SortedTableMap;
 /** Corrupt bytes are reported and never served. */
 final class CheckpointDamageTest {
   private static final int FLIPS = 10_000;
-  private static final int ROTS = 2_000;
+  private static final int CORRUPTIONS = 2_000;
 
   private final StoreWorld world = new StoreWorld(5);
 
   @Test
   void everyFlippedBitIsReportedAtOpenWithTheNameOfTheFile() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
-    List<String> files = life.files();
+    StoreScript script = new StoreScript(world);
+    script.run();
+    List<String> files = script.files();
     assertThat(files).hasSizeGreaterThan(4);
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < FLIPS; i++) {
       String file = files.get(i % files.size());
       long bit = random.nextLong(world.disk().length(file) * 8);
       world.disk().flipBit(file, bit);
-      assertThatThrownBy(() -> ScriptedLife.open(world, ScriptedLife.PATH))
+      assertThatThrownBy(() -> StoreScript.open(world, StoreScript.PATH))
           .isInstanceOfSatisfying(
               StoreDamage.class, damage -> assertThat(damage.file()).isEqualTo(file));
       world.disk().flipBit(file, bit);
     }
-    life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
+    script.verify(StoreScript.open(world, StoreScript.PATH));
   }
 
   @Test // the replica would be discarded, and its group may have no other majority
   void oneFailedReadAtOpenIsNoDamage() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
+    StoreScript script = new StoreScript(world);
+    script.run();
     int manifest = 1;
     world.disk().fail(IoKind.READ, manifest + 1);
-    life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
+    script.verify(StoreScript.open(world, StoreScript.PATH));
   }
 
   @Test
   void aReadThatKeepsFailingIsDamageForTheScrubberAndInTheManifest() throws Exception {
-    new ScriptedLife(world).run();
+    new StoreScript(world).run();
     List<StoreDamage> reported = new ArrayList<>();
-    ScriptedLife.open(world, ScriptedLife.PATH).onDamage(reported::add);
+    StoreScript.open(world, StoreScript.PATH).onDamage(reported::add);
     world.disk().fail(IoKind.READ, 1);
     world.settle();
     assertThat(reported).isEmpty();
@@ -72,52 +72,52 @@ final class CheckpointDamageTest {
     world.settle();
 
     assertThat(reported).singleElement().asString().contains("unreadable");
-    assertThatThrownBy(() -> ScriptedLife.open(world, ScriptedLife.PATH))
+    assertThatThrownBy(() -> StoreScript.open(world, StoreScript.PATH))
         .isInstanceOf(StoreDamage.class)
         .hasMessageContaining("MANIFEST");
   }
 
   @Test
   void aDamagedCheckpointCanBeGivenUpForANewStore() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
-    String file = life.files().get(1);
+    StoreScript script = new StoreScript(world);
+    script.run();
+    String file = script.files().get(1);
     world.disk().flipBit(file, 1_000);
     assertDamaged(file);
     LogPosition promised = new LogPosition(4, 70);
-    SortedFileStore.discard(world.disk(), ScriptedLife.PATH, promised);
+    SortedFileStore.discard(world.disk(), StoreScript.PATH, promised);
     world.node.crash(true);
     world.restart();
-    SortedFileStore store = ScriptedLife.open(world, ScriptedLife.PATH);
+    SortedFileStore store = StoreScript.open(world, StoreScript.PATH);
     assertThat(store.recovered()).isEqualTo(SnapshotHeader.NONE);
     assertThat(store.lost()).contains(promised);
     store.regained();
     world.settle();
-    assertThat(life.files()).isEmpty();
-    assertThat(ScriptedLife.open(world, ScriptedLife.PATH).lost()).isEmpty();
+    assertThat(script.files()).isEmpty();
+    assertThat(StoreScript.open(world, StoreScript.PATH).lost()).isEmpty();
     store.put(new Namespace(1, 1), DATA, bytes("a"), Row.tombstone(1));
     world.checkpoint(store, 1, "");
-    assertThat(StoreWorld.rows(ScriptedLife.open(world, ScriptedLife.PATH))).hasSize(1);
+    assertThat(StoreWorld.rows(StoreScript.open(world, StoreScript.PATH))).hasSize(1);
   }
 
   @Test
   void lostMarkSurvivesRepeatedDamage() throws Exception {
-    ScriptedLife.open(world, ScriptedLife.PATH);
-    SortedFileStore.discard(world.disk(), ScriptedLife.PATH, new LogPosition(4, 70));
-    SortedFileStore.discard(world.disk(), ScriptedLife.PATH, new LogPosition(5, 3));
+    StoreScript.open(world, StoreScript.PATH);
+    SortedFileStore.discard(world.disk(), StoreScript.PATH, new LogPosition(4, 70));
+    SortedFileStore.discard(world.disk(), StoreScript.PATH, new LogPosition(5, 3));
     LogPosition both = new LogPosition(5, 70);
-    assertThat(ScriptedLife.open(world, ScriptedLife.PATH).lost()).contains(both);
-    world.disk().flipBit(ScriptedLife.PATH + "/lost", 77);
-    LogPosition all = ScriptedLife.open(world, ScriptedLife.PATH).lost().orElseThrow();
+    assertThat(StoreScript.open(world, StoreScript.PATH).lost()).contains(both);
+    world.disk().flipBit(StoreScript.PATH + "/lost", 77);
+    LogPosition all = StoreScript.open(world, StoreScript.PATH).lost().orElseThrow();
     assertThat(all.term()).isGreaterThan(both.term());
     assertThat(all.index()).isGreaterThan(both.index());
   }
 
   @Test
   void aMissingAShortAndALongFileAreReported() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
-    for (String file : life.files()) {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    for (String file : script.files()) {
       if (file.endsWith("MANIFEST")) {
         continue;
       }
@@ -133,11 +133,11 @@ final class CheckpointDamageTest {
         open.truncate(length);
       }
     }
-    life.verify(ScriptedLife.open(world, ScriptedLife.PATH));
+    script.verify(StoreScript.open(world, StoreScript.PATH));
   }
 
   private void assertDamaged(String file) {
-    assertThatThrownBy(() -> ScriptedLife.open(world, ScriptedLife.PATH))
+    assertThatThrownBy(() -> StoreScript.open(world, StoreScript.PATH))
         .isInstanceOfSatisfying(
             StoreDamage.class, damage -> assertThat(damage.file()).isEqualTo(file));
   }
@@ -165,14 +165,14 @@ final class CheckpointDamageTest {
     KeyFilter filter = keys.build();
     SplittableRandom random = new SplittableRandom(2);
     int damaged = 0;
-    for (int i = 0; i < ROTS; i++) {
+    for (int i = 0; i < CORRUPTIONS; i++) {
       ByteBuffer table = flipped(file.copy(0, Integer.MAX_VALUE).asReadOnlyByteBuffer(), random);
       ByteBuffer values =
           flipped(
               file.copy(file.entry().tableBytes(), Integer.MAX_VALUE).asReadOnlyByteBuffer(),
               random);
       try {
-        TableFile rotten =
+        TableFile corrupt =
             new TableFile(
                 "s",
                 file.entry(),
@@ -183,7 +183,7 @@ final class CheckpointDamageTest {
                 filter);
         NamespaceEntry about = new NamespaceEntry(namespace, false, expected.size(), 0, 0);
         LayerEntry entries = new LayerEntry(List.of(file.entry()), List.of(about));
-        Layer layer = new Layer(entries, List.of(rotten));
+        Layer layer = new Layer(entries, List.of(corrupt));
         Checkpoint checkpoint =
             new Checkpoint(SnapshotHeader.NONE, ByteString.EMPTY, List.of(layer));
         for (Map.Entry<RowKey, Row> entry : expected.entrySet()) {
@@ -194,19 +194,19 @@ final class CheckpointDamageTest {
         damaged++;
       }
     }
-    assertThat(damaged).isGreaterThan(ROTS / 10);
+    assertThat(damaged).isGreaterThan(CORRUPTIONS / 10);
   }
 
   /** No client reads the store. */
   @Test
   void corruptionIsFoundWhileTheStoreIsOpen() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
-    for (String file : life.files()) {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    for (String file : script.files()) {
       if (file.endsWith("MANIFEST")) {
         continue;
       }
-      SortedFileStore store = ScriptedLife.open(world, ScriptedLife.PATH);
+      SortedFileStore store = StoreScript.open(world, StoreScript.PATH);
       List<StoreDamage> found = new ArrayList<>();
       store.onDamage(found::add);
       world.settle();
@@ -222,16 +222,16 @@ final class CheckpointDamageTest {
 
   @Test
   void aSnapshotWithAFlippedBitIsRefused() throws Exception {
-    ScriptedLife life = new ScriptedLife(world);
-    life.run();
-    SortedFileStore store = ScriptedLife.open(world, ScriptedLife.PATH);
+    StoreScript script = new StoreScript(world);
+    script.run();
+    SortedFileStore store = StoreScript.open(world, StoreScript.PATH);
     SnapshotSource source = store.openSnapshot();
     ByteString whole = ByteString.EMPTY;
     while (whole.size() < source.length()) {
       whole = whole.concat(source.read(whole.size(), 1 << 20));
     }
     byte[] bytes = whole.toByteArray();
-    SortedFileStore other = ScriptedLife.open(world, "other");
+    SortedFileStore other = StoreScript.open(world, "other");
     SplittableRandom random = new SplittableRandom(3);
     for (int i = 0; i < 500; i++) {
       int at = i < 200 ? random.nextInt(400) : random.nextInt(bytes.length);

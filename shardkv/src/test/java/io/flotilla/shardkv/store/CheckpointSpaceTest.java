@@ -32,7 +32,7 @@ final class CheckpointSpaceTest {
 
   @BeforeEach
   void open() throws Exception {
-    store = ScriptedLife.open(world, "s");
+    store = StoreScript.open(world, "s");
   }
 
   private void fill(Namespace namespace) {
@@ -139,7 +139,7 @@ final class CheckpointSpaceTest {
     world.checkpoint(store, 2, "");
     store.close();
     world.settle();
-    assertThat(StoreWorld.rows(ScriptedLife.open(world, "s")).equals(rows)).isTrue();
+    assertThat(StoreWorld.rows(StoreScript.open(world, "s")).equals(rows)).isTrue();
   }
 
   @Test
@@ -155,7 +155,7 @@ final class CheckpointSpaceTest {
     TreeMap<RowKey, Row> rows = StoreWorld.rows(store);
     world.node.crash(true);
     world.restart();
-    SortedFileStore next = ScriptedLife.open(world, "s");
+    SortedFileStore next = StoreScript.open(world, "s");
     assertThat(next.recovered().position().index()).isIn(1L, 2L);
     if (next.recovered().position().index() == 2) {
       assertThat(StoreWorld.rows(next).equals(rows)).isTrue();
@@ -184,14 +184,14 @@ final class CheckpointSpaceTest {
     assertThat(world.disk().used()).isLessThan(one * 11 / 10);
     store.close();
     world.settle();
-    assertThat(StoreWorld.rows(ScriptedLife.open(world, "s")).equals(rows)).isTrue();
+    assertThat(StoreWorld.rows(StoreScript.open(world, "s")).equals(rows)).isTrue();
   }
 
   @Test
   void aRestoreThatCannotFitIsRefusedBeforeItTakesAnything() throws Exception {
     fill(ONE);
     world.checkpoint(store, 1, "");
-    SortedFileStore other = ScriptedLife.open(world, "other");
+    SortedFileStore other = StoreScript.open(world, "other");
     SnapshotSource source = store.openSnapshot();
     long used = world.disk().used();
     world.disk().capacity(used + source.length() - 1);
@@ -225,7 +225,7 @@ final class CheckpointSpaceTest {
   void anAbortedOrFailedRestoreLeavesNothing() throws Exception {
     fill(ONE);
     world.checkpoint(store, 1, "");
-    SortedFileStore other = ScriptedLife.open(world, "other");
+    SortedFileStore other = StoreScript.open(world, "other");
     SnapshotSource source = store.openSnapshot();
     ByteString half = ByteString.EMPTY;
     while (half.size() < source.length() / 2) {
@@ -247,7 +247,7 @@ final class CheckpointSpaceTest {
     long[] digests = new long[2];
     for (int run = 0; run < 2; run++) {
       StoreWorld twin = new StoreWorld(77);
-      new ScriptedLife(twin).run();
+      new StoreScript(twin).run();
       hashes[run] = twin.simulation.trace().hash();
       digests[run] = twin.disk().digest();
     }

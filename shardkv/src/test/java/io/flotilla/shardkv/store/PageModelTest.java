@@ -84,7 +84,7 @@ final class PageModelTest {
   void everyPageReflectsOneMoment(long seed) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     StoreWorld world = new StoreWorld(seed);
-    SortedFileStore store = ScriptedLife.open(world, "s");
+    SortedFileStore store = StoreScript.open(world, "s");
     for (int step = 1; step <= STEPS; step++) {
       int dice = random.nextInt(1_000);
       if (dice < 600) {

@@ -19,7 +19,7 @@ final class PageSizeTest {
 
   @BeforeEach
   void fill() throws Exception {
-    store = ScriptedLife.open(world, "s");
+    store = StoreScript.open(world, "s");
     for (int i = 0; i < ROWS; i++) {
       store.put(SHARD, RowKind.DATA, key(i), Row.of(key(i), i + 1));
     }

@@ -40,7 +40,7 @@ final class StoreModelTest {
     SplittableRandom random = new SplittableRandom(seed);
     StoreWorld world = new StoreWorld(seed);
     begun.put(0L, new TreeMap<>());
-    SortedFileStore store = ScriptedLife.open(world, "s");
+    SortedFileStore store = StoreScript.open(world, "s");
     for (int step = 0; step < STEPS; step++) {
       int dice = random.nextInt(1000);
       if (dice < 450) {
@@ -174,7 +174,7 @@ final class StoreModelTest {
       world.settle();
     }
     running = Optional.empty();
-    SortedFileStore next = ScriptedLife.open(world, "s");
+    SortedFileStore next = StoreScript.open(world, "s");
     long found = next.recovered().position().index();
     assertThat(found).isBetween(durable, index);
     assertThat(next.recoveredMeta().toStringUtf8()).isEqualTo(found == 0 ? "" : "meta " + found);

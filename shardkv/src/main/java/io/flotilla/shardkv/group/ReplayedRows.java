@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Pinned rows with an in-memory overlay of later changes. On one loop at a time. */
-final class LaterRows implements ShardRows {
+final class ReplayedRows implements ShardRows {
   private static final Comparator<ByteString> KEYS = ByteString.unsignedLexicographicalComparator();
 
   private static final Comparator<Table> TABLES =
@@ -29,7 +29,7 @@ final class LaterRows implements ShardRows {
   private final TreeMap<Table, TreeMap<ByteString, Optional<Row>>> changes = new TreeMap<>(TABLES);
   private final TreeSet<Namespace> dropped = new TreeSet<>();
 
-  LaterRows(PinnedRows pinned) {
+  ReplayedRows(PinnedRows pinned) {
     this.pinned = pinned;
   }
 

@@ -7,9 +7,9 @@ import java.util.List;
  * Buffers shard state changes and notifies listeners when the command is complete, so that they
  * never see a partly applied command. On the group's loop.
  */
-final class ShardNews {
+final class ShardEvents {
   private final List<ShardListener> listeners = new ArrayList<>();
-  private final List<Change> untold = new ArrayList<>();
+  private final List<Change> pending = new ArrayList<>();
 
   private record Change(int shard, ShardState before, ShardState after) {}
 
@@ -20,17 +20,17 @@ final class ShardNews {
 
   /** Buffers a change. */
   void changed(int shard, ShardState before, ShardState after) {
-    untold.add(new Change(shard, before, after));
+    pending.add(new Change(shard, before, after));
   }
 
   /** Discards the buffered changes. */
   void forget() {
-    untold.clear();
+    pending.clear();
   }
 
   /** Adds the buffered changes to the hash that replicas compare. */
   void mixInto(EffectChain chain) {
-    for (Change change : untold) {
+    for (Change change : pending) {
       chain.mix(change.shard());
       chain.mix(change.after().phase().code());
       chain.mix(change.after().fence());
@@ -38,13 +38,13 @@ final class ShardNews {
     }
   }
 
-  void tell() {
-    if (untold.isEmpty()) {
+  void publish() {
+    if (pending.isEmpty()) {
       return;
     }
-    List<Change> told = List.copyOf(untold);
-    untold.clear();
-    for (Change change : told) {
+    List<Change> batch = List.copyOf(pending);
+    pending.clear();
+    for (Change change : batch) {
       for (ShardListener listener : listeners) {
         listener.changed(change.shard(), change.before(), change.after());
       }

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
  * Blocks all access to a store after its first damage, because a command may have been half
  * applied. The damage is reported once. On the group's loop.
  */
-final class Soundness {
+final class DamageGuard {
   private Optional<StoreDamage> damage = Optional.empty();
   private Consumer<StoreDamage> onDamage =
       found -> {
-        throw new IllegalStateException("nobody repairs", found);
+        throw new IllegalStateException("no damage listener is set", found);
       };
 
   /** An access to the store. */

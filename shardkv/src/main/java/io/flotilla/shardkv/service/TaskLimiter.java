@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Runs a limited number of tasks at a time, in FIFO order. This bounds their memory and the delay
  * that they cause on the loops. Owned by the loop.
  */
-final class Turns {
+final class TaskLimiter {
   private final EventLoop loop;
   private final int runningMax;
   private final int waitingMax;
@@ -18,7 +18,7 @@ final class Turns {
   private int running;
   private Optional<Timeout> pause = Optional.empty();
 
-  Turns(EventLoop loop, int runningMax, int waitingMax) {
+  TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
     this.loop = loop;
     this.runningMax = runningMax;
     this.waitingMax = waitingMax;

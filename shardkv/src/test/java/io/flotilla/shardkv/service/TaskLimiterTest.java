@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How many tasks run at a time, and in which order. */
-final class TurnsTest {
+final class TaskLimiterTest {
   private final Simulation simulation = new Simulation(1);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Turns turns = new Turns(loop, 2, 3);
+  private final TaskLimiter limiter = new TaskLimiter(loop, 2, 3);
   private final List<Integer> begun = new ArrayList<>();
   private final List<Runnable> under = new ArrayList<>();
 
@@ -36,7 +36,7 @@ final class TurnsTest {
 
   @Test
   void aPauseDelaysWorkAndKeepsTheBound() {
-    turns.pause(10_000_000);
+    limiter.pause(10_000_000);
     assertThat(List.of(add(1), add(2), add(3), add(4))).containsExactly(true, true, true, false);
     simulation.runFor(9_000_000);
     assertThat(begun).isEmpty();
@@ -47,7 +47,7 @@ final class TurnsTest {
   }
 
   private boolean add(int number) {
-    return turns.add(
+    return limiter.add(
         over -> {
           begun.add(number);
           under.add(over);

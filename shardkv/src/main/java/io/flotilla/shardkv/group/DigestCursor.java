@@ -13,23 +13,23 @@ import java.util.Comparator;
  * @param kind the kind of rows being read: data, then sessions
  * @param after the key of the last row read; empty at the start of that kind
  */
-record DigestPlace(int shard, RowKind kind, ByteString after) {
+record DigestCursor(int shard, RowKind kind, ByteString after) {
   static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
   /** Sorts after all positions. */
   static final ByteString END = ByteString.copyFrom(new byte[] {-1});
 
-  private static final DigestPlace START = new DigestPlace(0, RowKind.DATA, ByteString.EMPTY);
+  private static final DigestCursor START = new DigestCursor(0, RowKind.DATA, ByteString.EMPTY);
   private static final int HEAD_BYTES = Integer.BYTES + 1;
 
   /** The maximum encoded length. */
   static final int BYTES_MAX = HEAD_BYTES + Limits.KEY_BYTES_MAX;
 
   /** The position that follows all rows of this kind. */
-  DigestPlace nextTable() {
+  DigestCursor nextTable() {
     return kind == RowKind.DATA
-        ? new DigestPlace(shard, RowKind.SESSION, ByteString.EMPTY)
-        : new DigestPlace(shard + 1, RowKind.DATA, ByteString.EMPTY);
+        ? new DigestCursor(shard, RowKind.SESSION, ByteString.EMPTY)
+        : new DigestCursor(shard + 1, RowKind.DATA, ByteString.EMPTY);
   }
 
   ByteString encode() {
@@ -38,13 +38,13 @@ record DigestPlace(int shard, RowKind kind, ByteString after) {
   }
 
   /** Accepts any bytes. Input that is too short means the start. */
-  static DigestPlace decode(ByteString bytes) {
+  static DigestCursor decode(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES) {
       return START;
     }
     int shard = Math.max(0, bytes.asReadOnlyByteBuffer().getInt());
     boolean isData = bytes.byteAt(HEAD_BYTES - 1) == RowKind.DATA.code();
-    return new DigestPlace(
+    return new DigestCursor(
         shard, isData ? RowKind.DATA : RowKind.SESSION, bytes.substring(HEAD_BYTES));
   }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * interruption the store must hold one complete state of the script, no older than the last durable
  * one.
  */
-final class ScriptedLife {
+final class StoreScript {
   static final StoreSizes SIZES = new StoreSizes(1 << 30, 48 << 10, 32 << 10);
   static final String PATH = "groups/7.1";
 
@@ -33,7 +33,7 @@ final class ScriptedLife {
   private long durable;
   private long begun;
 
-  ScriptedLife(StoreWorld world) {
+  StoreScript(StoreWorld world) {
     this.world = world;
     states.put(0L, new TreeMap<>());
   }
