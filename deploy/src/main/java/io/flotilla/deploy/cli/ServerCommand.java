@@ -36,6 +36,11 @@ final class ServerCommand extends FlotillaCommand {
       description = "Also stop when standard input ends, as it does when its writer dies.")
   private boolean untilEndOfInput;
 
+  @Option(
+      names = "--log-to-stderr",
+      description = "Also write the log to standard error, for journald or a container engine.")
+  private boolean logToStderr;
+
   ServerCommand(Shell shell) {
     super(shell);
   }
@@ -44,6 +49,9 @@ final class ServerCommand extends FlotillaCommand {
   public Integer call() {
     ServerConfig config = config();
     Logs.to(config.dir().resolve("logs"));
+    if (logToStderr) {
+      Logs.copyToStandardError();
+    }
     CompletableFuture<String> end = new CompletableFuture<>();
     try (ServerNode node = new ServerNode(config, end::complete);
         SignalStop stop = new SignalStop(shell(), node::close)) {

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
@@ -47,6 +48,17 @@ public final class Logs {
     root.setLevel(Level.INFO);
     root.addAppender(file);
     JavaLogging.forward();
+  }
+
+  /** Also logs to standard error. Call it after {@link #to}. */
+  public static void copyToStandardError() {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setContext(context);
+    console.setTarget("System.err");
+    console.setEncoder(started(context));
+    console.start();
+    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
   }
 
   /** Keeps the logging of the JDK's own framework off standard error. */
