@@ -9,11 +9,11 @@ import io.flotilla.shardkv.group.ShardState;
 import java.util.OptionalLong;
 
 /**
- * What the source's leader does next about a shard on its way out. Pure.
+ * Chooses the source leader's next step in a shard export. Pure.
  *
  * <p>It freezes the shard only when the destination holds every row, the last changes fit a few
- * pieces, and the pause promises to be short. How short is asked less and less: a cluster that is
- * slow everywhere, and a shard that changes as fast as it is sent, move all the same.
+ * pieces, and the pause is expected to be short. The allowed pause grows with each refusal, so a
+ * shard also moves in a slow cluster, or when it changes as fast as it is sent.
  */
 final class CopyPlan {
   /** Freeze, last piece, commit of the controller, activation: a quorum each. */
@@ -24,25 +24,25 @@ final class CopyPlan {
   /** A pause of this many usual round trips is accepted: waiting would not shorten it. */
   private static final int BUDGET_ROUND_TRIPS = 6;
 
-  /** So many times too long, and twice as long is allowed. */
-  private static final int PATIENCE = 8;
+  /** The allowed pause doubles after this many refusals. */
+  private static final int REFUSALS_PER_DOUBLING = 8;
 
-  /** Half an hour: nothing is refused for ever. */
+  /** The allowed pause grows up to half an hour. */
   private static final int DOUBLINGS_MAX = 15;
 
   /** So many pieces of changes may follow the first after the freeze. */
   private static final int LAST_PIECES = 4;
 
-  /** About what a session row is long. */
+  /** The approximate size of a session row. */
   private static final int SESSION_BYTES = 64;
 
-  /** The part of what may be remembered that is worth an entry of the log to forget. */
+  /** A trim is worth a log entry once the changed keys fill this fraction of their bound. */
   private static final int TRIM_PART = 16;
 
-  /** The part of a piece that is sent at once while clients ask. */
+  /** Pieces shrink by this factor while clients send requests. */
   private static final int GENTLE_PART = 4;
 
-  /** So many times as long as that took, the next one waits. */
+  /** A rest lasts this many round trips. */
   private static final int RESTS = 12;
 
   /** The share of a copy under any load: one small piece in this time, round trip included. */
@@ -57,7 +57,7 @@ final class CopyPlan {
    * How to go on copying.
    *
    * @param bytes how much to send at once
-   * @param restNanos how long to leave the cluster to its clients before
+   * @param restNanos how long to rest first
    */
   record Stride(int bytes, long restNanos) {}
 
@@ -103,7 +103,7 @@ final class CopyPlan {
     return at(piece.from()).stage() == PieceCursor.Stage.CHANGES;
   }
 
-  /** How many more would bring what has changed until now, if all are like {@code piece}. */
+  /** How many more pieces the changes so far need, if all are like {@code piece}. */
   private static long piecesAfter(ShardState state, KvCommand.Piece piece) {
     long changes = state.tally().counter() - at(piece.to()).counter();
     long inOne = Math.max(1, piece.rows().size());
@@ -118,18 +118,18 @@ final class CopyPlan {
   }
 
   /**
-   * How to go on from {@code heard}, which the destination took {@code tripNanos} to come to. While
-   * clients ask, copies are made of small pieces with rests, so that hardly any operation meets
-   * one. Not once the shard is frozen or all rows are over, nor when many of those that are have
-   * changed: writes must not outrun the copy.
+   * The size of the next piece and the rest before it. While clients send requests, pieces are
+   * small and have rests between them, so few operations wait behind one. There are no rests once
+   * the shard is frozen, all rows are copied, or many copied rows have changed: writes must not
+   * outrun the copy.
    */
   static Stride stride(
-      ShardState state, PieceCursor heard, MoveSizes sizes, long tripNanos, boolean isAsked) {
+      ShardState state, PieceCursor reached, MoveSizes sizes, long tripNanos, boolean hasClients) {
     boolean canWait =
         state.phase() == Phase.EXPORTING
-            && heard.stage() == PieceCursor.Stage.ROWS
-            && changedBytes(state, heard) < sizes.pieceBytes() / OUTRUN_PART;
-    return isAsked && canWait ? share(sizes, tripNanos) : new Stride(sizes.pieceBytes(), 0);
+            && reached.stage() == PieceCursor.Stage.ROWS
+            && changedBytes(state, reached) < sizes.pieceBytes() / OUTRUN_PART;
+    return hasClients && canWait ? share(sizes, tripNanos) : new Stride(sizes.pieceBytes(), 0);
   }
 
   /**
@@ -142,26 +142,26 @@ final class CopyPlan {
         : new Stride((int) Math.min(sizes.pieceBytes(), small * tripNanos / SHARE_NANOS), 0);
   }
 
-  /** About how much has changed since {@code heard}, if all rows are of one size. */
-  private static long changedBytes(ShardState state, PieceCursor heard) {
-    long since = Math.max(heard.counter(), state.transit().changes().trimmed());
+  /** About how much has changed since {@code reached}, if all rows are of one size. */
+  private static long changedBytes(ShardState state, PieceCursor reached) {
+    long since = Math.max(reached.counter(), state.transit().changes().trimmed());
     ShardState.Tally tally = state.tally();
     return (tally.counter() - since) * tally.bytes() / Math.max(1, tally.rows());
   }
 
   /** Up to which change the source may forget; empty while that is not worth an entry. */
-  static OptionalLong trim(ShardState state, PieceCursor heard, MoveSizes sizes) {
+  static OptionalLong trim(ShardState state, PieceCursor reached, MoveSizes sizes) {
     ShardState.Changes changes = state.transit().changes();
     boolean isWorthIt =
         state.phase() == Phase.EXPORTING
             && changes.bytes() >= sizes.changeBytes() / TRIM_PART
-            && heard.counter() > changes.trimmed();
-    return isWorthIt ? OptionalLong.of(heard.counter()) : OptionalLong.empty();
+            && reached.counter() > changes.trimmed();
+    return isWorthIt ? OptionalLong.of(reached.counter()) : OptionalLong.empty();
   }
 
   private static long budgetNanos(long usualNanos, int refusals) {
     return Math.max(BUDGET_NANOS, BUDGET_ROUND_TRIPS * usualNanos)
-        << Math.min(refusals / PATIENCE, DOUBLINGS_MAX);
+        << Math.min(refusals / REFUSALS_PER_DOUBLING, DOUBLINGS_MAX);
   }
 
   private static PieceCursor at(ByteString cursor) {

@@ -10,16 +10,18 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
- * Reads the files of a store again, one table after the other and each a little at a time: rot that
- * no client asks for would otherwise be found only when the other replicas are gone. On the group's
- * loop, but for the reading.
+ * Rereads the files of a store, one table at a time. Corruption in rows that no client reads would
+ * otherwise be found only when the other replicas are gone. Runs on the group's loop, and reads on
+ * the file loop.
  */
 final class Scrubber {
-  /** Between two tables: a gigabyte takes a quarter of an hour. */
+  /** Between two tables: a gigabyte takes about twenty minutes. */
   private static final long PAUSE_NANOS = 60_000_000_000L;
 
-  /** Read before others get a turn on the file loop. */
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int PIECE_BYTES = 256 << 10;
+
+  /** The replicas of a node scrub at the same time. Without rests they would slow its clients. */
+  private static final long REST_NANOS = 50_000_000L;
 
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
@@ -96,11 +98,11 @@ final class Scrubber {
         directory.release(checkpoint);
         seams.loop().execute(Scrubber.this::start);
       } else {
-        seams.fileLoop().execute(this::run);
+        seams.fileLoop().schedule(REST_NANOS, this::run);
       }
     }
 
-    /** Whether that was the last. */
+    /** Returns whether this was the last piece. */
     private boolean readPiece() throws DiskException, StoreDamage {
       boolean isTable = position < entry.tableBytes();
       String name = directory.path() + "/" + (isTable ? entry.tableName() : entry.valuesName());
