@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.config.ConfigCommand;
 import io.flotilla.deploy.ctl.CtlCommand;
 import io.flotilla.deploy.data.AppendCommand;
 import io.flotilla.deploy.data.CasCommand;
@@ -56,6 +57,7 @@ public final class CommandTree {
     add("playground", PlaygroundCommand::new);
     add("server", ServerCommand::new);
     add("init", InitCommand::new);
+    commands.put("config", ConfigCommand::line);
     add("get", GetCommand::new);
     add("put", PutCommand::new);
     add("append", AppendCommand::new);

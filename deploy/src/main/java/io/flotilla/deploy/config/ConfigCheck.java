@@ -1,5 +1,6 @@
 package io.flotilla.deploy.config;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.config.ServerConfig.Advertised;
 import io.flotilla.deploy.config.ServerConfig.Listen;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Turns settings into a configuration that makes sense, or says what does not. */
+/** Validates settings and builds the configuration. */
 final class ConfigCheck {
   private static final HostPort CLIENT_DEFAULT = new HostPort("127.0.0.1", 7101);
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
@@ -32,7 +33,9 @@ final class ConfigCheck {
     refuseTls();
     int node = nodeId();
     Path dir = dir(settings.need(Keys.NODE_DIR));
-    List<Role> roles = roles();
+    Map<Integer, HostPort> controllers = controllers();
+    List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
+    requireMatch(node, roles, controllers);
     Listen listen = listen();
     return new ServerConfig(
         settings.text(Keys.CLUSTER, ""),
@@ -45,9 +48,21 @@ final class ConfigCheck {
             advertised(Keys.ADVERTISE_CLIENT, listen.client()),
             advertised(Keys.ADVERTISE_PEER, listen.peer()),
             adminHosts()),
-        controllers(node, roles),
+        controllers,
         new RaftSettings(settings).config(),
-        settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT));
+        settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
+        featureLevel());
+  }
+
+  private int featureLevel() throws ConfigException {
+    int level = settings.number(Keys.FEATURE_LEVEL, FeatureLevel.FIRST, FeatureLevel.LATEST);
+    if (level > FeatureLevel.LATEST) {
+      throw settings
+          .need(Keys.FEATURE_LEVEL)
+          .wrong(
+              "this release supports feature levels up to %d, not %d", FeatureLevel.LATEST, level);
+    }
+    return level;
   }
 
   private int nodeId() throws ConfigException {
@@ -108,10 +123,10 @@ final class ConfigCheck {
     }
   }
 
-  private List<Role> roles() throws ConfigException {
+  private List<Role> roles(boolean isListed) throws ConfigException {
     Optional<Setting> found = settings.find(Keys.NODE_ROLES);
     if (found.isEmpty()) {
-      return List.of(Role.CONTROLLER, Role.DATA);
+      return isListed ? List.of(Role.CONTROLLER, Role.DATA) : List.of(Role.DATA);
     }
     List<Role> roles = new ArrayList<>();
     for (String name : settings.list(Keys.NODE_ROLES)) {
@@ -122,7 +137,7 @@ final class ConfigCheck {
             default -> throw found.get().wrong("'%s' is not a role: controller and data are", name);
           };
       if (roles.contains(role)) {
-        throw found.get().wrong("the role '%s' stands twice", name);
+        throw found.get().wrong("the role '%s' appears twice", name);
       }
       roles.add(role);
     }
@@ -192,7 +207,7 @@ final class ConfigCheck {
     return address.toString();
   }
 
-  private Map<Integer, HostPort> controllers(int node, List<Role> roles) throws ConfigException {
+  private Map<Integer, HostPort> controllers() throws ConfigException {
     Map<Integer, HostPort> controllers = new TreeMap<>();
     Optional<Setting> found = settings.find(Keys.CONTROLLERS);
     for (String each : settings.list(Keys.CONTROLLERS)) {
@@ -204,22 +219,30 @@ final class ConfigCheck {
       }
       HostPort address = Settings.address(setting, each.substring(equals + 1).trim());
       if (controllers.containsValue(address)) {
-        throw setting.wrong("the address %s stands twice in 'controllers'", address);
+        throw setting.wrong("the address %s appears twice in 'controllers'", address);
       }
       if (controllers.put(Integer.parseInt(id), address) != null) {
-        throw setting.wrong("node %s stands twice in 'controllers'", id);
+        throw setting.wrong("node %s appears twice in 'controllers'", id);
       }
     }
+    return controllers;
+  }
+
+  private void requireMatch(int node, List<Role> roles, Map<Integer, HostPort> controllers)
+      throws ConfigException {
     if (controllers.isEmpty() && !roles.contains(Role.CONTROLLER)) {
       throw new ConfigException(
           settings.need(Keys.NODE_ID).where()
               + ": a node without the controller role needs 'controllers' to find its cluster");
     }
-    if (found.isPresent() && roles.contains(Role.CONTROLLER) && !controllers.containsKey(node)) {
-      throw found
-          .get()
-          .wrong("node %d has the controller role but is not among 'controllers'", node);
+    if (!controllers.isEmpty()
+        && roles.contains(Role.CONTROLLER)
+        && !controllers.containsKey(node)) {
+      throw settings
+          .need(Keys.CONTROLLERS)
+          .wrong(
+              "node %d has the controller role but is not among 'controllers'; leave 'node.roles' out",
+              node);
     }
-    return controllers;
   }
 }

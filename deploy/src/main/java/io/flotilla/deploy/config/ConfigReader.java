@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads a server's configuration: the file, over it the environment, over both the options.
+ * Reads a server's configuration: variables override the file, and options override both.
  *
- * <p>Strict, because a setting that is silently ignored is found out on the worst day.
+ * <p>Unknown keys are refused: a silently ignored setting would only show in an outage.
  */
 public final class ConfigReader {
   private ConfigReader() {}

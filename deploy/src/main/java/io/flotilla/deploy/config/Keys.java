@@ -1,49 +1,136 @@
 package io.flotilla.deploy.config;
 
+import io.flotilla.base.FeatureLevel;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Every key there is, and what it holds. */
+/** Every configuration key, with its type, default and description. */
 enum Keys {
-  CLUSTER("cluster", Kind.TEXT),
-  NODE_ID("node.id", Kind.NUMBER),
-  NODE_DIR("node.dir", Kind.TEXT),
-  NODE_ZONE("node.zone", Kind.TEXT),
-  NODE_ROLES("node.roles", Kind.LIST),
-  LISTEN_CLIENT("listen.client", Kind.TEXT),
-  LISTEN_PEER("listen.peer", Kind.TEXT),
-  LISTEN_ADMIN("listen.admin", Kind.TEXT),
-  ADVERTISE_CLIENT("advertise.client", Kind.TEXT),
-  ADVERTISE_PEER("advertise.peer", Kind.TEXT),
-  ADVERTISE_ADMIN_HOSTS("advertise.admin-hosts", Kind.LIST),
-  CONTROLLERS("controllers", Kind.LIST),
-  HEARTBEAT("raft.heartbeat", Kind.DURATION),
-  ELECTION("raft.election", Kind.RANGE),
-  PROFILE("raft.profile", Kind.TEXT),
-  LEASE("raft.lease", Kind.FLAG),
-  UNAPPLIED("limits.unapplied", Kind.SIZE),
-  LOG_TAIL("limits.log-tail", Kind.SIZE),
-  CHECKPOINT_LOG("limits.checkpoint-log", Kind.SIZE),
-  WAITING_READS("limits.waiting-reads", Kind.NUMBER),
-  DISK_RESERVE("limits.disk-reserve", Kind.SIZE),
-  TLS_CERT("tls.cert", Kind.TEXT),
-  TLS_KEY("tls.key", Kind.TEXT),
-  TLS_CA("tls.ca", Kind.TEXT),
-  INSECURE("insecure", Kind.FLAG);
+  CLUSTER(
+      "cluster",
+      Kind.TEXT,
+      "(none)",
+      "The cluster's name. `init` takes it from here, and a new node refuses to join another"
+          + " cluster."),
+  NODE_ID(
+      "node.id",
+      Kind.NUMBER,
+      "(required)",
+      "The node's id, from 1. It is unique in the cluster and never changes."),
+  NODE_DIR(
+      "node.dir",
+      Kind.TEXT,
+      "(required)",
+      "The absolute path of the data directory. Logs go to `logs` in it."),
+  NODE_ZONE("node.zone", Kind.TEXT, "(none)", "The rack or availability zone of the node."),
+  NODE_ROLES(
+      "node.roles",
+      Kind.LIST,
+      "[controller, data]",
+      "`data` lets it hold shards. A node that `controllers` does not list defaults to `[data]`."),
+  LISTEN_CLIENT(
+      "listen.client",
+      Kind.TEXT,
+      "127.0.0.1:7101",
+      "The address for gRPC calls of clients and other nodes."),
+  LISTEN_PEER("listen.peer", Kind.TEXT, "127.0.0.1:7301", "The address for Raft messages."),
+  LISTEN_ADMIN(
+      "listen.admin",
+      Kind.TEXT,
+      "127.0.0.1:7201",
+      "The HTTP address of the page, metrics and probes."),
+  ADVERTISE_CLIENT(
+      "advertise.client",
+      Kind.TEXT,
+      "(listen.client)",
+      "The client address as others reach it. Required when listening on 0.0.0.0."),
+  ADVERTISE_PEER("advertise.peer", Kind.TEXT, "(listen.peer)", "The same for the peer address."),
+  ADVERTISE_ADMIN_HOSTS(
+      "advertise.admin-hosts",
+      Kind.LIST,
+      "[]",
+      "More host names under which the page and `/api` may be opened."),
+  CONTROLLERS(
+      "controllers",
+      Kind.LIST,
+      "[]",
+      "The controller nodes, each as `id=host:port` with its client address."),
+  HEARTBEAT("raft.heartbeat", Kind.DURATION, "100ms", "The time between a leader's heartbeats."),
+  ELECTION(
+      "raft.election",
+      Kind.RANGE,
+      "400ms-800ms",
+      "The range of the election timeout. It starts at three heartbeats or more."),
+  PROFILE(
+      "raft.profile",
+      Kind.TEXT,
+      "default",
+      "`fast` changes the defaults of heartbeat and election to 50ms and 150ms-300ms."),
+  LEASE(
+      "raft.lease",
+      Kind.FLAG,
+      "false",
+      "Leaders answer reads without a quorum round. This trusts clock rates. Set it on all"
+          + " nodes or none."),
+  UNAPPLIED(
+      "limits.unapplied",
+      Kind.SIZE,
+      "16MiB",
+      "The writes that may wait in one group. More are refused with `BUSY`."),
+  LOG_TAIL(
+      "limits.log-tail",
+      Kind.SIZE,
+      "256KiB",
+      "The applied log that a group keeps in memory for slow followers."),
+  CHECKPOINT_LOG(
+      "limits.checkpoint-log",
+      Kind.SIZE,
+      "64MiB",
+      "The log that a group writes between checkpoints. Less gives faster restarts and slower"
+          + " writes."),
+  WAITING_READS(
+      "limits.waiting-reads",
+      Kind.NUMBER,
+      "65536",
+      "The reads that may wait in one group. More are refused with `BUSY`."),
+  DISK_RESERVE(
+      "limits.disk-reserve",
+      Kind.SIZE,
+      "64MiB",
+      "The space that the node leaves free on its volume."),
+  FEATURE_LEVEL(
+      "upgrade.feature-level",
+      Kind.NUMBER,
+      Integer.toString(FeatureLevel.LATEST),
+      "The highest feature level that the node announces. The previous release's level keeps"
+          + " a downgrade possible."),
+  TLS_CERT(
+      "tls.cert", Kind.TEXT, "(none)", "Reserved. This release has no TLS and refuses the key."),
+  TLS_KEY("tls.key", Kind.TEXT, "(none)", "Reserved."),
+  TLS_CA("tls.ca", Kind.TEXT, "(none)", "Reserved."),
+  INSECURE(
+      "insecure",
+      Kind.FLAG,
+      "false",
+      "Allows listening beyond loopback. Every host that reaches a port then has full access.");
 
   static final String VARIABLE_PREFIX = "FLOTILLA_";
 
   private final String path;
   private final Kind kind;
+  private final String defaultValue;
+  private final String description;
 
-  Keys(String path, Kind kind) {
+  Keys(String path, Kind kind, String defaultValue, String description) {
     this.path = path;
     this.kind = kind;
+    this.defaultValue = defaultValue;
+    this.description = description;
   }
 
-  /** What a key holds. */
+  /** The type of a key's value. */
   enum Kind {
     TEXT("text"),
     NUMBER("a whole number"),
@@ -70,6 +157,15 @@ enum Keys {
 
   Kind kind() {
     return kind;
+  }
+
+  /** The default as a file would write it, or a remark in parentheses. */
+  String defaultValue() {
+    return defaultValue;
+  }
+
+  String description() {
+    return description;
   }
 
   /** The variable that overrides the key. */

@@ -3,7 +3,7 @@ package io.flotilla.deploy.config;
 import io.flotilla.raft.RaftConfig;
 import java.util.Optional;
 
-/** How the groups of a node behave, from a profile and what is set beside it. */
+/** Builds the Raft configuration from a profile and the keys that override it. */
 final class RaftSettings {
   private static final int HEARTBEATS_MIN = 3;
 

@@ -8,18 +8,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Everything a server is told; made by {@link ConfigReader}, which checks it.
+ * A server's configuration, as validated by {@link ConfigReader}.
  *
  * @param cluster name of its cluster; empty if any will do
  * @param node its id, at least 1
  * @param dir its data directory, absolute
- * @param zone where it stands; empty if that does not matter
- * @param roles what it is
+ * @param zone its rack or availability zone; may be empty
+ * @param roles controller, data or both
  * @param listen where it listens
  * @param advertised where others reach it
  * @param controllers client addresses of the nodes that hold the controller, by node id
  * @param raft how its groups behave
- * @param diskReserveBytes space of the volume it leaves alone
+ * @param diskReserveBytes space that it leaves free on the volume
+ * @param featureLevel the highest feature level that it announces
  */
 public record ServerConfig(
     String cluster,
@@ -31,8 +32,9 @@ public record ServerConfig(
     Advertised advertised,
     Map<Integer, HostPort> controllers,
     RaftConfig raft,
-    long diskReserveBytes) {
-  /** What a node can be. */
+    long diskReserveBytes,
+    int featureLevel) {
+  /** A role of a node. */
   public enum Role {
     CONTROLLER,
     DATA

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What somebody wrote for one key.
+ * The value given for one key, and its origin.
  *
  * @param where file and line, or the name of the option or variable
  * @param isList whether it was written as a YAML list

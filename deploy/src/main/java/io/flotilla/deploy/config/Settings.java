@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Settings by key, read as what the keys hold. */
+/** Settings by key, parsed by their types. */
 final class Settings {
   private static final long KIB = 1L << 10;
 

@@ -45,14 +45,14 @@ final class YamlFile {
 
   static Map<Keys, Setting> read(Path file) throws ConfigException {
     if (Files.isDirectory(file)) {
-      throw new ConfigException(file + ": is a directory; name the configuration with --config");
+      throw new ConfigException(file + ": is a directory; name the configuration file");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return new YamlFile(file, new YamlDocument(TextLines.of(in))).settings();
     } catch (TextException bad) {
       throw new ConfigException(file + ":" + bad.line() + ": " + bad.reason());
     } catch (NoSuchFileException missing) {
-      throw new ConfigException(file + ": no such file; name the configuration with --config");
+      throw new ConfigException(file + ": no such file; name the configuration file");
     } catch (IOException refused) {
       throw new ConfigException(
           "cannot read the configuration: " + CommandFailure.reasonOf(refused));

@@ -147,7 +147,8 @@ public final class ServerNode implements AutoCloseable {
                 config.holdsData(),
                 config.raft(),
                 WalConfig.DEFAULT)
-            .withClusterName(config.cluster());
+            .withClusterName(config.cluster())
+            .withFeatureLevel(config.featureLevel());
     Node node = new Node(seams, told, NodeAssembly.roles(config), new Listener());
     running = Optional.of(node);
     node.start();

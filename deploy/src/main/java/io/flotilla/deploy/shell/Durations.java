@@ -59,6 +59,17 @@ public final class Durations implements ITypeConverter<Duration> {
     return nanos / 1_000_000_000L + "s";
   }
 
+  /** {@code nanos} in the largest unit that loses nothing. */
+  public static String exact(long nanos) {
+    Unit largest = UNITS.get(0);
+    for (Unit unit : UNITS) {
+      if (nanos % unit.nanos() == 0) {
+        largest = unit;
+      }
+    }
+    return nanos / largest.nanos() + largest.name();
+  }
+
   private static boolean isDigit(char c) {
     return c >= '0' && c <= '9';
   }

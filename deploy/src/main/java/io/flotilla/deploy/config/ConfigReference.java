@@ -1,0 +1,81 @@
+package io.flotilla.deploy.config;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.deploy.shell.Durations;
+import io.flotilla.raft.RaftConfig;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Describes the keys and their values. docs/configuration.md holds the same descriptions. */
+public final class ConfigReference {
+  private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB");
+  private static final int KIB = 1024;
+
+  private ConfigReference() {}
+
+  /** The value in force for every key, as {@code --set} takes it. It contains no secret. */
+  public static SortedMap<String, String> effective(ServerConfig config) {
+    SortedMap<String, String> values = new TreeMap<>();
+    for (Keys key : Keys.values()) {
+      String value = value(key, config).toString();
+      if (!value.isEmpty()) {
+        values.put(key.path(), value);
+      }
+    }
+    return values;
+  }
+
+  /** The keys of a section, or one key, or all keys if {@code path} is empty. */
+  static List<Keys> below(String path) {
+    return Arrays.stream(Keys.values())
+        .filter(key -> path.isEmpty() || (key.path() + ".").startsWith(path + "."))
+        .toList();
+  }
+
+  private static Object value(Keys key, ServerConfig config) {
+    RaftConfig raft = config.raft();
+    ServerConfig.Listen listen = config.listen();
+    return switch (key) {
+      case CLUSTER -> config.cluster();
+      case NODE_ID -> config.node();
+      case NODE_DIR -> config.dir();
+      case NODE_ZONE -> config.zone();
+      case NODE_ROLES -> config.roles().toString().toLowerCase(Locale.ROOT);
+      case LISTEN_CLIENT -> listen.client();
+      case LISTEN_PEER -> listen.peer();
+      case LISTEN_ADMIN -> listen.admin();
+      case ADVERTISE_CLIENT -> config.advertised().client();
+      case ADVERTISE_PEER -> config.advertised().peer();
+      case ADVERTISE_ADMIN_HOSTS -> config.advertised().adminHosts();
+      case CONTROLLERS -> List.copyOf(config.controllers().entrySet());
+      case HEARTBEAT -> Durations.exact(raft.heartbeatNanos());
+      case ELECTION ->
+          Durations.exact(raft.electionMinNanos()) + "-" + Durations.exact(raft.electionMaxNanos());
+      case LEASE -> raft.leases();
+      case UNAPPLIED -> size(raft.maxUnappliedBytes());
+      case LOG_TAIL -> size(raft.tailBytes());
+      case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
+      case WAITING_READS -> raft.maxWaitingReads();
+      case DISK_RESERVE -> size(config.diskReserveBytes());
+      case FEATURE_LEVEL -> config.featureLevel();
+      case INSECURE ->
+          !Stream.of(listen.client(), listen.peer(), listen.admin()).allMatch(HostPort::isLoopback);
+      // The profile shows in heartbeat and election.
+      case PROFILE, TLS_CERT, TLS_KEY, TLS_CA -> "";
+    };
+  }
+
+  private static String size(long bytes) {
+    long count = bytes;
+    int unit = 0;
+    while (count > 0 && count % KIB == 0 && unit + 1 < SIZE_UNITS.size()) {
+      count /= KIB;
+      unit++;
+    }
+    return count + SIZE_UNITS.get(unit);
+  }
+}
