@@ -1,0 +1,114 @@
+package io.flotilla.deploy.docs;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The pages, anchors, files and classes that the manual refers to exist. */
+final class ReferencesTest {
+  private static final String SOURCE_FOLDERS = "base|client|sim|" + Checkout.FOLDERS;
+
+  @Test
+  void relativeLinksResolve() {
+    assertAllExist(ReferencesTest::linkTargets, ReferencesTest::resolves);
+  }
+
+  @Test
+  void readmeLinksEveryPage() {
+    Set<String> linked =
+        linkTargets(Page.of("README.md")).map(link -> link.split("#")[0]).collect(toSet());
+    assertThat(Checkout.FILES.keySet())
+        .filteredOn(path -> path.matches("docs/[^/]+\\.md"))
+        .isSubsetOf(linked);
+  }
+
+  @Test
+  void pagesNamedInSourcesExist() {
+    assertAllExist(
+        Checkout.FILES.keySet().stream().map(Page::of).toList(),
+        file -> Page.matches("(docs/[\\w/-]+\\.md(#[\\w-]+)?)", file.text()).stream(),
+        ReferencesTest::resolves);
+  }
+
+  @Test
+  void scriptsFilesAndPackagesExist() {
+    String path = "(?<![\\w/.:-])((" + SOURCE_FOLDERS + ")/[\\w./-]*\\w)(?![\\w./-]*[*<{$])";
+    assertAllExist(
+        page -> page.code().flatMap(code -> Page.matches(path, code).stream()),
+        name -> name.contains("/target") || isPath(name.replaceFirst("/[A-Z]+$", "")));
+  }
+
+  @Test
+  void classesAndTheirMembersExist() {
+    // Identifiers in use include nested classes, protobuf messages and names from libraries.
+    Set<String> identifiers =
+        Checkout.FILES.entrySet().stream()
+            .filter(file -> !file.getKey().matches(".*\\.md|\\.build/rooms\\.xml"))
+            .flatMap(file -> file.getValue().lines())
+            .filter(line -> !line.matches("\\s*(/?\\*|//).*"))
+            .flatMap(line -> Stream.of(line.split("\\W+")))
+            .collect(toSet());
+    assertAllExist(
+        page ->
+            page.inlineCode().stream()
+                .filter(code -> code.matches("[A-Z][a-z]\\w*(\\.\\w+)?(\\(\\))?"))
+                .map(code -> code.replace("()", "")),
+        name -> isName(name.split("\\."), identifiers));
+  }
+
+  private static boolean isName(String[] parts, Set<String> identifiers) {
+    List<String> sources = Checkout.sourcesOf(parts[0]).toList();
+    return sources.isEmpty()
+        ? identifiers.containsAll(List.of(parts))
+        : sources.stream().anyMatch(source -> source.contains(parts[parts.length - 1]));
+  }
+
+  /** A path starts at the root of the checkout, or below the package {@code io.flotilla}. */
+  private static boolean isPath(String name) {
+    String folder = "/io/flotilla/" + name + "/";
+    return Files.exists(Checkout.ROOT.resolve(name))
+        || Checkout.sourcesOf("io/flotilla/" + name).findAny().isPresent()
+        || Checkout.FILES.keySet().stream().anyMatch(path -> path.contains(folder));
+  }
+
+  private static Stream<String> linkTargets(Page page) {
+    Path path = Path.of(page.path());
+    return page.links().stream()
+        .filter(link -> !link.contains("://"))
+        .map(link -> link.startsWith("#") ? path.getFileName() + link : link)
+        .map(link -> path.resolveSibling(link).normalize().toString());
+  }
+
+  private static boolean resolves(String link) {
+    String[] parts = link.split("#", 2);
+    return Files.exists(Checkout.ROOT.resolve(parts[0]))
+        && (parts.length == 1 || Page.of(parts[0]).anchors().contains(parts[1]));
+  }
+
+  private static void assertAllExist(
+      Function<Page, Stream<String>> references, Predicate<String> exists) {
+    assertAllExist(Checkout.pages(), references, exists);
+  }
+
+  private static void assertAllExist(
+      List<Page> pages, Function<Page, Stream<String>> references, Predicate<String> exists) {
+    assertThat(pages.stream().flatMap(references).findAny()).isPresent();
+    Stream<String> broken =
+        pages.stream()
+            .flatMap(
+                page ->
+                    references
+                        .apply(page)
+                        .filter(exists.negate())
+                        .map(name -> page.path() + ": " + name));
+    assertThat(broken).as("broken references").isEmpty();
+  }
+}
