@@ -51,7 +51,11 @@
       <property name="query" value="//IDENT[matches(@text, concat(
           'amnesia|slumber|sleepers|succession|tenure|farewell|cradle|unborn|introductions|',
           'resignation|relief|confidant|frontdesk|keptlog'), 'i')
-          or @text = ('Birth', 'Claims', 'Handover', 'Handovers', 'Parking')]"/>
+          or @text = ('Birth', 'Claims', 'Handover', 'Handovers', 'Parking',
+          'Sleep', 'Asleep', 'ReadDesk', 'Detour', 'Switchboard', 'Patience', 'Resting', 'Telling',
+          'Standstill', 'StandstillNews', 'SeatNews', 'ShardNews', 'Namesakes', 'Salvage',
+          'Soundness', 'DigestPlace', 'LaterRows', 'SimQuestion', 'Ambush', 'Door', 'LastLook',
+          'Rot', 'Sight', 'Insight', 'Sighting', 'Monotony', 'WayOut', 'Unharmed')]"/>
       <message key="matchxpath.match" value="This name is retired; use the term in docs/GLOSSARY.md."/>
     </module>
 
