@@ -1,5 +1,8 @@
 package io.flotilla.bench.load;
 
+import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
+import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +50,6 @@ public record LoadConfig(
   private static final double SECONDS_MAX = 86_400;
   private static final double RATE_MAX = 10_000_000;
   private static final int KEYS_MAX = 100_000_000;
-  private static final int KEY_BYTES_MAX = 4 << 10;
-  private static final int VALUE_BYTES_MAX = 1 << 20;
 
   /** Enough for the whole {@code client.counter}, which makes the values of a history unique. */
   private static final int RECORDED_VALUE_BYTES_MIN = 20;

@@ -1,5 +1,9 @@
 package io.flotilla.client;
 
+import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
+import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
+import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.v1.AppendRequest;
@@ -14,9 +18,6 @@ import java.util.Optional;
 
 /** Checks arguments against the limits and builds requests, which each attempt completes. Pure. */
 final class Requests {
-  static final int KEY_BYTES_MAX = 4 << 10;
-  static final int VALUE_BYTES_MAX = 1 << 20;
-  static final int SCAN_ROWS_MAX = 10_000;
 
   private Requests() {}
 

@@ -1,11 +1,11 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +21,8 @@ final class ScanRows {
   /** Bytes of the rows of one page; a single row may be larger. */
   static final int BYTES_MAX = 1 << 20;
 
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
-
   private final ScanRequest request;
-  private final TreeMap<ByteString, KeyValue> rows = new TreeMap<>(ORDER);
+  private final TreeMap<ByteString, KeyValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
   private Optional<ByteString> end = Optional.empty();
 
   ScanRows(ScanRequest request) {
@@ -45,9 +42,9 @@ final class ScanRows {
   void add(ScanResponse response) {
     boolean hasMore = response.getMore();
     for (KeyValue row : response.getRowsList()) {
-      if (!request.getTo().isEmpty() && ORDER.compare(row.getKey(), request.getTo()) >= 0) {
+      if (!request.getTo().isEmpty() && KeyOrder.compare(row.getKey(), request.getTo()) >= 0) {
         hasMore = false; // Servers of release 0.1.0 ignore the upper bound.
-      } else if (end.isEmpty() || ORDER.compare(row.getKey(), end.get()) <= 0) {
+      } else if (end.isEmpty() || KeyOrder.compare(row.getKey(), end.get()) <= 0) {
         rows.put(row.getKey(), row);
       }
     }
@@ -128,7 +125,7 @@ final class ScanRows {
 
   /** Ends the page at {@code key} or earlier. */
   private void endAt(ByteString key) {
-    if (end.isEmpty() || ORDER.compare(key, end.get()) < 0) {
+    if (end.isEmpty() || KeyOrder.compare(key, end.get()) < 0) {
       end = Optional.of(key);
     }
     rows.tailMap(end.get(), false).clear();

@@ -1,11 +1,12 @@
 package io.flotilla.deploy.data;
 
+import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
+import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
+
 import com.google.protobuf.ByteString;
 
 /** One key with its value, as a file has it. */
 record ImportRecord(ByteString key, ByteString value) {
-  private static final int KEY_BYTES_MAX = 4 << 10;
-  private static final int VALUE_BYTES_MAX = 1 << 20;
 
   /** Refuses what every server would refuse, before any of it is sent. */
   void check() throws BadRecord {

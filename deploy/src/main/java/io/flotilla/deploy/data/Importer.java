@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.text.TextException;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
@@ -28,8 +29,7 @@ final class Importer {
   private final Write write;
   private final String file;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
-  private final Map<ByteString, CompletableFuture<?>> keys =
-      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+  private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
   private long bytesInFlight;
   private final AtomicLong imported = new AtomicLong();
 

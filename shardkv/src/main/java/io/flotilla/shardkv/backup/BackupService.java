@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupCloseResponse;
 import io.flotilla.internal.v1.BackupOpenRequest;
@@ -23,7 +24,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.group.Limits;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardState;
@@ -239,7 +239,7 @@ public final class BackupService {
       fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "this backup is no longer open");
       return;
     }
-    if (!one.group.holds(shard) || after.size() > Limits.KEY_BYTES_MAX) {
+    if (!one.group.holds(shard) || after.size() > KeyLimits.KEY_BYTES_MAX) {
       fail(
           reply,
           RpcFailure.Code.INVALID_ARGUMENT,

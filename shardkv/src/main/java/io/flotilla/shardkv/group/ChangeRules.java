@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.Answer.Kind;
 import io.flotilla.shardkv.store.Namespace;
 import io.flotilla.shardkv.store.Row;
@@ -31,7 +32,7 @@ final class ChangeRules {
   Effect apply(Namespace namespace, ShardState.Tally tally, KvCommand.Mutate operation)
       throws StoreDamage {
     ByteString key = operation.key();
-    if (key.isEmpty() || key.size() > Limits.KEY_BYTES_MAX) {
+    if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return new Effect(Answer.of(Kind.KEY_LIMIT), tally);
     }
     Optional<Row> row = rows.get(namespace, RowKind.DATA, key).filter(r -> !r.isTombstone());
@@ -63,7 +64,7 @@ final class ChangeRules {
 
   private Effect append(Place place, ByteString suffix) {
     ByteString old = place.row.isPresent() ? place.row.get().value() : ByteString.EMPTY;
-    if ((long) old.size() + suffix.size() > Limits.VALUE_BYTES_MAX) {
+    if ((long) old.size() + suffix.size() > KeyLimits.VALUE_BYTES_MAX) {
       return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
     }
     // Flat, not a rope: a value grown by a million appends must not be a tree of a million pieces.
@@ -75,7 +76,7 @@ final class ChangeRules {
 
   private Effect conditional(
       Place place, boolean matches, ByteString value, Kind taken, Kind refused) {
-    if (value.size() > Limits.VALUE_BYTES_MAX) {
+    if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
       return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
     }
     return matches
@@ -84,7 +85,7 @@ final class ChangeRules {
   }
 
   private Effect write(Place place, ByteString value, Kind kind) {
-    if (value.size() > Limits.VALUE_BYTES_MAX) {
+    if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
       return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
     }
     ShardState.Tally tally =

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.store.RowKind;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 
 /**
  * The position of a digest run. Encoded positions sort in row order, so a late or duplicate step is
@@ -14,7 +14,6 @@ import java.util.Comparator;
  * @param after the key of the last row read; empty at the start of that kind
  */
 record DigestCursor(int shard, RowKind kind, ByteString after) {
-  static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
   /** Sorts after all positions. */
   static final ByteString END = ByteString.copyFrom(new byte[] {-1});
@@ -23,7 +22,7 @@ record DigestCursor(int shard, RowKind kind, ByteString after) {
   private static final int HEAD_BYTES = Integer.BYTES + 1;
 
   /** The maximum encoded length. */
-  static final int BYTES_MAX = HEAD_BYTES + Limits.KEY_BYTES_MAX;
+  static final int BYTES_MAX = HEAD_BYTES + KeyLimits.KEY_BYTES_MAX;
 
   /** The position that follows all rows of this kind. */
   DigestCursor nextTable() {

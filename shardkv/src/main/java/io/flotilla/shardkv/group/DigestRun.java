@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.RowCursor;
 import io.flotilla.shardkv.store.RowSource;
 import io.flotilla.shardkv.store.StoreDamage;
@@ -81,7 +82,7 @@ public final class DigestRun {
   /** Continues at {@code from}. A repeated step only returns the current progress. */
   KvResult.Digested step(ShardStates states, RowSource group, ByteString from, long at)
       throws StoreDamage {
-    int order = DigestCursor.ORDER.compare(from, next);
+    int order = KeyOrder.compare(from, next);
     if (order >= 0 && !isDone()) {
       isWhole &= order == 0;
       next = read(states, group, DigestCursor.decode(from));

@@ -1,15 +1,13 @@
 package io.flotilla.shardkv.group;
 
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+
 /**
  * Limits that are part of the replicated state machine. Every replica must apply the same ones, so
- * they are constants of the command format and not configurable.
+ * they are constants of the command format and not configurable. See also {@link KeyLimits}.
  */
 public final class Limits {
-  /** Longest key, in bytes; the shortest has one. */
-  public static final int KEY_BYTES_MAX = 4096;
-
-  /** Longest value, in bytes, whether written at once or grown by appends. */
-  public static final int VALUE_BYTES_MAX = 1 << 20;
 
   /** Operations of one session and shard whose answers may be outstanding. */
   public static final int OUTSTANDING_MAX = 4096;
@@ -18,7 +16,7 @@ public final class Limits {
   public static final long SESSION_ROWS_MAX = 1_000_000;
 
   /** Shards a cluster can have. */
-  public static final int SHARDS_MAX = 16_384;
+  public static final int SHARDS_MAX = KeySlot.SLOTS;
 
   /** Session rows that one command removes; the next expiry goes on from there. */
   public static final int SWEEP_ROWS_MAX = 65_536;

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.CodedOutputStream;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.internal.v1.Activate;
 import io.flotilla.internal.v1.BeginExport;
 import io.flotilla.internal.v1.BeginImport;
@@ -247,9 +248,9 @@ public final class MoveMessages {
   private static boolean fits(MovedRow row) {
     int key = row.getKey().size();
     int value = row.getValue().size();
-    boolean isKey = key >= 1 && key <= Limits.KEY_BYTES_MAX;
+    boolean isKey = key >= 1 && key <= KeyLimits.KEY_BYTES_MAX;
     return switch (row.getKind()) {
-      case DATA -> isKey && value <= Limits.VALUE_BYTES_MAX;
+      case DATA -> isKey && value <= KeyLimits.VALUE_BYTES_MAX;
       case DELETED -> isKey && value == 0;
       case SESSION -> key == SessionRows.KEY_BYTES && value <= KvStore.VALUE_BYTES_MAX;
       case UNRECOGNIZED -> false;

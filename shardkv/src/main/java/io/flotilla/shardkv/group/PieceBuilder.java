@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvCommand.FinalCounts;
 import io.flotilla.shardkv.group.KvCommand.MovedRow;
@@ -10,7 +11,6 @@ import io.flotilla.shardkv.store.Row;
 import io.flotilla.shardkv.store.RowCursor;
 import io.flotilla.shardkv.store.RowKind;
 import io.flotilla.shardkv.store.StoreDamage;
-import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -21,8 +21,6 @@ import java.util.Optional;
  * counter, so no cursor could show it missing. Read-only; on the group's loop.
  */
 public final class PieceBuilder {
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
 
   private final ShardStates states;
   private final ShardRows rows;
@@ -106,7 +104,7 @@ public final class PieceBuilder {
     while (cursor.next()) {
       ByteString key = cursor.row().value();
       long counter = cursor.row().counter();
-      boolean isOver = start.stage() != Stage.ROWS || ORDER.compare(key, start.after()) <= 0;
+      boolean isOver = start.stage() != Stage.ROWS || KeyOrder.compare(key, start.after()) <= 0;
       if (isOver && !takeChange(namespace, key, counter, cut)) {
         return false;
       }

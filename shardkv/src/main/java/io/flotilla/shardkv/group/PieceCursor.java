@@ -3,6 +3,7 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.flotilla.base.shard.KeyLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -88,7 +89,7 @@ public record PieceCursor(Stage stage, ByteString after, long counter) {
 
   private boolean isSound() {
     return switch (stage) {
-      case ROWS -> !after.isEmpty() && after.size() <= Limits.KEY_BYTES_MAX;
+      case ROWS -> !after.isEmpty() && after.size() <= KeyLimits.KEY_BYTES_MAX;
       case SESSIONS -> after.isEmpty() || after.size() == SessionRows.KEY_BYTES;
       case CHANGES, END -> after.isEmpty();
     };

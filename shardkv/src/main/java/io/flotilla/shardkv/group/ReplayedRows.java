@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.Namespace;
 import io.flotilla.shardkv.store.PinnedRows;
 import io.flotilla.shardkv.store.Row;
@@ -17,7 +18,6 @@ import java.util.TreeSet;
 
 /** Pinned rows with an in-memory overlay of later changes. On one loop at a time. */
 final class ReplayedRows implements ShardRows {
-  private static final Comparator<ByteString> KEYS = ByteString.unsignedLexicographicalComparator();
 
   private static final Comparator<Table> TABLES =
       Comparator.comparing(Table::namespace).thenComparing(Table::kind);
@@ -64,7 +64,8 @@ final class ReplayedRows implements ShardRows {
   }
 
   private NavigableMap<ByteString, Optional<Row>> changed(Namespace namespace, RowKind kind) {
-    return changes.computeIfAbsent(new Table(namespace, kind), table -> new TreeMap<>(KEYS));
+    return changes.computeIfAbsent(
+        new Table(namespace, kind), table -> new TreeMap<>(KeyOrder.UNSIGNED));
   }
 
   /** Merges both in key order. A change overrides the pinned row. */
@@ -131,7 +132,7 @@ final class ReplayedRows implements ShardRows {
       if (change.isEmpty()) {
         return -1;
       }
-      return hasOlder ? KEYS.compare(older.key(), change.get().getKey()) : 1;
+      return hasOlder ? KeyOrder.compare(older.key(), change.get().getKey()) : 1;
     }
 
     private void stepOlder() throws StoreDamage {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.Namespace;
 import io.flotilla.shardkv.store.PageQuery;
@@ -59,7 +60,7 @@ public final class ShardReads {
 
   /** All local data rows of a shard, served or not, by key. */
   public SortedMap<ByteString, Row> rows(int shard) throws StoreDamage {
-    TreeMap<ByteString, Row> found = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+    TreeMap<ByteString, Row> found = new TreeMap<>(KeyOrder.UNSIGNED);
     Namespace namespace = states.get().get(shard).namespace(shard);
     return guard.ask(
         () -> {

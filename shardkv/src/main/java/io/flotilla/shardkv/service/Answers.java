@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.Answer;
-import io.flotilla.shardkv.group.Limits;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.Row;
@@ -30,9 +30,9 @@ final class Answers {
       case NOT_SWAPPED -> swapped(false, answer.version());
       case STORED -> stored(true, answer.version());
       case NOT_STORED -> stored(false, answer.version());
-      case KEY_LIMIT -> Refusals.invalid("a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes");
+      case KEY_LIMIT -> Refusals.invalid("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
       case VALUE_LIMIT ->
-          Refusals.invalid("a value has at most " + Limits.VALUE_BYTES_MAX + " bytes");
+          Refusals.invalid("a value has at most " + KeyLimits.VALUE_BYTES_MAX + " bytes");
     };
   }
 

@@ -1,6 +1,9 @@
 package io.flotilla.shardkv.service;
 
+import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
+
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.group.Change;
 import io.flotilla.shardkv.group.KvCommand;
@@ -13,7 +16,6 @@ import java.util.Optional;
 
 /** Validates client operations and converts them to commands. Pure. */
 final class Intake {
-  private static final int SCAN_ROWS_MAX = 10_000;
   private static final long REMAINING_NANOS_MAX = 3_600_000_000_000L;
 
   private Intake() {}
@@ -43,15 +45,15 @@ final class Intake {
       return scanProblem(operation, shardCount);
     }
     ByteString key = keyOf(operation);
-    if (key.isEmpty() || key.size() > Limits.KEY_BYTES_MAX) {
+    if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return Optional.of(
-          "a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
+          "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
     }
     if (KeySlot.shard(key, shardCount) != shard) {
       return Optional.of("the key does not belong to shard " + shard);
     }
-    if (valueBytes(operation) > Limits.VALUE_BYTES_MAX) {
-      return Optional.of("a value has at most " + Limits.VALUE_BYTES_MAX + " bytes");
+    if (valueBytes(operation) > KeyLimits.VALUE_BYTES_MAX) {
+      return Optional.of("a value has at most " + KeyLimits.VALUE_BYTES_MAX + " bytes");
     }
     if (operation.hasPutIfVersion() && operation.getPutIfVersion().getVersion() < 0) {
       // The wire type is unsigned, but no counter gets that high.
@@ -113,7 +115,7 @@ final class Intake {
         Math.max(
             operation.getScan().getPrefix().size(),
             Math.max(operation.getScan().getAfter().size(), operation.getScan().getTo().size()));
-    if (keyBytes > Limits.KEY_BYTES_MAX + 1) {
+    if (keyBytes > KeyLimits.KEY_BYTES_MAX + 1) {
       return Optional.of("a scan's prefix and bounds must not be longer than keys");
     }
     if (operation.getScan().getShardsCount() == 0) {

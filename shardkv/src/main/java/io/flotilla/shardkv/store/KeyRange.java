@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 
 /**
  * A half-open range of keys in unsigned order.

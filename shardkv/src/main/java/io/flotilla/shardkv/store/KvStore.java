@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
@@ -21,10 +22,10 @@ import java.util.function.Consumer;
  */
 public interface KvStore {
   /** Longest key. */
-  int KEY_BYTES_MAX = 4096;
+  int KEY_BYTES_MAX = KeyLimits.KEY_BYTES_MAX;
 
   /** Longest value: the client limit plus headroom for session rows. */
-  int VALUE_BYTES_MAX = (1 << 20) + (64 << 10);
+  int VALUE_BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (64 << 10);
 
   /** Longest metadata of a checkpoint. */
   int META_BYTES_MAX = 64 << 20;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import java.util.Optional;
 import java.util.PriorityQueue;
 

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.FiledPage.FiledRow;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,9 +10,6 @@ import java.nio.ByteBuffer;
 final class TableKey {
   private static final int PREFIX_BYTES = 4 + 8 + 1;
 
-  /** Longest such key. */
-  static final int BYTES_MAX = PREFIX_BYTES + KvStore.KEY_BYTES_MAX;
-
   private TableKey() {}
 
   static byte[] of(Namespace namespace, RowKind kind, ByteString key) {

@@ -4,7 +4,7 @@
  * <pre>
  * KvStore                                     the contract
  * ├ Namespace, RowKind, RowKey, Row           a shard's rows, their tables, a key, a row
- * ├ KeyOrder, KeyRange                        unsigned order; a range of keys
+ * ├ KeyRange                                  a range of keys
  * ├ RowSource, RowCursor, PinnedRows          iterate rows; a checkpoint kept for reading
  * ├ PageQuery, PageRow                        the request and the rows of a scan page
  * └ StoreStats, StoreDamage                   sizes; the exception for damage

@@ -9,6 +9,7 @@ import static io.flotilla.shardkv.group.TestGroup.refused;
 import static io.flotilla.shardkv.group.TestGroup.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.Answer.Kind;
 import io.flotilla.shardkv.group.KvResult.Reason;
 import org.junit.jupiter.api.Test;
@@ -38,16 +39,16 @@ class ClientRulesTest {
 
   @Test
   void limitsAreDecidedHereAndRecorded() {
-    String half = "v".repeat(Limits.VALUE_BYTES_MAX / 2);
+    String half = "v".repeat(KeyLimits.VALUE_BYTES_MAX / 2);
     group.put(EARLY, 1, 1, "k", half);
     group.append(EARLY, 2, 1, "k", half);
     assertThat(group.append(EARLY, 3, 1, "k", "x")).isEqualTo(answered(Kind.VALUE_LIMIT));
     group.delete(LATE, 1, 1, "k");
     assertThat(group.append(EARLY, 3, 1, "k", "x")).isEqualTo(answered(Kind.VALUE_LIMIT));
     assertThat(group.put(EARLY, 4, 1, "", "x")).isEqualTo(answered(Kind.KEY_LIMIT));
-    assertThat(group.put(EARLY, 5, 1, "k".repeat(Limits.KEY_BYTES_MAX + 1), "x"))
+    assertThat(group.put(EARLY, 5, 1, "k".repeat(KeyLimits.KEY_BYTES_MAX + 1), "x"))
         .isEqualTo(answered(Kind.KEY_LIMIT));
-    assertThat(group.put(EARLY, 6, 1, "k".repeat(Limits.KEY_BYTES_MAX), half + half))
+    assertThat(group.put(EARLY, 6, 1, "k".repeat(KeyLimits.KEY_BYTES_MAX), half + half))
         .isEqualTo(written(4));
     assertThat(group.put(EARLY, 7, 1, "k", half + half + "x"))
         .isEqualTo(answered(Kind.VALUE_LIMIT));

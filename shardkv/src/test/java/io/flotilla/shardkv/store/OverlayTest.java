@@ -4,6 +4,7 @@ import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

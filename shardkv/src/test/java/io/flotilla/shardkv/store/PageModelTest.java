@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
 import java.util.ArrayList;
 import java.util.List;

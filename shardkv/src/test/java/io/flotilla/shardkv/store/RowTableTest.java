@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

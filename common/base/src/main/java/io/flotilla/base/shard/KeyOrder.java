@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.store;
+package io.flotilla.base.shard;
 
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
@@ -6,12 +6,12 @@ import java.util.Comparator;
 /**
  * Compares keys as unsigned bytes. Protobuf's comparator allocates two iterators per comparison.
  */
-final class KeyOrder {
-  static final Comparator<ByteString> UNSIGNED = KeyOrder::compare;
+public final class KeyOrder {
+  public static final Comparator<ByteString> UNSIGNED = KeyOrder::compare;
 
   private KeyOrder() {}
 
-  static int compare(ByteString left, ByteString right) {
+  public static int compare(ByteString left, ByteString right) {
     int common = Math.min(left.size(), right.size());
     for (int i = 0; i < common; i++) {
       int order = (left.byteAt(i) & 0xff) - (right.byteAt(i) & 0xff);
