@@ -1,10 +1,10 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.Leaders;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -23,9 +23,15 @@ final class ShardRouter {
   private record OwnerHint(int gid, long epoch) {}
 
   private Optional<ShardMap> map = Optional.empty();
+
+  /** Known leaders by gid. They are node ids, so they stay valid when other members change. */
   private final TreeMap<Integer, Integer> leaders = new TreeMap<>();
+
   private final TreeMap<Integer, OwnerHint> owners = new TreeMap<>();
-  private final TreeMap<Integer, Integer> turns = new TreeMap<>();
+
+  /** Picks the member to try while no leader is known. */
+  private Leaders search = new Leaders();
+
   private int readers;
 
   /** The map in use, once one was received. */
@@ -38,7 +44,7 @@ final class ShardRouter {
     map = Optional.empty();
     owners.clear();
     leaders.clear();
-    turns.clear();
+    search = new Leaders();
   }
 
   /** Adopts a newer map and drops the hints that it supersedes. */
@@ -52,7 +58,7 @@ final class ShardRouter {
         .removeIf(hint -> hint.getValue().epoch() <= newer.shard(hint.getKey()).epoch());
     // A cached leader that has left its group would stop the rotation through the members.
     leaders.entrySet().removeIf(known -> !isMember(known.getKey(), known.getValue()));
-    turns.keySet().removeIf(gid -> !newer.groups().containsKey(gid));
+    search.keepOnly(newer.groups().keySet());
   }
 
   /** The gid that owns {@code shard} as far as known; 0 if none. */
@@ -107,9 +113,9 @@ final class ShardRouter {
     if (leaders.getOrDefault(gid, 0) == node) {
       leaders.remove(gid);
     }
-    members(gid)
-        .filter(group -> !leaders.containsKey(gid) && replica(group).node() == node)
-        .ifPresent(group -> turns.merge(gid, 1, Integer::sum));
+    if (!leaders.containsKey(gid)) {
+      members(gid).ifPresent(group -> search.failed(group, node));
+    }
   }
 
   /** A replica of {@code gid} answered as its leader. */
@@ -148,12 +154,11 @@ final class ShardRouter {
 
   private NodeAddress replica(GroupMembers group) {
     int leader = leaders.getOrDefault(group.gid(), 0);
-    List<NodeAddress> nodes = group.nodes();
-    for (NodeAddress node : nodes) {
+    for (NodeAddress node : group.nodes()) {
       if (node.node() == leader) {
         return node;
       }
     }
-    return nodes.get(Math.floorMod(turns.getOrDefault(group.gid(), 0), nodes.size()));
+    return search.guess(group);
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.base.rpc;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -35,5 +36,10 @@ public final class Leaders {
     if (guess(group).node() == asked) {
       turns.merge(group.gid(), 1, Integer::sum);
     }
+  }
+
+  /** Forgets all other groups. */
+  public void keepOnly(Set<Integer> gids) {
+    turns.keySet().retainAll(gids);
   }
 }
