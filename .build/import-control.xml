@@ -86,13 +86,33 @@
     <disallow pkg="io.flotilla.raft.transport"/>
     <disallow pkg="io.flotilla.shardctrler"/>
     <disallow pkg="io.flotilla.bench"/>
+    <!-- Pure: these may import only collections, byte codecs and value types. -->
+    <subpackage name="(rules|digest)" regex="true" strategyOnMismatch="disallowed">
+      <disallow class="java.util.Timer"/>
+      <allow class="java\.util\.[A-Z].*" regex="true"/>
+      <allow class="java.util.zip.CRC32C"/>
+      <allow class="java\.io\.(Unchecked)?IOException" regex="true"/>
+      <allow class="java.nio.ByteBuffer"/>
+      <allow pkg="com.google.protobuf"/>
+      <allow pkg="io.flotilla.base.check"/>
+      <allow pkg="io.flotilla.base.shard"/>
+      <allow class="io.flotilla.raft.GroupId"/>
+      <allow pkg="io.flotilla.shardkv.rules"/>
+      <allow pkg="io.flotilla.shardkv.store.row"/>
+    </subpackage>
+    <!-- No cycles: store uses table and memory, these use walk, and all use row. -->
     <subpackage name="store">
-      <allow pkg="org.mapdb"/>
-      <!-- Reading checkpoints on the real disk is memory-mapped; MapDB wants a path for that. -->
-      <file name="Mapped.*" regex="true">
-        <allow pkg="java.nio.file"/>
-        <allow pkg="java.nio.channels"/>
-      </file>
+      <allow local-only="true" pkg="io.flotilla.shardkv.store"/>
+      <allow pkg="io.flotilla.shardkv.store.row"/>
+      <allow pkg="io.flotilla.shardkv.store.walk"/>
+      <disallow pkg="io.flotilla.shardkv"/>
+      <subpackage name="row">
+        <disallow pkg="io.flotilla.shardkv"/>
+      </subpackage>
+      <subpackage name="table">
+        <allow pkg="org.mapdb"/>
+        <allow pkg="io.flotilla.shardkv.store.table"/>
+      </subpackage>
     </subpackage>
   </subpackage>
 

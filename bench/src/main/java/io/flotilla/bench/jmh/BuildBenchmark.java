@@ -1,7 +1,7 @@
 package io.flotilla.bench.jmh;
 
-import io.flotilla.shardkv.store.Namespace;
 import io.flotilla.shardkv.store.SortedFileStore;
+import io.flotilla.shardkv.store.row.Namespace;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

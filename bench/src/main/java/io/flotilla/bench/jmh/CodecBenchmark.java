@@ -2,10 +2,10 @@ package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.shardkv.group.Change;
-import io.flotilla.shardkv.group.KvCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.group.OpId;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;

@@ -8,12 +8,12 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.StateMachine;
-import io.flotilla.shardkv.store.Namespace;
-import io.flotilla.shardkv.store.Row;
-import io.flotilla.shardkv.store.RowKind;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.List;
 
 /** A store on the real disk whose file operations run synchronously. One thread. */

@@ -2,11 +2,11 @@ package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.store.Namespace;
-import io.flotilla.shardkv.store.Row;
-import io.flotilla.shardkv.store.RowCursor;
-import io.flotilla.shardkv.store.RowKind;
-import io.flotilla.shardkv.store.StoreDamage;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.audit;
 
-import io.flotilla.shardkv.group.ChainPoint;
+import io.flotilla.shardkv.digest.ChainPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

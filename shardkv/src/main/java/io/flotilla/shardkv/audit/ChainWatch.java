@@ -16,7 +16,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.group.ChainPoint;
+import io.flotilla.shardkv.digest.ChainPoint;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.group;
 
-import io.flotilla.shardkv.store.StoreDamage;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.function.Consumer;
 

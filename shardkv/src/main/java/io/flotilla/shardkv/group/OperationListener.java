@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.group;
 
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+
 /** Observes the results of client operations, for metrics and cross-group invariants. */
 public interface OperationListener {
   /**

@@ -2,10 +2,14 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.SessionRows;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.Namespace;
-import io.flotilla.shardkv.store.RowKey;
-import io.flotilla.shardkv.store.RowKind;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,13 @@
 package io.flotilla.shardkv.group;
 
+import io.flotilla.shardkv.digest.DigestRun;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.SessionRows;
+import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.Namespace;
+import io.flotilla.shardkv.store.row.Namespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

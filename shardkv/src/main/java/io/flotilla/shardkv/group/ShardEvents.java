@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.group;
 
+import io.flotilla.shardkv.digest.EffectChain;
+import io.flotilla.shardkv.rules.ShardListener;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.ArrayList;
 import java.util.List;
 

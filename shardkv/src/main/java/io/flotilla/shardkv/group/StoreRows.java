@@ -1,12 +1,14 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.digest.EffectChain;
+import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.Namespace;
-import io.flotilla.shardkv.store.Row;
-import io.flotilla.shardkv.store.RowCursor;
-import io.flotilla.shardkv.store.RowKind;
-import io.flotilla.shardkv.store.StoreDamage;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
 /** The rows in a store. Every change is also mixed into the chain. */

@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.move;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.group.KvCommand;
-import io.flotilla.shardkv.group.MoveSizes;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.PieceCursor;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.OptionalLong;
 
 /**

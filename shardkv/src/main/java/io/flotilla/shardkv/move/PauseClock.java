@@ -3,8 +3,8 @@ package io.flotilla.shardkv.move;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.ShardStatus;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.TreeMap;
 
 /**

@@ -16,7 +16,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.MoveMessages;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.List;

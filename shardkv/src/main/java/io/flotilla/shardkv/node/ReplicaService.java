@@ -11,7 +11,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Traffic;

@@ -8,7 +8,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.group.OpId;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.OpenSessionResponse;
 import java.util.ArrayList;
 import java.util.List;

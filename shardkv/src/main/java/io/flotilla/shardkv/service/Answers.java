@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.shardkv.group.Answer;
 import io.flotilla.shardkv.group.ScanPage;
+import io.flotilla.shardkv.rules.Answer;
 import io.flotilla.shardkv.store.PageRow;
-import io.flotilla.shardkv.store.Row;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.DeleteResponse;

@@ -2,7 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.group.KvResult;
+import io.flotilla.shardkv.rules.KvResult;
 
 /**
  * A group of shards with a replica here. Owned by the loop.

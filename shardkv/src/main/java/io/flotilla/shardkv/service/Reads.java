@@ -2,9 +2,9 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.Row;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.service;
 
-import io.flotilla.shardkv.group.KvResult;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 

@@ -1,11 +1,11 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.group.Limits;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
-import io.flotilla.shardkv.store.KeyRange;
+import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.store.PageQuery;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.shardkv.group.MoveSizes;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
 
 /**
  * Delays writes to an exporting shard when they outpace the copy, which would otherwise never

@@ -3,8 +3,8 @@ package io.flotilla.shardkv.service;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.group.KvResult;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.ShardState;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
 final class Writes {

@@ -2,6 +2,18 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.KeyFilter;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.MergedWalk;
+import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.WalkCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.AppendFile;
+import io.flotilla.shardkv.store.table.BadSectors;
+import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +105,10 @@ final class CheckpointDirectory {
   /** Bytes of the tables of all retained checkpoints. Any loop. */
   long diskBytes() {
     return diskBytes.get();
+  }
+
+  TableWriter createTable(long number) throws DiskException {
+    return new TableWriter(disk, path, number);
   }
 
   AppendFile create(String name) throws DiskException {

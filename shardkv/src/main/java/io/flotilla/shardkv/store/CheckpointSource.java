@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableFile;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

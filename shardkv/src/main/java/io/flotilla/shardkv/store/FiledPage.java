@@ -1,6 +1,12 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.NamespacesWalk;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

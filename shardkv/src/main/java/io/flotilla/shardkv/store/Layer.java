@@ -2,6 +2,15 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.KeyFilter;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.List;
 
 /**

@@ -3,6 +3,17 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.memory.Overlay;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableKey;
+import io.flotilla.shardkv.store.table.TableWriter;
+import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.MergedWalk;
+import io.flotilla.shardkv.store.walk.Slot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +152,7 @@ final class LayerWriter {
     if (writer.isEmpty()) {
       long number = directory.nextNumber();
       numbers.add(number);
-      writer = Optional.of(new TableWriter(directory, number));
+      writer = Optional.of(directory.createTable(number));
     }
     writer.get().put(TableKey.of(part.namespace(), part.kind(), key), slot);
     return count(key, slot);

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.List;
 
 /**

@@ -3,6 +3,8 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.table.TableEntry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

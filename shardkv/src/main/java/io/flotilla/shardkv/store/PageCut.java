@@ -2,6 +2,9 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 

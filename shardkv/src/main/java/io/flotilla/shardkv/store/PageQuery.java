@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.walk.StoredRow;
 
 /**
  * Selects the rows of a page.

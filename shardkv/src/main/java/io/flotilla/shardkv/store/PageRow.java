@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Row;
 
 /**
  * A row of a page.

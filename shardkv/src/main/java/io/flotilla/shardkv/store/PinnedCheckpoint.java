@@ -2,6 +2,9 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Reads a checkpoint that the creator has retained. */

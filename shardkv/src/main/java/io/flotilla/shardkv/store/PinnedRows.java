@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.RowSource;
 
 /**
  * A durable checkpoint pinned for reading. Its rows do not change until it is closed, whatever

@@ -2,6 +2,10 @@ package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.BadSectors;
+import io.flotilla.shardkv.store.table.TableChecksum;
+import io.flotilla.shardkv.store.table.TableEntry;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.store.memory.TableMemory;
 
 /**
  * The resources that a node's stores share.

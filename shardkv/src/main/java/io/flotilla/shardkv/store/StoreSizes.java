@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.store.table.TableFile;
 
 /**
  * The memory and file sizes of a node's stores.

@@ -2,7 +2,7 @@ package io.flotilla.shardkv.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardkv.group.ChainPoint;
+import io.flotilla.shardkv.digest.ChainPoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

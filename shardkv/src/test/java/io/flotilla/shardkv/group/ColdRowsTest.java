@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.group;
 
-import static io.flotilla.shardkv.group.TestGroup.EARLY;
-import static io.flotilla.shardkv.group.TestGroup.SHARD;
-import static io.flotilla.shardkv.group.TestGroup.bytes;
+import static io.flotilla.shardkv.rules.TestGroup.EARLY;
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +14,11 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;

@@ -1,10 +1,16 @@
 package io.flotilla.shardkv.group;
 
-import static io.flotilla.shardkv.group.TestGroup.bytes;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.TestGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -104,23 +110,6 @@ class KvCommandCodecTest {
     var request = MoveMessages.toProto((KvCommand.Piece) COMMANDS.get(9)).toBuilder();
     request.getRowsBuilder(0).setValue(bytes("w"));
     assertThat(MoveMessages.piece(request.build())).isEmpty();
-  }
-
-  @Test
-  void sessionRowsRoundTripAndCorruptOnesAreRejected() {
-    SessionRow row =
-        SessionRow.NEW
-            .record(5, 7, new Answer(Answer.Kind.WRITTEN, 1L << 60))
-            .record(5, 6, Answer.of(Answer.Kind.DELETED));
-    ByteString bytes = row.encode();
-    SessionRow back = SessionRow.decode(bytes).orElseThrow();
-    assertThat(back.firstIncomplete()).isEqualTo(5);
-    assertThat(back.answer(7)).contains(new Answer(Answer.Kind.WRITTEN, 1L << 60));
-    assertThat(back.answer(6)).contains(Answer.of(Answer.Kind.DELETED));
-    assertThat(back.answer(8)).isEmpty();
-    assertThat(SessionRow.decode(bytes.substring(1))).isEmpty();
-    assertThat(SessionRow.decode(bytes.concat(bytes("x")))).isEmpty();
-    assertThat(back.encode()).isEqualTo(bytes);
   }
 
   private static KvCommand pieceFrom(PieceCursor.Stage stage) {

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.group;
 
-import static io.flotilla.shardkv.group.TestGroup.EARLY;
-import static io.flotilla.shardkv.group.TestGroup.SHARD;
-import static io.flotilla.shardkv.group.TestGroup.bytes;
+import static io.flotilla.shardkv.rules.TestGroup.EARLY;
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,11 +17,19 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.TestGroup;
 import io.flotilla.shardkv.store.MemoryCheckpoints;
 import io.flotilla.shardkv.store.MemoryStore;
-import io.flotilla.shardkv.store.Namespace;
-import io.flotilla.shardkv.store.Row;
-import io.flotilla.shardkv.store.RowKind;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

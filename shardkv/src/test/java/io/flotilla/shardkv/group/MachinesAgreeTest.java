@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.group;
 
-import static io.flotilla.shardkv.group.TestGroup.EARLY;
-import static io.flotilla.shardkv.group.TestGroup.bytes;
+import static io.flotilla.shardkv.rules.TestGroup.EARLY;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +15,12 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.MemoryCheckpoints;
 import io.flotilla.shardkv.store.MemoryStore;

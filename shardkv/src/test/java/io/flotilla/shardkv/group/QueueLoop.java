@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /** A loop without a clock that runs its tasks on demand. */
-final class QueueLoop implements EventLoop {
+public final class QueueLoop implements EventLoop {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
   int waiting() {

@@ -1,2 +1,2 @@
-/** Tests of the rules of a data group and of the machine that applies them. */
+/** Tests of a data group's state machine and its codecs. */
 package io.flotilla.shardkv.group;

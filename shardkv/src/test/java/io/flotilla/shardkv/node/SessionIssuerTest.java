@@ -9,7 +9,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
-import io.flotilla.shardkv.group.OpId;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.OpenSessionResponse;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.group.Change;
-import io.flotilla.shardkv.group.KvCommand;
-import io.flotilla.shardkv.group.MoveSizes;
-import io.flotilla.shardkv.group.OpId;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.Simulation;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +11,12 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.UncheckedTables;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
 import java.nio.ByteBuffer;
@@ -21,7 +27,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.mapdb.SortedTableMap;
 
 /** Corrupt bytes are reported and never served. */
 final class CheckpointDamageTest {
@@ -160,9 +165,7 @@ final class CheckpointDamageTest {
             world.disk(),
             "s",
             new CheckpointDirectory(world.disk(), "s").open().manifest().tables().get(0));
-    KeyFilter.Builder keys = new KeyFilter.Builder();
-    expected.keySet().forEach(key -> keys.add(TableKey.of(namespace, DATA, key.key())));
-    KeyFilter filter = keys.build();
+    UncheckedTables tables = new UncheckedTables(expected.keySet());
     SplittableRandom random = new SplittableRandom(2);
     int damaged = 0;
     for (int i = 0; i < CORRUPTIONS; i++) {
@@ -172,15 +175,7 @@ final class CheckpointDamageTest {
               file.copy(file.entry().tableBytes(), Integer.MAX_VALUE).asReadOnlyByteBuffer(),
               random);
       try {
-        TableFile corrupt =
-            new TableFile(
-                "s",
-                file.entry(),
-                table,
-                values,
-                SortedTableMap.open(
-                    new BufferVolume(table), BytesSerializer.BYTES, BytesSerializer.BYTES),
-                filter);
+        TableFile corrupt = tables.open(file.entry(), table, values);
         NamespaceEntry about = new NamespaceEntry(namespace, false, expected.size(), 0, 0);
         LayerEntry entries = new LayerEntry(List.of(file.entry()), List.of(about));
         Layer layer = new Layer(entries, List.of(corrupt));

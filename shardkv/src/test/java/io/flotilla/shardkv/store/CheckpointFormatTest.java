@@ -1,13 +1,15 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
-import static io.flotilla.shardkv.store.RowKind.SESSION;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
+import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

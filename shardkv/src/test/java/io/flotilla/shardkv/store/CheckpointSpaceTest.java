@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,9 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.sim.IoKind;
 import java.util.List;
 import java.util.SplittableRandom;

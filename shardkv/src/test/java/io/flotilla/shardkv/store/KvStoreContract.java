@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
-import static io.flotilla.shardkv.store.RowKind.SESSION;
 import static io.flotilla.shardkv.store.StoreWorld.begin;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static io.flotilla.shardkv.store.StoreWorld.header;
 import static io.flotilla.shardkv.store.StoreWorld.rows;
 import static io.flotilla.shardkv.store.StoreWorld.send;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
+import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +14,11 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

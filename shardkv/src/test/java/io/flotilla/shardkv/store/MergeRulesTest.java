@@ -3,6 +3,8 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

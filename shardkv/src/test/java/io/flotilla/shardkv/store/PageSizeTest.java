@@ -3,6 +3,10 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

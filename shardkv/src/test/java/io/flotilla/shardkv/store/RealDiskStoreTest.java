@@ -8,6 +8,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.raft.SnapshotSource;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

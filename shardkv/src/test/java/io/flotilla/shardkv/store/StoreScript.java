@@ -1,12 +1,17 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
-import static io.flotilla.shardkv.store.RowKind.SESSION;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
+import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.SimCrash;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,12 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
@@ -17,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** One simulated node with the two loops of a store, and what tests do with stores. */
-final class StoreWorld {
+public final class StoreWorld {
   private static final long LONG_NANOS = 3_600_000_000_000L;
 
   final Simulation simulation;
@@ -58,7 +64,7 @@ final class StoreWorld {
         });
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 

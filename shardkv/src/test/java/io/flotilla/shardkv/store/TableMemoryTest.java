@@ -1,13 +1,15 @@
 package io.flotilla.shardkv.store;
 
-import static io.flotilla.shardkv.store.RowKind.DATA;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.StateMachine.Room;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,19 +102,6 @@ final class TableMemoryTest {
     put(stores.get(0), 0, 400);
     stores.get(0).close();
     assertThat(stores.get(1).room()).isEqualTo(Room.ENOUGH);
-  }
-
-  @Test
-  void pagesAreUsedAgainButOnlyWithinTheMemory() {
-    TableMemory memory = new TableMemory(100_000);
-    byte[] page = memory.takePage(65_536);
-    Arrays.fill(page, (byte) 1);
-    memory.freePage(page);
-    assertThat(memory.takePage(32_768)).isNotSameAs(page);
-    assertThat(memory.takePage(65_536)).isSameAs(page).containsOnly(0);
-    memory.changed(100_000, 0);
-    memory.freePage(page);
-    assertThat(memory.takePage(65_536)).isNotSameAs(page);
   }
 
   /** Whether a row is found without a turn of the read loop. */

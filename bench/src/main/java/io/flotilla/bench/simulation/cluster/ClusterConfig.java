@@ -4,7 +4,7 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.rebalance.MoveLimits;
 import io.flotilla.shardctrler.service.ControllerConfig;
-import io.flotilla.shardkv.group.MoveSizes;
+import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
 import java.util.random.RandomGenerator;
 

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardctrler.state.CtrlCommand;
-import io.flotilla.shardkv.group.KvCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
-import io.flotilla.shardkv.group.Stamp;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Stamp;
 
 /**
  * The steps of a move, in the order in which they come: each is an entry of one log. A destination

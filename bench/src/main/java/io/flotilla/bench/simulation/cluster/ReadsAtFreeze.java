@@ -2,8 +2,8 @@ package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.Stamp;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;

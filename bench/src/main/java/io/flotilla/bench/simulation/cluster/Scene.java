@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;

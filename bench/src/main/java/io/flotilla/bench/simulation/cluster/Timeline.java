@@ -6,7 +6,7 @@ import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;

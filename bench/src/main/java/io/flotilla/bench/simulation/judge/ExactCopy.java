@@ -2,10 +2,10 @@ package io.flotilla.bench.simulation.judge;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.group.PieceCursor;
-import io.flotilla.shardkv.group.PieceCursor.Stage;
-import io.flotilla.shardkv.group.ShardState;
-import io.flotilla.shardkv.store.Row;
+import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.PieceCursor.Stage;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.store.row.Row;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.List;
 
 /** I5: fences never decrease, and a shard's epoch never exceeds its fence. */

@@ -1,9 +1,9 @@
 package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
-import io.flotilla.shardkv.store.Namespace;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.store.row.Namespace;
 import java.util.List;
 
 /** I10: a released shard leaves neither rows nor counts behind. */

@@ -8,7 +8,7 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Seats;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.flotilla.bench.simulation.judge;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.raft.GroupId;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.List;
 import java.util.TreeMap;
 

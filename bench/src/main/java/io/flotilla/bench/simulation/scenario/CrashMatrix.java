@@ -5,7 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.MoveStep;
 import io.flotilla.bench.simulation.cluster.Scenario;
 import io.flotilla.bench.simulation.cluster.Scene;
-import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.LeaveRequest;
 import java.util.List;

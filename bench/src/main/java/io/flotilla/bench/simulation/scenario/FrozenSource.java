@@ -5,7 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.Scenario;
 import io.flotilla.bench.simulation.cluster.Scene;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.rules.Phase;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

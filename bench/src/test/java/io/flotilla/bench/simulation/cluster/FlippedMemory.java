@@ -6,7 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.store.StoreDamage;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

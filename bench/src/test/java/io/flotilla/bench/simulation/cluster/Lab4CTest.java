@@ -2,7 +2,7 @@ package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.shardkv.group.ShardState;
+import io.flotilla.shardkv.rules.ShardState;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;

@@ -12,7 +12,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.store.StoreDamage;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.NetworkTiming;
 import io.flotilla.sim.SimNode;

@@ -21,7 +21,7 @@ import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
-import io.flotilla.shardkv.group.Phase;
+import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;

@@ -11,10 +11,10 @@ import io.flotilla.bench.simulation.judge.Stage.Actor;
 import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
-import io.flotilla.shardkv.group.Phase;
-import io.flotilla.shardkv.group.PieceCursor;
-import io.flotilla.shardkv.group.ShardState;
-import io.flotilla.shardkv.store.Namespace;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.store.row.Namespace;
 import org.junit.jupiter.api.Test;
 
 /** Shows the judges of running moves invalid and valid states. */

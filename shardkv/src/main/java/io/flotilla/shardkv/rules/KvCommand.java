@@ -1,0 +1,107 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A command in the log of a data group. Immutable. {@link Mutate} comes from clients; {@link
+ * Freeze}, {@link Trim} and {@link Piece} from the leader of a move's source; {@link Digest} from
+ * an operator; all others from the controller.
+ */
+public sealed interface KvCommand {
+  /** Changes one key of a shard, once. */
+  record Mutate(int shard, OpId id, ByteString key, Change change) implements KvCommand {}
+
+  /**
+   * Prepares to import shards.
+   *
+   * @param from the source gid; 0 if the shards are new and empty
+   */
+  record BeginImport(List<Stamp> stamps, int from) implements KvCommand {
+    public BeginImport {
+      stamps = List.copyOf(stamps);
+    }
+  }
+
+  /** Prepares to export a shard to incarnation {@code toIncarnation} of group {@code to}. */
+  record BeginExport(Stamp stamp, int to, long toIncarnation) implements KvCommand {}
+
+  /** Stops all changes to an exporting shard. */
+  record Freeze(Stamp stamp) implements KvCommand {}
+
+  /** Forgets changes up to counter {@code upTo}: the destination holds them durably. */
+  record Trim(Stamp stamp, long upTo) implements KvCommand {}
+
+  /**
+   * Some rows of a shard, for its destination.
+   *
+   * @param from the cursor before the rows; the piece applies only if the destination is at this
+   *     cursor
+   * @param to the cursor after the rows
+   * @param last the expected totals; present only in the last piece
+   */
+  record Piece(
+      Stamp stamp, ByteString from, ByteString to, List<MovedRow> rows, Optional<FinalCounts> last)
+      implements KvCommand {
+    public Piece {
+      rows = List.copyOf(rows);
+    }
+
+    /**
+     * Whether a frozen shard may be waiting for this piece. A shard freezes after all its rows are
+     * copied. The remaining changes and the sessions can take many pieces, and all of them are
+     * urgent.
+     */
+    public boolean isAwaited() {
+      return rows.isEmpty()
+          || last.isPresent()
+          || PieceCursor.decode(from)
+              .filter(at -> at.stage() != PieceCursor.Stage.ROWS)
+              .isPresent();
+    }
+  }
+
+  /** Starts to serve shards: the controller has committed their moves. */
+  record Activate(List<Stamp> stamps) implements KvCommand {
+    public Activate {
+      stamps = List.copyOf(stamps);
+    }
+  }
+
+  /** Drops a shard that group {@code to} now owns. */
+  record Release(Stamp stamp, int to) implements KvCommand {}
+
+  /** Serves a shard again whose move was aborted, under the epoch of the stamp. */
+  record End(Stamp stamp) implements KvCommand {}
+
+  /** Drops the imported rows of a shard whose move was aborted. */
+  record Drop(Stamp stamp) implements KvCommand {}
+
+  /** Expires the sessions of blocks below {@code block}. */
+  record ExpireBefore(long block) implements KvCommand {}
+
+  /**
+   * Digests the next rows on every replica, for comparison; changes nothing.
+   *
+   * @param run the digest run that this step belongs to
+   * @param from the position that the previous step returned; empty for the first step
+   */
+  record Digest(long run, ByteString from) implements KvCommand {}
+
+  /** A row in a piece. */
+  record MovedRow(Kind kind, ByteString key, ByteString value, long counter) {
+    /** The kind of a moved row. */
+    public enum Kind {
+      /** A key and its value. */
+      DATA,
+      /** A session. */
+      SESSION,
+      /** A deleted key. */
+      DELETED
+    }
+  }
+
+  /** A shard's totals, and the counters that move with it. */
+  record FinalCounts(long rows, long bytes, long sessions, long counter, long expireBefore) {}
+}

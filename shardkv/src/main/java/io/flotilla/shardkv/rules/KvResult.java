@@ -1,0 +1,59 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+
+/**
+ * The result of applying a command. A client operation that is not {@link Answered} had no effect
+ * on any row.
+ */
+public sealed interface KvResult {
+  /** The operation took effect, now or when it was first applied; this is its recorded answer. */
+  record Answered(Answer answer) implements KvResult {}
+
+  /** The shard is not served here. */
+  record WrongOwner(ShardState.Forward forward) implements KvResult {}
+
+  /** The shard is in transit: the call waits and is proposed again, or dropped unproposed. */
+  record Parked() implements KvResult {}
+
+  /** Never executed, and this attempt never will be. */
+  record Refused(Reason reason) implements KvResult {}
+
+  /** The status of each shard in a control command, in the command's order. */
+  record Standing(List<ShardStatus> shards) implements KvResult {
+    public Standing {
+      shards = List.copyOf(shards);
+    }
+  }
+
+  /** The watermark was raised. {@code isDone} says whether all expired sessions are removed. */
+  record Swept(boolean isDone) implements KvResult {}
+
+  /** The progress of an import. The next piece starts at {@code cursor}. */
+  record Received(ShardStatus status, ByteString cursor) implements KvResult {}
+
+  /**
+   * The result of a digest step.
+   *
+   * @param next where the next step starts
+   * @param isDone whether this was the last step
+   * @param shard all lower shards are complete
+   * @param rows the rows read so far
+   * @param index the log index at which the last rows were read
+   */
+  record Digested(ByteString next, boolean isDone, int shard, long rows, long index)
+      implements KvResult {}
+
+  /** Why an operation was not executed. */
+  enum Reason {
+    /** A bound on sessions is reached. */
+    BUSY,
+    /** The client has already given this call up. */
+    STALE,
+    /** The session has expired. */
+    SESSION_EXPIRED,
+    /** The command is malformed. */
+    MALFORMED
+  }
+}

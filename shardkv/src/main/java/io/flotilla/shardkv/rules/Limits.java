@@ -1,0 +1,28 @@
+package io.flotilla.shardkv.rules;
+
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+
+/**
+ * Limits that are part of the replicated state machine. Every replica must apply the same ones, so
+ * they are constants of the command format and not configurable. See also {@link KeyLimits}.
+ */
+public final class Limits {
+
+  /** Operations of one session and shard whose answers may be outstanding. */
+  public static final int OUTSTANDING_MAX = 4096;
+
+  /** Session rows per group. Beyond this, new sessions get BUSY. */
+  public static final long SESSION_ROWS_MAX = 1_000_000;
+
+  /** Shards a cluster can have. */
+  public static final int SHARDS_MAX = KeySlot.SLOTS;
+
+  /** Session rows that one command removes; the next expiry goes on from there. */
+  public static final int SWEEP_ROWS_MAX = 65_536;
+
+  /** Bytes of one page of a scan; a single row may be larger. */
+  public static final int SCAN_BYTES_MAX = 1 << 20;
+
+  private Limits() {}
+}

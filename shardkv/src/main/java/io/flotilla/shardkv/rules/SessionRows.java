@@ -1,0 +1,81 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.RowSource;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores sessions as ordinary rows, so that they are checkpointed and moved together with the
+ * effects of their operations. Stateless; on the group's loop.
+ */
+public final class SessionRows {
+  /** Length of a session row's key: the session id, big-endian, so that blocks stay together. */
+  public static final int KEY_BYTES = Long.BYTES;
+
+  private final ShardRows rows;
+
+  SessionRows(ShardRows rows) {
+    this.rows = rows;
+  }
+
+  Optional<SessionRow> get(Namespace namespace, long session) throws StoreDamage {
+    Optional<Row> row = rows.get(namespace, RowKind.SESSION, key(session));
+    if (row.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<SessionRow> decoded = SessionRow.decode(row.get().value());
+    if (decoded.isEmpty()) {
+      // Without the record an operation could run twice, which is as bad as a lost row.
+      throw new StoreDamage(namespace.toString(), "session row of " + session);
+    }
+    return decoded;
+  }
+
+  void put(Namespace namespace, long session, SessionRow row) {
+    rows.put(namespace, RowKind.SESSION, key(session), Row.of(row.encode(), 0));
+  }
+
+  /**
+   * Removes at most {@code max} session rows of blocks below {@code block}. Leftover rows are
+   * harmless, because the shard's watermark refuses those sessions anyway.
+   *
+   * @return the number of rows removed
+   */
+  long removeBefore(Namespace namespace, long block, long max) throws StoreDamage {
+    List<ByteString> over = before(rows, namespace, block, max);
+    for (ByteString key : over) {
+      rows.remove(namespace, RowKind.SESSION, key);
+    }
+    return over.size();
+  }
+
+  /** The keys that {@link #removeBefore} would remove. */
+  public static List<ByteString> before(RowSource rows, Namespace namespace, long block, long max)
+      throws StoreDamage {
+    List<ByteString> over = new ArrayList<>();
+    RowCursor cursor = rows.scan(namespace, RowKind.SESSION, ByteString.EMPTY);
+    while (over.size() < max && cursor.next() && block(cursor.key()) < block) {
+      over.add(cursor.key());
+    }
+    return over;
+  }
+
+  public static ByteString key(long session) {
+    byte[] bytes = new byte[KEY_BYTES];
+    ByteBuffer.wrap(bytes).putLong(session);
+    return UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  private static long block(ByteString key) {
+    return key.asReadOnlyByteBuffer().getLong() >>> OpId.OFFSET_BITS;
+  }
+}

@@ -1,0 +1,32 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.RowSource;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Optional;
+
+/**
+ * The rules' view of a group's rows. On the group's loop; limits and failures are those of {@link
+ * io.flotilla.shardkv.store.KvStore}.
+ */
+public interface ShardRows extends RowSource {
+  /** The row of a key. */
+  Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage;
+
+  /** Sets the row of a key. */
+  void put(Namespace namespace, RowKind kind, ByteString key, Row row);
+
+  /** Removes the row of a key. */
+  void remove(Namespace namespace, RowKind kind, ByteString key);
+
+  /** Valid until one of the rows changes. */
+  @Override
+  RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive);
+
+  /** Removes all rows of a namespace. */
+  void dropNamespace(Namespace namespace);
+}

@@ -1,0 +1,216 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Namespace;
+
+/**
+ * A group's state for one shard, apart from its rows. Immutable; part of every checkpoint.
+ *
+ * @param phase the shard's phase in this group
+ * @param fence highest epoch seen; control commands below it have no effect
+ * @param epoch the epoch of the ownership; during an import, of the future ownership
+ * @param rowEpoch the epoch under which the rows arrived, which names their namespace; 0 without
+ *     rows. It is unchanged when an aborted move raises {@code epoch}
+ * @param transit the current or last move
+ * @param tally the shard's counters
+ * @param forward the group that the shard moved to
+ */
+public record ShardState(
+    Phase phase,
+    long fence,
+    long epoch,
+    long rowEpoch,
+    Transit transit,
+    Tally tally,
+    Forward forward) {
+  /** The state of a shard that this group has never seen. */
+  public static final ShardState UNKNOWN =
+      new ShardState(Phase.ABSENT, 0, 0, 0, Transit.NONE, Tally.EMPTY, Forward.NONE);
+
+  /**
+   * A move, as seen by one of its two groups.
+   *
+   * @param move its id; 0 for none
+   * @param epoch the epoch it leads to
+   * @param peer gid of the other group; 0 if the shard is new
+   * @param peerIncarnation the destination's incarnation, at the source; 0 at the destination
+   * @param reason why the move must be aborted; empty if nothing is wrong
+   * @param changes the extent of the source's change log
+   * @param carried the destination's progress
+   */
+  public record Transit(
+      long move,
+      long epoch,
+      int peer,
+      long peerIncarnation,
+      String reason,
+      Changes changes,
+      Carried carried) {
+    static final Transit NONE = begun(0, 0, 0, 0, 0);
+
+    /**
+     * A move that has just begun here, when the shard's modification counter is {@code counter}.
+     */
+    public static Transit begun(
+        long move, long epoch, int peer, long peerIncarnation, long counter) {
+      return new Transit(
+          move, epoch, peer, peerIncarnation, "", new Changes(counter, 0), Carried.NOTHING);
+    }
+
+    boolean is(Stamp stamp) {
+      return move == stamp.move() && epoch == stamp.epoch();
+    }
+
+    /** Whether {@code stamp} aborts this move: same id, later epoch. */
+    boolean isAbortedBy(Stamp stamp) {
+      return move == stamp.move() && epoch < stamp.epoch();
+    }
+
+    /** The destination's cursor. */
+    public ByteString cursor() {
+      return carried.cursor();
+    }
+
+    /** Whether the move must be aborted. */
+    public boolean isStuck() {
+      return !reason.isEmpty();
+    }
+
+    Transit with(Changes remembered) {
+      return new Transit(move, epoch, peer, peerIncarnation, reason, remembered, carried);
+    }
+
+    Transit with(Carried more) {
+      return new Transit(move, epoch, peer, peerIncarnation, reason, changes, more);
+    }
+
+    Transit carried(ByteString to, long bytes, boolean isRound) {
+      return with(new Carried(to, carried.bytes() + bytes, carried.rounds() + (isRound ? 1 : 0)));
+    }
+
+    Transit over() {
+      return begun(move, epoch, peer, peerIncarnation, 0);
+    }
+
+    Transit stuck(String why) {
+      return new Transit(move, epoch, peer, peerIncarnation, why, changes, carried);
+    }
+  }
+
+  /**
+   * The extent of an exporting shard's change log.
+   *
+   * @param trimmed changes up to this counter are removed, because the destination has them
+   * @param bytes the size of the remaining changes
+   */
+  public record Changes(long trimmed, long bytes) {}
+
+  /**
+   * The progress of an import.
+   *
+   * @param cursor where the next piece starts
+   * @param bytes of keys and values in all pieces
+   * @param rounds pieces with changes to rows that were already copied
+   */
+  public record Carried(ByteString cursor, long bytes, int rounds) {
+    static final Carried NOTHING = new Carried(ByteString.EMPTY, 0, 0);
+  }
+
+  /**
+   * The counters of a shard.
+   *
+   * @param counter the modification counter, incremented for each change of a key
+   * @param expireBefore sessions of lower blocks have expired
+   * @param rows live data rows
+   * @param bytes bytes of their keys and values
+   * @param sessions session rows
+   */
+  public record Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
+    static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
+
+    /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
+    static final long CHANGES_OF_EPOCH = 1L << 40;
+
+    /**
+     * The tally of a shard without a source. An abandoned group may have owned it, and versions
+     * serve as fencing tokens, so they start above all versions of earlier epochs.
+     */
+    public static Tally ofNew(long epoch) {
+      return new Tally((epoch - 1) * CHANGES_OF_EPOCH, 0, 0, 0, 0);
+    }
+
+    Tally changed(long rowsMore, long bytesMore) {
+      return new Tally(counter + 1, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
+    }
+
+    /** Counts imported rows without advancing the modification counter. */
+    Tally counting(long rowsMore, long bytesMore) {
+      return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
+    }
+
+    Tally withSessions(long count) {
+      return new Tally(counter, expireBefore, rows, bytes, count);
+    }
+
+    Tally expiredBefore(long block) {
+      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions);
+    }
+  }
+
+  /**
+   * Where to look for a shard that is not here.
+   *
+   * @param gid the group; 0 if not known
+   * @param epoch under which it owns the shard
+   */
+  public record Forward(int gid, long epoch) {
+    static final Forward NONE = new Forward(0, 0);
+  }
+
+  /** Where its rows are. */
+  public Namespace namespace(int shard) {
+    return new Namespace(shard, rowEpoch);
+  }
+
+  /** Whether it is in the move that {@code stamp} names. */
+  boolean isIn(Stamp stamp) {
+    return transit.is(stamp);
+  }
+
+  ShardState with(Tally newTally) {
+    return new ShardState(phase, fence, epoch, rowEpoch, transit, newTally, forward);
+  }
+
+  ShardState with(Transit newTransit) {
+    return new ShardState(phase, fence, epoch, rowEpoch, newTransit, tally, forward);
+  }
+
+  ShardState in(Phase newPhase) {
+    return new ShardState(newPhase, fence, epoch, rowEpoch, transit, tally, forward);
+  }
+
+  ShardState fencedAt(long newFence) {
+    return new ShardState(phase, newFence, epoch, rowEpoch, transit, tally, forward);
+  }
+
+  /** Served here under {@code newEpoch}, with the rows that are here. */
+  ShardState servedAt(long newEpoch) {
+    return new ShardState(
+        Phase.SERVING, newEpoch, newEpoch, rowEpoch, transit.over(), tally, Forward.NONE);
+  }
+
+  /** The state after the shard and its rows are dropped. */
+  ShardState gone(long newFence, Forward whereTo) {
+    return new ShardState(Phase.ABSENT, newFence, 0, 0, transit.over(), Tally.EMPTY, whereTo);
+  }
+
+  /** Whether both are equal apart from counts and cursor, so that listeners need no notice. */
+  public boolean standsLike(ShardState other) {
+    return phase == other.phase
+        && fence == other.fence
+        && epoch == other.epoch
+        && rowEpoch == other.rowEpoch
+        && transit.move == other.transit.move
+        && transit.reason.equals(other.transit.reason);
+  }
+}

@@ -1,0 +1,76 @@
+package io.flotilla.shardkv.rules;
+
+import io.flotilla.raft.GroupId;
+import java.util.Arrays;
+
+/**
+ * The states of all shards in one group, and the group-wide counters. Mutable, on the group's loop;
+ * only the rules change it.
+ */
+public final class ShardStates {
+  private final GroupId group;
+  private final ShardListener listener;
+  private ShardState[] byShard = new ShardState[0];
+  private long expireBefore;
+  private long sessionRows;
+
+  /** Starts empty. {@code listener} is called within {@link #set}. */
+  public ShardStates(GroupId group, ShardListener listener) {
+    this.group = group;
+    this.listener = listener;
+  }
+
+  /** A copy for reading on another loop. */
+  public ShardStates copy() {
+    ShardStates copy = new ShardStates(group, (shard, before, after) -> {});
+    copy.byShard = byShard.clone();
+    copy.expireBefore = expireBefore;
+    copy.sessionRows = sessionRows;
+    return copy;
+  }
+
+  /** The group that these states belong to. */
+  public GroupId group() {
+    return group;
+  }
+
+  /** An exclusive upper bound on the known shard numbers. */
+  public int bound() {
+    return byShard.length;
+  }
+
+  /** The state of {@code shard}. */
+  public ShardState get(int shard) {
+    return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
+  }
+
+  /** Replaces the state of {@code shard}. */
+  void set(int shard, ShardState state) {
+    if (shard >= byShard.length) {
+      int old = byShard.length;
+      byShard = Arrays.copyOf(byShard, shard + 1);
+      Arrays.fill(byShard, old, shard + 1, ShardState.UNKNOWN);
+    }
+    ShardState before = byShard[shard];
+    byShard[shard] = state;
+    sessionRows += state.tally().sessions() - before.tally().sessions();
+    if (!before.standsLike(state)) {
+      listener.changed(shard, before, state);
+    }
+  }
+
+  /** The group's watermark: sessions of lower blocks have expired. */
+  public long expireBefore() {
+    return expireBefore;
+  }
+
+  /** Never goes back: commands may arrive in any order. */
+  void raiseExpireBefore(long block) {
+    expireBefore = Math.max(expireBefore, block);
+  }
+
+  /** Session rows of all shards together. */
+  public long sessionRows() {
+    return sessionRows;
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * The pure rules of a data group: the effect of each command on shard states and rows. An import
+ * rule keeps loops, clocks, files and wire messages out of this package.
+ *
+ * <pre>
+ * GroupRules, Limits                   dispatch commands; replicated limits
+ * ├ KvCommand, KvResult                a command and its result
+ * ├ ClientRules, OpId                  check ownership and recognise retries
+ * │ ├ SessionRows, SessionRow, Answer  the recorded answers of sessions
+ * │ └ ChangeRules, Change              change the row of one key
+ * ├ ExpiryRules                        expires sessions
+ * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
+ * ├ ChangedKeys                        keys written during an export
+ * └ PieceRules, PieceCursor            import pieces; the position reached
+ * PieceBuilder, PieceCut               cut a shard into pieces for export
+ * ShardStates, ShardState, Phase       the state of each shard, without rows
+ * ├ CheckpointMeta, ShardStatus        that state in checkpoints and in reports
+ * └ ShardListener                      observes its changes
+ * ShardRows                            the rules' access to rows
+ * </pre>
+ */
+package io.flotilla.shardkv.rules;

@@ -1,0 +1,283 @@
+package io.flotilla.shardkv.store.memory;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.walk.Slot;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Stores rows sequentially in byte pages.
+ *
+ * <p>Rows are not objects. The garbage collector copies every new object and rescans every old one
+ * that points to a new one; under random writes that costs a fifth of a node's time. A random read
+ * also has one cache miss per record, instead of one per object.
+ *
+ * <pre>
+ *   record:  key bytes and state | capacity | value bytes | counter | key | value, with spare capacity
+ * </pre>
+ *
+ * <p>A value that fits overwrites the old one. Otherwise it gets a new record, and the old record
+ * is skipped. Large values are referenced, not copied. Keys never change in place, so the result of
+ * {@link #key} is valid until {@link #free}; values are copied out. Owned like {@link RowTable}.
+ */
+final class RowPages {
+  /** The address of no record. */
+  static final int NONE = 0;
+
+  /** An address counts in units of eight bytes, so that it can name 16 GiB. */
+  private static final int UNIT_BITS = 3;
+
+  private static final int PAGE_BITS = 16 - UNIT_BITS;
+
+  /** Longest value in a record. */
+  private static final int INLINE_BYTES_MAX = 1 << 10;
+
+  private static final int CAPACITY = 4;
+  private static final int VALUE = 8;
+  private static final int COUNTER = 12;
+  private static final int KEY = 20;
+
+  private static final int STATE_BITS = 3;
+  private static final int STATE_MASK = (1 << STATE_BITS) - 1;
+
+  /** State 0 is reserved for the unused rest of a page. */
+  private static final int PRESENT = 1;
+
+  private static final int TOMBSTONE = 2;
+  private static final int REMOVED = 3;
+  private static final int MOVED = 4;
+
+  /** The capacity field of a record whose value is stored outside the page. */
+  private static final int ELSEWHERE = -1;
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final TableMemory memory;
+  private final List<ByteString> large = new ArrayList<>(0);
+  private byte[][] pages = new byte[0][];
+  private int pageCount;
+
+  /** Where the next record begins in the last page. */
+  private int end;
+
+  private long bytes;
+
+  RowPages(TableMemory memory) {
+    this.memory = memory;
+  }
+
+  /** Bytes of all records, and of the large values. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Adds a record for a new key and returns its address. */
+  int add(ByteString key, Slot slot) {
+    int address = record(key, valueOf(slot), 0);
+    state(address, slot);
+    return address;
+  }
+
+  /** Updates a record and returns its address, which may have changed. */
+  int set(int address, Slot slot) {
+    byte[] page = page(address);
+    int at = at(address);
+    ByteString value = valueOf(slot);
+    int capacity = (int) INT.get(page, at + CAPACITY);
+    int now = address;
+    if (capacity == ELSEWHERE) {
+      int index = (int) INT.get(page, at + VALUE);
+      bytes += value.size() - large.get(index).size();
+      large.set(index, value);
+    } else if (value.size() <= capacity) {
+      value.copyTo(page, at + KEY + keyBytes(page, at));
+      INT.set(page, at + VALUE, value.size());
+    } else {
+      // A value that has grown is likely to grow again.
+      now = record(key(address), value, value.size() / 2);
+      INT.set(page, at, keyBytes(page, at) << STATE_BITS | MOVED);
+    }
+    state(now, slot);
+    return now;
+  }
+
+  /** The entry in a record. */
+  Slot slot(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    int state = (int) INT.get(page, at) & STATE_MASK;
+    if (state == REMOVED) {
+      return Slot.REMOVED;
+    }
+    long counter = (long) LONG.get(page, at + COUNTER);
+    return Slot.of(state == TOMBSTONE ? Row.tombstone(counter) : Row.of(value(page, at), counter));
+  }
+
+  /** Whether the key of a record has a row. */
+  boolean hasRow(int address) {
+    return ((int) INT.get(page(address), at(address)) & STATE_MASK) != REMOVED;
+  }
+
+  int valueBytes(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    int value = (int) INT.get(page, at + VALUE);
+    return (int) INT.get(page, at + CAPACITY) == ELSEWHERE ? large.get(value).size() : value;
+  }
+
+  /** The key of a record. */
+  ByteString key(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    return UnsafeByteOperations.unsafeWrap(page, at + KEY, keyBytes(page, at));
+  }
+
+  /**
+   * The record after {@code address} in write order. {@link #NONE} precedes the first and follows
+   * the last. A relocated key appears only at its new address.
+   */
+  int after(int address) {
+    int page = address >>> PAGE_BITS;
+    int at = address == NONE ? 1 << UNIT_BITS : at(address) + recordBytes(address);
+    while (page < pageCount) {
+      boolean isIn = at + KEY <= pages[page].length && (page < pageCount - 1 || at < end);
+      int head = isIn ? (int) INT.get(pages[page], at) : 0;
+      if (head == 0) {
+        page++;
+        at = 0;
+      } else if ((head & STATE_MASK) == MOVED) {
+        at += recordBytes(address(page, at));
+      } else {
+        return address(page, at);
+      }
+    }
+    return NONE;
+  }
+
+  private int record(ByteString key, ByteString value, int spare) {
+    boolean isInline = value.size() <= INLINE_BYTES_MAX;
+    int capacity = isInline ? value.size() + spare : 0;
+    int size = aligned(KEY + key.size() + capacity);
+    if (pageCount == 0 || end + size > pages[pageCount - 1].length) {
+      addPage(size);
+    }
+    byte[] page = pages[pageCount - 1];
+    int at = end;
+    end += size;
+    bytes += size;
+    INT.set(page, at, key.size() << STATE_BITS);
+    key.copyTo(page, at + KEY);
+    if (isInline) {
+      // The alignment padding counts as capacity.
+      INT.set(page, at + CAPACITY, size - KEY - key.size());
+      INT.set(page, at + VALUE, value.size());
+      value.copyTo(page, at + KEY + key.size());
+    } else {
+      INT.set(page, at + CAPACITY, ELSEWHERE);
+      INT.set(page, at + VALUE, large.size());
+      large.add(value);
+      bytes += value.size();
+    }
+    return address(pageCount - 1, at);
+  }
+
+  /** A new page is up to half the size of all earlier ones, because most tables stay small. */
+  private void addPage(int bytesMin) {
+    int first = pageCount == 0 ? 1 << UNIT_BITS : 0;
+    int size = PagePool.PAGE_BYTES_MIN;
+    while (size < PagePool.PAGE_BYTES_MAX && (size <= bytes / 4 || size < first + bytesMin)) {
+      size *= 2;
+    }
+    if (pageCount == pages.length) {
+      pages = Arrays.copyOf(pages, Math.max(4, pageCount * 2));
+    }
+    pages[pageCount++] = memory.takePage(Math.max(size, first + bytesMin));
+    end = first;
+  }
+
+  /** Returns the pages to the pool. All addresses and keys handed out become invalid. */
+  void free() {
+    for (int i = 0; i < pageCount; i++) {
+      memory.freePage(pages[i]);
+    }
+    pages = new byte[0][];
+    pageCount = 0;
+  }
+
+  private void state(int address, Slot slot) {
+    int state = REMOVED;
+    long counter = 0;
+    if (slot.row().isPresent()) {
+      Row row = slot.row().get();
+      state = row.isTombstone() ? TOMBSTONE : PRESENT;
+      counter = row.counter();
+    }
+    byte[] page = page(address);
+    int at = at(address);
+    INT.set(page, at, keyBytes(page, at) << STATE_BITS | state);
+    LONG.set(page, at + COUNTER, counter);
+  }
+
+  /** Whether a record has this key. */
+  boolean isOf(int address, ByteString key) {
+    byte[] page = page(address);
+    int at = at(address);
+    int size = keyBytes(page, at);
+    if (size != key.size()) {
+      return false;
+    }
+    for (int i = 0; i < size; i++) {
+      if (page[at + KEY + i] != key.byteAt(i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private ByteString value(byte[] page, int at) {
+    int value = (int) INT.get(page, at + VALUE);
+    return (int) INT.get(page, at + CAPACITY) == ELSEWHERE
+        ? large.get(value)
+        : ByteString.copyFrom(page, at + KEY + keyBytes(page, at), value);
+  }
+
+  private int recordBytes(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    return aligned(KEY + keyBytes(page, at) + Math.max(0, (int) INT.get(page, at + CAPACITY)));
+  }
+
+  private static ByteString valueOf(Slot slot) {
+    return slot.row().isPresent() ? slot.row().get().value() : ByteString.EMPTY;
+  }
+
+  private static int keyBytes(byte[] page, int at) {
+    return (int) INT.get(page, at) >>> STATE_BITS;
+  }
+
+  private byte[] page(int address) {
+    return pages[address >>> PAGE_BITS];
+  }
+
+  private static int at(int address) {
+    return (address & ((1 << PAGE_BITS) - 1)) << UNIT_BITS;
+  }
+
+  private static int address(int page, int at) {
+    return page << PAGE_BITS | at >> UNIT_BITS;
+  }
+
+  private static int aligned(int size) {
+    int unit = 1 << UNIT_BITS;
+    return (size + unit - 1) & -unit;
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * The in-memory part of a store: changes since the last checkpoint, and cached rows.
+ *
+ * <pre>
+ * RecentRows                        the overlays of one store
+ * └ Overlay                         one layer in memory
+ *   └ RowTable, KeyIndex, RowPages  a hash table over pages of bytes
+ * TableMemory, PagePool             the node's memory budget; reused pages
+ * </pre>
+ */
+package io.flotilla.shardkv.store.memory;

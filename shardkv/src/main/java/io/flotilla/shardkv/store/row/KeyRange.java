@@ -1,0 +1,48 @@
+package io.flotilla.shardkv.store.row;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+
+/**
+ * A half-open range of keys in unsigned order.
+ *
+ * @param from the inclusive lower bound
+ * @param to the exclusive upper bound; empty for none
+ */
+public record KeyRange(ByteString from, ByteString to) {
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  /** The keys that start with {@code prefix}. */
+  public static KeyRange ofPrefix(ByteString prefix) {
+    int end = prefix.size();
+    while (end > 0 && prefix.byteAt(end - 1) == -1) {
+      end--;
+    }
+    if (end == 0) {
+      return new KeyRange(prefix, ByteString.EMPTY);
+    }
+    byte[] above = prefix.substring(0, end).toByteArray();
+    above[end - 1]++;
+    return new KeyRange(prefix, ByteString.copyFrom(above));
+  }
+
+  /** The part of this range after {@code key}. */
+  public KeyRange after(ByteString key) {
+    return KeyOrder.compare(key, from) < 0 ? this : new KeyRange(key.concat(ZERO), to);
+  }
+
+  /** The part of this range below {@code key}. */
+  public KeyRange below(ByteString key) {
+    return isBelowEnd(key) ? new KeyRange(from, key) : this;
+  }
+
+  /** Whether {@code key} is in this range. */
+  public boolean contains(ByteString key) {
+    return KeyOrder.compare(key, from) >= 0 && isBelowEnd(key);
+  }
+
+  /** Whether {@code key} is below the upper bound. */
+  public boolean isBelowEnd(ByteString key) {
+    return to.isEmpty() || KeyOrder.compare(key, to) < 0;
+  }
+}

@@ -1,0 +1,19 @@
+package io.flotilla.shardkv.store.row;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import java.util.Comparator;
+
+/** The full key of a row, ordered as in the store. */
+public record RowKey(Namespace namespace, RowKind kind, ByteString key)
+    implements Comparable<RowKey> {
+  private static final Comparator<RowKey> ORDER =
+      Comparator.comparing(RowKey::namespace)
+          .thenComparing(RowKey::kind)
+          .thenComparing(RowKey::key, KeyOrder.UNSIGNED);
+
+  @Override
+  public int compareTo(RowKey other) {
+    return ORDER.compare(this, other);
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * The value types that the store and the rules share. Pure.
+ *
+ * <pre>
+ * Namespace, RowKind     a shard's rows and their tables
+ * Row, RowKey, KeyRange  a row, its full key, a range of keys
+ * RowSource, RowCursor   iterate rows
+ * StoreDamage            the exception for corrupt data
+ * </pre>
+ */
+package io.flotilla.shardkv.store.row;

@@ -1,0 +1,42 @@
+package io.flotilla.shardkv.store.table;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
+import java.nio.ByteBuffer;
+
+/**
+ * The key of a row in a table file: shard, epoch, kind, key. As unsigned bytes it sorts by
+ * namespace, kind and key; the epoch's sign bit is flipped for that. Stateless.
+ */
+public final class TableKey {
+  private static final int PREFIX_BYTES = 4 + 8 + 1;
+
+  private TableKey() {}
+
+  public static byte[] of(Namespace namespace, RowKind kind, ByteString key) {
+    byte[] bytes = new byte[PREFIX_BYTES + key.size()];
+    writePrefix(bytes, namespace, kind.code());
+    key.copyTo(bytes, PREFIX_BYTES);
+    return bytes;
+  }
+
+  /** The exclusive upper bound for the keys of a namespace and kind. */
+  public static byte[] endOf(Namespace namespace, RowKind kind) {
+    byte[] bytes = new byte[PREFIX_BYTES];
+    writePrefix(bytes, namespace, (byte) (kind.code() + 1));
+    return bytes;
+  }
+
+  /** The client's part of such a key. */
+  public static ByteString keyOf(byte[] tableKey) {
+    return ByteString.copyFrom(tableKey, PREFIX_BYTES, tableKey.length - PREFIX_BYTES);
+  }
+
+  private static void writePrefix(byte[] bytes, Namespace namespace, byte kind) {
+    ByteBuffer.wrap(bytes)
+        .putInt(namespace.shard())
+        .putLong(namespace.epoch() ^ Long.MIN_VALUE)
+        .put(kind);
+  }
+}

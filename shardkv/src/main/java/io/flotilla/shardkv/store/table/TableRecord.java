@@ -1,0 +1,95 @@
+package io.flotilla.shardkv.store.table;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.walk.Slot;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * A table's record for a key: the row, a pointer into the values file, or a removal marker. The CRC
+ * also covers the key, so a corrupt page cannot return one key's row for another. See
+ * docs/formats/checkpoint.md.
+ *
+ * @param slot the entry; a row without its value if that is elsewhere
+ * @param large where the value is, if it is not in the row
+ */
+record TableRecord(Slot slot, Optional<LargeValue> large) {
+  /**
+   * Longest value kept in the table. Eight pairs with keys of the greatest length must fit a page.
+   */
+  static final int INLINE_BYTES_MAX = 3 << 10;
+
+  private static final int CRC_BYTES = 4;
+  private static final int HEAD_BYTES = CRC_BYTES + 1 + 8;
+  private static final int LARGE_BYTES = HEAD_BYTES + 8 + 4 + 4;
+  private static final byte TOMBSTONE = 1;
+  private static final byte LARGE = 2;
+  private static final byte REMOVED = 4;
+
+  private static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
+
+  /** A byte range in a values file. */
+  record LargeValue(long offset, int length, int crc) {}
+
+  byte[] encode(byte[] tableKey) {
+    Row row = slot.row().orElse(Row.tombstone(0));
+    ByteBuffer out =
+        ByteBuffer.allocate(large.isPresent() ? LARGE_BYTES : HEAD_BYTES + row.value().size());
+    out.position(CRC_BYTES);
+    out.put(flags());
+    out.putLong(row.counter());
+    if (large.isPresent()) {
+      LargeValue value = large.get();
+      out.putLong(value.offset()).putInt(value.length()).putInt(value.crc());
+    } else {
+      row.value().copyTo(out);
+    }
+    return out.putInt(0, crc(tableKey, out.array())).array();
+  }
+
+  private byte flags() {
+    if (slot.row().isEmpty()) {
+      return REMOVED;
+    }
+    return (byte)
+        ((slot.row().get().isTombstone() ? TOMBSTONE : 0) | (large.isPresent() ? LARGE : 0));
+  }
+
+  /** Decodes a record; empty if it is corrupt. */
+  static Optional<TableRecord> decode(byte[] tableKey, byte[] bytes) {
+    if (bytes.length < HEAD_BYTES) {
+      return Optional.empty();
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    if (in.getInt() != crc(tableKey, bytes)) {
+      return Optional.empty();
+    }
+    byte flags = in.get();
+    long counter = in.getLong();
+    if ((flags & REMOVED) != 0) {
+      return Optional.of(REMOVAL);
+    }
+    if ((flags & LARGE) != 0) {
+      LargeValue value = new LargeValue(in.getLong(), in.getInt(), in.getInt());
+      Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter));
+      return Optional.of(new TableRecord(elsewhere, Optional.of(value)));
+    }
+    Row row =
+        (flags & TOMBSTONE) != 0
+            ? Row.tombstone(counter)
+            : Row.of(
+                UnsafeByteOperations.unsafeWrap(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES),
+                counter);
+    return Optional.of(new TableRecord(Slot.of(row), Optional.empty()));
+  }
+
+  private static int crc(byte[] tableKey, byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(tableKey, 0, tableKey.length);
+    crc.update(bytes, CRC_BYTES, bytes.length - CRC_BYTES);
+    return (int) crc.getValue();
+  }
+}

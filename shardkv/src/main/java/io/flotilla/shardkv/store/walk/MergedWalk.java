@@ -1,0 +1,59 @@
+package io.flotilla.shardkv.store.walk;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.List;
+import java.util.Optional;
+
+/** Merges the walks of several layers. The newest layer with a key wins. Not thread-safe. */
+public final class MergedWalk implements LayerWalk {
+  private final List<LayerWalk> newestFirst;
+  private boolean isStarted;
+  private Optional<LayerWalk> current = Optional.empty();
+
+  public MergedWalk(List<LayerWalk> newestFirst) {
+    this.newestFirst = newestFirst;
+  }
+
+  @Override
+  public boolean atEnd() {
+    return current.isEmpty();
+  }
+
+  @Override
+  public ByteString key() {
+    return current.orElseThrow().key();
+  }
+
+  @Override
+  public Optional<StoredRow> row() {
+    return current.orElseThrow().row();
+  }
+
+  @Override
+  public void advance() throws StoreDamage {
+    if (current.isPresent() || !isStarted) {
+      Optional<ByteString> over = current.map(LayerWalk::key);
+      for (LayerWalk layer : newestFirst) {
+        if (!isStarted || (!layer.atEnd() && layer.key().equals(over.orElseThrow()))) {
+          layer.advance();
+        }
+      }
+      isStarted = true;
+      current = first();
+    }
+  }
+
+  /** The newest of the walks positioned at the smallest key. */
+  private Optional<LayerWalk> first() {
+    Optional<LayerWalk> first = Optional.empty();
+    for (LayerWalk layer : newestFirst) {
+      if (!layer.atEnd()
+          && (first.isEmpty() || KeyOrder.compare(layer.key(), first.get().key()) < 0)) {
+        first = Optional.of(layer);
+      }
+    }
+    return first;
+  }
+}

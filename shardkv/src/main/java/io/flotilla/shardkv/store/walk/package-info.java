@@ -1,0 +1,11 @@
+/**
+ * Iterates and merges layers, whether they are in memory or in files.
+ *
+ * <pre>
+ * LayerWalk                     iterates one layer
+ * ├ Slot, StoredRow             a key's entry; a row with a lazily read value
+ * ├ MergedWalk, HidingWalk      merge layers; skip overwritten keys
+ * └ NamespacesWalk, WalkCursor  merge shards; skip removed keys
+ * </pre>
+ */
+package io.flotilla.shardkv.store.walk;

@@ -1,0 +1,64 @@
+package io.flotilla.shardkv.store.memory;
+
+import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.LayerWalk;
+import io.flotilla.shardkv.store.walk.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When the keys of a layer are put in order. */
+final class OverlayTest {
+  private static final Namespace WALKED = new Namespace(1, 1);
+  private static final Namespace OTHER = new Namespace(2, 1);
+  private static final int KEYS = 1_000;
+  private static final TableMemory MEMORY = new TableMemory(0);
+
+  @Test
+  void tableScannedInThePreviousOverlayIsSortedOnInsertion() throws Exception {
+    Overlay below = new Overlay(MEMORY);
+    fill(below);
+    assertThat(keys(below, WALKED)).hasSize(KEYS).isSortedAccordingTo(KeyOrder.UNSIGNED);
+    Overlay above = below.next();
+    fill(above);
+    assertThat(above.order(WALKED, RowKind.DATA, KEYS)).isZero();
+    assertThat(above.order(OTHER, RowKind.DATA, KEYS)).as("nobody walked it").isEqualTo(KEYS);
+    assertThat(keys(above, WALKED)).hasSize(KEYS).isSortedAccordingTo(KeyOrder.UNSIGNED);
+    assertThat(keys(above, OTHER)).hasSize(KEYS).isSortedAccordingTo(KeyOrder.UNSIGNED);
+  }
+
+  @Test
+  void droppingAScannedNamespaceFreesAllItsMemory() throws Exception {
+    Overlay layer = new Overlay(MEMORY);
+    fill(layer);
+    keys(layer, WALKED);
+    layer.drop(WALKED);
+    layer.drop(OTHER);
+    assertThat(layer.bytes()).isZero();
+  }
+
+  private static void fill(Overlay layer) {
+    for (int i = 0; i < KEYS; i++) {
+      ByteString key = bytes("key" + i * 7_919 % KEYS);
+      layer.put(WALKED, RowKind.DATA, key, Slot.of(Row.of(key, i)));
+      layer.put(OTHER, RowKind.DATA, key, Slot.of(Row.of(key, i)));
+    }
+  }
+
+  private static List<ByteString> keys(Overlay layer, Namespace namespace) throws StoreDamage {
+    List<ByteString> keys = new ArrayList<>();
+    LayerWalk walk = layer.walk(namespace, RowKind.DATA, ByteString.EMPTY);
+    for (walk.advance(); !walk.atEnd(); walk.advance()) {
+      keys.add(walk.key());
+    }
+    return keys;
+  }
+}
