@@ -1,82 +1,51 @@
 package io.flotilla.deploy.compat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcLimits;
-import io.flotilla.base.rpc.RpcReply;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
-/** Sends unary gRPC calls to one node as bytes, and waits for their answers. */
+/** Sends unary calls to one node as bytes. It uses plain gRPC, so that it compiles with the jars of every release. */
 final class RawClient implements AutoCloseable {
   static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT);
-  private final String endpoint;
+  private final ManagedChannel channel;
 
   RawClient(String endpoint) {
-    this.endpoint = endpoint;
+    channel = ManagedChannelBuilder.forTarget(endpoint).usePlaintext().proxyDetector(address -> null).build();
   }
 
-  /** Repeats the call while it cannot be sent: a loaded machine connects slowly. */
+  /** Waits for the connection and the response. An error status is thrown. */
   ByteString ask(String method, ByteString request) {
-    long start = System.nanoTime();
-    while (true) {
-      try {
-        return askOnce(method, request).join();
-      } catch (CompletionException wrapped) {
-        Failed failed = (Failed) wrapped.getCause();
-        if (failed.code() != RpcFailure.Code.UNSENT) {
-          throw failed;
-        }
-        if (System.nanoTime() - start > TIMEOUT_NANOS) {
-          throw new IllegalStateException("cannot reach " + endpoint, failed);
-        }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-      }
-    }
+    return ClientCalls.blockingUnaryCall(channel,
+        MethodDescriptor.newBuilder(new Bytes(), new Bytes()).setType(MethodDescriptor.MethodType.UNARY).setFullMethodName(method).build(),
+        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(TIMEOUT_NANOS, TimeUnit.NANOSECONDS), request);
   }
 
   @Override
   public void close() {
-    rpc.close();
+    channel.shutdownNow();
   }
 
-  private CompletableFuture<ByteString> askOnce(String method, ByteString request) {
-    CompletableFuture<ByteString> answer = new CompletableFuture<>();
-    rpc.ask(
-        endpoint,
-        method,
-        request,
-        TIMEOUT_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            answer.complete(response);
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            answer.completeExceptionally(new Failed(failure));
-          }
-        });
-    return answer;
-  }
-
-  /** The call ended with an error status. */
-  static final class Failed extends RuntimeException {
-    private final RpcFailure.Code code;
-
-    Failed(RpcFailure failure) {
-      super(failure.toString());
-      this.code = failure.code();
+  private static final class Bytes implements MethodDescriptor.Marshaller<ByteString> {
+    @Override
+    public InputStream stream(ByteString bytes) {
+      return bytes.newInput();
     }
 
-    RpcFailure.Code code() {
-      return code;
+    @Override
+    public ByteString parse(InputStream in) {
+      try {
+        return ByteString.readFrom(in);
+      } catch (IOException unreadable) {
+        throw new UncheckedIOException(unreadable);
+      }
     }
   }
 }

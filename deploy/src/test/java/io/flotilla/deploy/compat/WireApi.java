@@ -8,7 +8,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
-import io.flotilla.base.rpc.RpcFailure;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SortedSet;
@@ -86,8 +87,12 @@ final class WireApi {
     try {
       node.ask(method, MALFORMED);
       return true;
-    } catch (RawClient.Failed failed) {
-      return failed.code() != RpcFailure.Code.UNIMPLEMENTED;
+    } catch (StatusRuntimeException failed) {
+      Status.Code code = failed.getStatus().getCode();
+      if (code == Status.Code.DEADLINE_EXCEEDED) {
+        throw failed;
+      }
+      return code != Status.Code.UNIMPLEMENTED;
     }
   }
 }
