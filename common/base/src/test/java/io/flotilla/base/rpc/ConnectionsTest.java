@@ -109,6 +109,9 @@ final class ConnectionsTest {
   @Test
   void anIpv6AddressIsReached() throws Exception {
     assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1"))).isNotNull();
+    // A short wait can end just as the connection opens, and cancel the call that was sent on it.
+    rpc.close();
+    rpc = new GrpcRpc(RpcLimits.DEFAULT);
     try (GrpcServerHost ipv6 = new GrpcServerHost("[::1]", 0, RpcLimits.DEFAULT)) {
       ipv6.bind(METHOD, (call, reply) -> reply.answer(call.request()));
       ipv6.open();
