@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * The members of a group, by ascending {@link ReplicaNumber}.
@@ -108,6 +109,13 @@ public record Membership(
     return voters.contains(node) || outgoing.contains(node);
   }
 
+  /**
+   * Whether the replicas that are {@code present} form a majority, of both halves if it is joint.
+   */
+  public boolean hasQuorum(IntPredicate present) {
+    return isMajority(voters, present) && (!isJoint() || isMajority(outgoing, present));
+  }
+
   /** All voters of both halves, ascending. */
   public List<Integer> electorate() {
     TreeSet<Integer> electorate = new TreeSet<>(voters);
@@ -131,6 +139,10 @@ public record Membership(
   /** The same members with decision {@code number}. */
   public Membership decidedBy(int number) {
     return new Membership(voters, outgoing, learners, number);
+  }
+
+  private static boolean isMajority(List<Integer> all, IntPredicate present) {
+    return 2 * all.stream().filter(present::test).count() > all.size();
   }
 
   private static int number(ByteString bytes, int at) {

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.rebuild;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ReplicaReport;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,12 +57,8 @@ final class GroupView {
 
   /** Whether {@code present} are a quorum of the membership that {@code replica} knows. */
   static boolean isQuorum(List<Integer> present, ReplicaReport replica) {
-    return isMajority(present, replica.getVotersList())
-        && (replica.getOutgoingCount() == 0 || isMajority(present, replica.getOutgoingList()));
-  }
-
-  private static boolean isMajority(List<Integer> present, List<Integer> voters) {
-    return 2 * voters.stream().filter(present::contains).count() > voters.size();
+    return new Membership(replica.getVotersList(), replica.getOutgoingList(), List.of())
+        .hasQuorum(present::contains);
   }
 
   /**
@@ -82,7 +79,7 @@ final class GroupView {
             .toList());
     return replicas.stream().anyMatch(replica -> replica.getLeader() != 0)
         || best.map(replica -> isQuorum(intact, replica))
-            .orElseGet(() -> isMajority(intact, mapped.replicas()));
+            .orElseGet(() -> Membership.of(mapped.replicas()).hasQuorum(intact::contains));
   }
 
   int gid() {

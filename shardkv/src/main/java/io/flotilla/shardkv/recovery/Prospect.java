@@ -4,6 +4,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.ReplicaState;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.Comparator;
 import java.util.List;
@@ -131,11 +132,6 @@ public final class Prospect {
   /** Whether the matching voters can commit without the others. */
   private boolean isQuorum(IntPredicate voters) {
     return !reachable.isEmpty()
-        && isMajority(newest().voters(), voters)
-        && (newest().outgoing().isEmpty() || isMajority(newest().outgoing(), voters));
-  }
-
-  private static boolean isMajority(List<Integer> all, IntPredicate some) {
-    return 2 * all.stream().mapToInt(Integer::intValue).filter(some).count() > all.size();
+        && new Membership(newest().voters(), newest().outgoing(), List.of()).hasQuorum(voters);
   }
 }
