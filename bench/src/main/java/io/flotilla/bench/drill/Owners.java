@@ -1,11 +1,8 @@
 package io.flotilla.bench.drill;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcLimits;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
@@ -42,27 +39,15 @@ final class Owners {
   }
 
   private static CompletableFuture<Optional<ReplicasResponse>> ask(GrpcRpc rpc, String address) {
-    CompletableFuture<Optional<ReplicasResponse>> future = new CompletableFuture<>();
-    rpc.ask(
-        address,
-        REPLICAS,
-        ReplicasRequest.getDefaultInstance().toByteString(),
-        ASK_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            try {
-              future.complete(Optional.of(ReplicasResponse.parseFrom(response)));
-            } catch (InvalidProtocolBufferException malformed) {
-              future.complete(Optional.empty());
-            }
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            future.complete(Optional.empty());
-          }
-        });
-    return future;
+    return Replies.future(
+            ReplicasResponse.parser(),
+            reply ->
+                rpc.ask(
+                    address,
+                    REPLICAS,
+                    ReplicasRequest.getDefaultInstance().toByteString(),
+                    ASK_NANOS,
+                    reply))
+        .thenApply(Replies.Result::response);
   }
 }

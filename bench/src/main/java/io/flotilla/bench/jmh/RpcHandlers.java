@@ -3,9 +3,8 @@ package io.flotilla.bench.jmh;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.GrpcServerHost;
-import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcHandler;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.StreamHandler;
 import java.util.Map;
@@ -47,17 +46,10 @@ final class RpcHandlers implements RpcServer {
     Objects.requireNonNull(handlers.get(method), method)
         .handle(
             new Call(method, request, TimeUnit.SECONDS.toNanos(ASK_SECONDS), "here"),
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                answer.complete(response);
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                answer.completeExceptionally(new IllegalStateException(failure.toString()));
-              }
-            });
+            Replies.of(
+                answer::complete,
+                failure ->
+                    answer.completeExceptionally(new IllegalStateException(failure.toString()))));
     return answer.get(ASK_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -1,11 +1,9 @@
 package io.flotilla.bench.load;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -33,22 +31,13 @@ final class UnaryCalls {
     CompletableFuture<T> answered = new CompletableFuture<>();
     String address = addresses.get(Math.floorMod(next.getAndIncrement(), addresses.size()));
     RpcReply reply =
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            try {
-              answered.complete(meaning.apply(parser.parseFrom(response)));
-            } catch (InvalidProtocolBufferException malformed) {
-              fail(new RpcFailure(RpcFailure.Code.NO_ANSWER, "the answer is malformed"));
-            }
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            Code code = failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME;
-            answered.completeExceptionally(new FlotillaException(code, failure.message()));
-          }
-        };
+        Replies.parsing(
+            parser,
+            response -> answered.complete(meaning.apply(response)),
+            failure -> {
+              Code code = failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME;
+              answered.completeExceptionally(new FlotillaException(code, failure.message()));
+            });
     rpc.ask(address, method, request.toByteString(), timeoutNanos, reply);
     return answered;
   }

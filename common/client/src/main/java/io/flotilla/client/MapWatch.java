@@ -2,8 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
@@ -181,28 +180,15 @@ public final class MapWatch {
             method,
             request,
             timeoutNanos,
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams
-                    .loop()
-                    .execute(
-                        () -> {
-                          endpoints.answered();
-                          then.accept(Optional.of(response));
-                        });
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams
-                    .loop()
-                    .execute(
-                        () -> {
-                          endpoints.failed(failure);
-                          then.accept(Optional.empty());
-                        });
-              }
-            });
+            Replies.onLoop(
+                seams.loop(),
+                response -> {
+                  endpoints.answered();
+                  then.accept(Optional.of(response));
+                },
+                failure -> {
+                  endpoints.failed(failure);
+                  then.accept(Optional.empty());
+                }));
   }
 }

@@ -3,8 +3,7 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.BackupCloseRequest;
@@ -195,19 +194,10 @@ public final class ReplicaClient {
             method,
             request,
             nanos,
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams.loop().execute(() -> answered(whole, node, response, reader));
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams
-                    .loop()
-                    .execute(() -> whole.completeExceptionally(gone(node, failure.message())));
-              }
-            });
+            Replies.onLoop(
+                seams.loop(),
+                response -> answered(whole, node, response, reader),
+                failure -> whole.completeExceptionally(gone(node, failure.message()))));
   }
 
   private static <T> void answered(

@@ -2,8 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
@@ -123,23 +122,13 @@ final class Sessions {
             OPEN,
             OpenSessionRequest.getDefaultInstance().toByteString(),
             endpoints.timeoutNanos(OPEN_NANOS),
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams.loop().execute(() -> opened(askedIn, asked, response));
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams
-                    .loop()
-                    .execute(
-                        () -> {
-                          endpoints.failed(failure);
-                          notOpened();
-                        });
-              }
-            });
+            Replies.onLoop(
+                seams.loop(),
+                response -> opened(askedIn, asked, response),
+                failure -> {
+                  endpoints.failed(failure);
+                  notOpened();
+                }));
   }
 
   private void opened(long askedIn, long asked, ByteString response) {

@@ -3,8 +3,7 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.GroupCalls;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.DigestRequest;
@@ -118,17 +117,10 @@ final class Verification {
             SERVICE + "Digests",
             request,
             ASK_NANOS,
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams.loop().execute(() -> collected(node, parse(response)));
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams.loop().execute(() -> collected(node, Optional.empty()));
-              }
-            });
+            Replies.onLoop(
+                seams.loop(),
+                response -> collected(node, parse(response)),
+                failure -> collected(node, Optional.empty())));
   }
 
   private void collected(NodeAddress node, Optional<DigestsResponse> answer) {

@@ -11,21 +11,35 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 
-/** Sends unary calls to one node as bytes. It uses plain gRPC, so that it compiles with the jars of every release. */
+/**
+ * Sends unary calls to one node as bytes. It uses plain gRPC, so that it compiles with the jars of
+ * every release.
+ */
 final class RawClient implements AutoCloseable {
   static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ManagedChannel channel;
 
   RawClient(String endpoint) {
-    channel = ManagedChannelBuilder.forTarget(endpoint).usePlaintext().proxyDetector(address -> null).build();
+    channel =
+        ManagedChannelBuilder.forTarget(endpoint)
+            .usePlaintext()
+            .proxyDetector(address -> null)
+            .build();
   }
 
   /** Waits for the connection and the response. An error status is thrown. */
   ByteString ask(String method, ByteString request) {
-    return ClientCalls.blockingUnaryCall(channel,
-        MethodDescriptor.newBuilder(new Bytes(), new Bytes()).setType(MethodDescriptor.MethodType.UNARY).setFullMethodName(method).build(),
-        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(TIMEOUT_NANOS, TimeUnit.NANOSECONDS), request);
+    return ClientCalls.blockingUnaryCall(
+        channel,
+        MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName(method)
+            .build(),
+        CallOptions.DEFAULT
+            .withWaitForReady()
+            .withDeadlineAfter(TIMEOUT_NANOS, TimeUnit.NANOSECONDS),
+        request);
   }
 
   @Override

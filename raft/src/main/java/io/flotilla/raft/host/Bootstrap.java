@@ -3,6 +3,7 @@ package io.flotilla.raft.host;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeySlot;
@@ -188,17 +189,9 @@ final class Bootstrap {
             method,
             request,
             ASK_NANOS,
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams.loop().execute(() -> then.accept(response));
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams.loop().schedule(ASK_NANOS / 4, () -> again(failure));
-              }
-            });
+            Replies.of(
+                response -> seams.loop().execute(() -> then.accept(response)),
+                failure -> seams.loop().schedule(ASK_NANOS / 4, () -> again(failure))));
   }
 
   private void again(RpcFailure failure) {

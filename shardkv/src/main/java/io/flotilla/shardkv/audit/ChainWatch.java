@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.shard.NodeAddress;
@@ -191,17 +191,10 @@ public final class ChainWatch {
               METHOD,
               question.build().toByteString(),
               ANSWER_NANOS,
-              new RpcReply() {
-                @Override
-                public void answer(ByteString response) {
-                  node.seams().loop().execute(() -> answered(peer.node(), response));
-                }
-
-                @Override
-                public void fail(RpcFailure failure) {
-                  node.seams().loop().execute(Round.this::end);
-                }
-              });
+              Replies.onLoop(
+                  node.seams().loop(),
+                  response -> answered(peer.node(), response),
+                  failure -> end()));
     }
 
     private void answered(int peer, ByteString response) {

@@ -6,6 +6,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -206,15 +207,9 @@ public final class MoveService {
         SERVICE + "Report",
         report,
         REPORT_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {}
-
-          @Override
-          public void fail(RpcFailure failure) {
-            loop.execute(() -> reportFailed(tried, report, triesLeft - 1));
-          }
-        });
+        Replies.of(
+            response -> {},
+            failure -> loop.execute(() -> reportFailed(tried, report, triesLeft - 1))));
   }
 
   private void reportFailed(int tried, ByteString report, int triesLeft) {

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.node;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.raft.host.Seams;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,29 +39,16 @@ final class ControllerCalls {
             method,
             request,
             askNanos,
-            new RpcReply() {
-              @Override
-              public void answer(ByteString response) {
-                seams
-                    .loop()
-                    .execute(
-                        () -> {
-                          askNanos = ASK_NANOS_MIN;
-                          then.accept(response);
-                        });
-              }
-
-              @Override
-              public void fail(RpcFailure failure) {
-                seams
-                    .loop()
-                    .execute(
-                        () -> {
-                          failedAfter(seams.loop().nanoTime() - askedNanos);
-                          otherwise.accept(failure);
-                        });
-              }
-            });
+            Replies.onLoop(
+                seams.loop(),
+                response -> {
+                  askNanos = ASK_NANOS_MIN;
+                  then.accept(response);
+                },
+                failure -> {
+                  failedAfter(seams.loop().nanoTime() - askedNanos);
+                  otherwise.accept(failure);
+                }));
   }
 
   private void failedAfter(long nanos) {

@@ -5,8 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.GroupCalls;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -55,8 +56,6 @@ final class RecoveryCalls {
       return String.valueOf(getMessage());
     }
   }
-
-  private record Reply(ByteString bytes, Optional<RpcFailure> failure) {}
 
   RecoveryCalls(RecoverySeams seams) {
     this.seams = seams;
@@ -107,32 +106,18 @@ final class RecoveryCalls {
   /** Asks one node once. */
   <T> T ask(NodeAddress node, String method, MessageLite request, long nanos, Parser<T> parser)
       throws Unanswered {
-    CompletableFuture<Reply> pending = new CompletableFuture<>();
-    RpcReply receiver =
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            pending.complete(new Reply(response, Optional.empty()));
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            pending.complete(new Reply(ByteString.EMPTY, Optional.of(failure)));
-          }
-        };
-    seams
-        .network()
-        .rpc()
-        .ask(node.client(), PACKAGE + method, request.toByteString(), nanos, receiver);
-    Reply reply = await(pending);
+    Rpc rpc = seams.network().rpc();
+    Replies.Result<T> reply =
+        await(
+            Replies.future(
+                parser,
+                receiver ->
+                    rpc.ask(
+                        node.client(), PACKAGE + method, request.toByteString(), nanos, receiver)));
     if (reply.failure().isPresent()) {
       throw new Unanswered(node, reply.failure().get().code(), reply.failure().get().message());
     }
-    try {
-      return parser.parseFrom(reply.bytes());
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new Unanswered(node, RpcFailure.Code.NO_ANSWER, "its answer is malformed");
-    }
+    return reply.response().orElseThrow();
   }
 
   /** Sends a piece to the leader of {@code group}; empty if no leader answers. */

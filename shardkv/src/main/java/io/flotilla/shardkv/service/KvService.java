@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -155,22 +156,14 @@ public final class KvService {
         EXECUTE,
         operation.toByteString(),
         remainingNanos,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            loop.execute(() -> forwarded(members, to.node(), response, reply));
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            loop.execute(
-                () -> {
-                  // Names the node, so that late failures do not evict a newer leader.
-                  leaders.failed(members, to.node());
-                  notForwarded(operation, failure, reply);
-                });
-          }
-        });
+        Replies.onLoop(
+            loop,
+            response -> forwarded(members, to.node(), response, reply),
+            failure -> {
+              // Names the node, so that late failures do not evict a newer leader.
+              leaders.failed(members, to.node());
+              notForwarded(operation, failure, reply);
+            }));
   }
 
   private void forwarded(GroupMembers members, int asked, ByteString response, RpcReply reply) {

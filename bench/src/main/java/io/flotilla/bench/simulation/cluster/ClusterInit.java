@@ -3,9 +3,8 @@ package io.flotilla.bench.simulation.cluster;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
@@ -97,16 +96,9 @@ public final class ClusterInit {
         NODE + method,
         request,
         SECOND,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            then.accept(response);
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            simulation.at(SECOND / 10, "birth again", () -> ask(node, method, request, then));
-          }
-        });
+        Replies.of(
+            then,
+            failure ->
+                simulation.at(SECOND / 10, "birth again", () -> ask(node, method, request, then))));
   }
 }

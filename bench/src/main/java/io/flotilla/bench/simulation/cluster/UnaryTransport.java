@@ -3,9 +3,9 @@ package io.flotilla.bench.simulation.cluster;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.v1.AppendResponse;
@@ -44,19 +44,13 @@ final class UnaryTransport implements PlainApi.Transport {
         "flotilla.v1.Kv/" + method.name,
         method.request,
         TIMEOUT_NANOS,
-        new RpcReply() {
-          @Override
-          public void answer(ByteString response) {
-            heard.complete(outcome(request.getRequestCase(), response));
-          }
-
-          @Override
-          public void fail(RpcFailure failure) {
-            Check.that(failure.code() != RpcFailure.Code.INVALID_ARGUMENT, "%s", failure);
-            Code code = failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME;
-            heard.completeExceptionally(new FlotillaException(code, failure.message()));
-          }
-        });
+        Replies.of(
+            response -> heard.complete(outcome(request.getRequestCase(), response)),
+            failure -> {
+              Check.that(failure.code() != RpcFailure.Code.INVALID_ARGUMENT, "%s", failure);
+              Code code = failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME;
+              heard.completeExceptionally(new FlotillaException(code, failure.message()));
+            }));
     return heard;
   }
 
