@@ -38,16 +38,21 @@ final class ConfigChanges {
   /** Moves random shards to random groups, in rounds without a pause. */
   static void moveStorm(Stage stage) {
     while (stage.goesOn()) {
-      ShardMap map = stage.map();
-      List<Integer> gids = List.copyOf(map.groups().keySet());
-      RecordedLoad.Fault storm = stage.fault("%d shards are moved", STORM_SHARDS);
-      for (int shard : drawn(stage.random(), map.shardCount())) {
-        int to = gids.get(stage.random().nextInt(gids.size()));
-        stage.ask(() -> stage.admin().move(shard, to));
-      }
-      stage.settle();
-      storm.over();
+      moveSome(stage);
     }
+  }
+
+  /** Moves random shards to random groups, and waits for them. */
+  static void moveSome(Stage stage) {
+    ShardMap map = stage.map();
+    List<Integer> gids = List.copyOf(map.groups().keySet());
+    RecordedLoad.Fault storm = stage.fault("%d shards are moved", STORM_SHARDS);
+    for (int shard : drawn(stage.random(), map.shardCount())) {
+      int to = gids.get(stage.random().nextInt(gids.size()));
+      stage.ask(() -> stage.admin().move(shard, to));
+    }
+    stage.settle();
+    storm.over();
   }
 
   /** Draws distinct shards, because a moving shard cannot be redirected. */

@@ -44,7 +44,7 @@ public final class DrillRun {
   /** The deadline of a call that must succeed even on a very busy machine. */
   private static final Duration LOAD_MAX = Duration.ofMinutes(2);
 
-  private final Drill drill;
+  private final DrillScript drill;
   private final DrillSite site;
   private final Plan plan;
 
@@ -57,7 +57,7 @@ public final class DrillRun {
    */
   public record Plan(double seconds, long seed, Path directory) {}
 
-  public DrillRun(Drill drill, DrillSite site, Plan plan) {
+  public DrillRun(DrillScript drill, DrillSite site, Plan plan) {
     this.drill = drill;
     this.site = site;
     this.plan = plan;

@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.drill.Drill;
 import io.flotilla.bench.drill.DrillRun;
+import io.flotilla.bench.drill.DrillScript;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.Judgement;
 import io.flotilla.bench.drill.report.DrillReport;
@@ -27,6 +28,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -37,7 +39,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, or all of them. Exit code"
+            + " partition, rolling-restart, wipe-node, replace-node, or all of them; upgrade --from"
+            + " DIR; manual, for your own steps on the cluster at --endpoints. Exit code"
             + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
 public final class DrillCommand extends FlotillaCommand {
@@ -75,13 +78,38 @@ public final class DrillCommand extends FlotillaCommand {
       description = "Base port of the drill's own cluster (default: a free one).")
   private Optional<Integer> basePort = Optional.empty();
 
+  @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      description = "For upgrade: the unpacked tar.gz or the built checkout of the old release.")
+  private Optional<Path> from = Optional.empty();
+
   public DrillCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   public Integer call() throws IOException {
-    List<Drill> drills = chosen();
+    checkOptions();
+    long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
+    return exit(
+        switch (name) {
+          case DrillScript.UPGRADE -> List.of(upgrade(drawn));
+          case DrillScript.MANUAL -> List.of(manual(drawn));
+          default -> timed(drawn);
+        });
+  }
+
+  private void checkOptions() {
+    if (name.equals(DrillScript.UPGRADE) != from.isPresent()) {
+      throw CommandFailure.usage("drill upgrade needs --from DIR, and no other drill takes it");
+    }
+    if (from.isPresent() && !endpoints.isEmpty()) {
+      throw CommandFailure.usage("drill upgrade starts its own cluster; leave --endpoints out");
+    }
+    if (name.equals(DrillScript.MANUAL) && endpoints.isEmpty()) {
+      throw CommandFailure.usage("drill manual needs --endpoints of a running cluster");
+    }
     if (!(seconds > 0 && seconds <= SECONDS_MAX)) {
       throw CommandFailure.usage("--seconds must be above 0, at most 86400");
     }
@@ -92,15 +120,44 @@ public final class DrillCommand extends FlotillaCommand {
         throw CommandFailure.usage("--endpoints: %s", CommandFailure.reasonOf(wrong));
       }
     }
-    long drawn = seed.orElseGet(() -> new SecureRandom().nextLong() >>> 1);
-    Path home = home();
-    Logs.to(home.resolve("logs"));
+  }
+
+  private DrillReport upgrade(long drawn) throws IOException {
+    Path old = from.orElseThrow().toAbsolutePath();
+    Path launcher =
+        Stream.of("bin/flotilla", "deploy/bin/flotilla")
+            .map(old::resolve)
+            .filter(Files::isExecutable)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    CommandFailure.usage(
+                        "--from %s has no bin/flotilla; name an unpacked release or a checkout",
+                        old));
+    DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, openHome().resolve(name));
+    DrillGround ground = ground(name, plan, false, false);
+    return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, plan);
+  }
+
+  private DrillReport manual(long drawn) throws IOException {
+    return onGiven(
+        DrillScript.manual(shell().in()),
+        new DrillRun.Plan(seconds, drawn, openHome().resolve(name)));
+  }
+
+  private List<DrillReport> timed(long drawn) throws IOException {
+    List<Drill> drills = chosen();
+    Path home = openHome();
     List<DrillReport> reports = new ArrayList<>();
     for (Drill drill : drills) {
       DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(drill.word()));
-      DrillReport held = endpoints.isEmpty() ? onOwnCluster(drill, plan) : onGiven(drill, plan);
-      reports.add(held);
-      tell(held, plan);
+      DrillScript script = DrillScript.of(drill);
+      if (endpoints.isEmpty()) {
+        DrillGround ground = ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
+        reports.add(onOwnCluster(script, ground, plan));
+      } else {
+        reports.add(onGiven(script, plan));
+      }
     }
     if (name.equals(ALL)) {
       List<String> notRun = new ArrayList<>(Drill.words());
@@ -114,7 +171,7 @@ public final class DrillCommand extends FlotillaCommand {
                 String.join(", ", notRun));
       }
     }
-    return exit(reports);
+    return reports;
   }
 
   private List<Drill> chosen() {
@@ -122,7 +179,8 @@ public final class DrillCommand extends FlotillaCommand {
         name.equals(ALL) ? List.of(Drill.values()) : Drill.named(name).stream().toList();
     if (drills.isEmpty()) {
       throw CommandFailure.usage(
-          "there is no drill '%s': choose one of %s, all", name, String.join(", ", Drill.words()));
+          "there is no drill '%s': choose one of %s, all, upgrade, manual",
+          name, String.join(", ", Drill.words()));
     }
     if (endpoints.isEmpty()) {
       return drills;
@@ -135,6 +193,12 @@ public final class DrillCommand extends FlotillaCommand {
           name);
     }
     return harmless;
+  }
+
+  private Path openHome() throws IOException {
+    Path home = home();
+    Logs.to(home.resolve("logs"));
+    return home;
   }
 
   private Path home() throws IOException {
@@ -150,20 +214,20 @@ public final class DrillCommand extends FlotillaCommand {
     }
   }
 
-  private DrillReport onOwnCluster(Drill drill, DrillRun.Plan plan) throws IOException {
+  private DrillGround ground(String word, DrillRun.Plan plan, boolean withCuts, boolean withSpare)
+      throws IOException {
     Path dir = plan.directory().resolve("cluster");
     if (Files.exists(dir)) {
       throw CommandFailure.usage(
           "%s holds the cluster of an earlier drill; choose another --report", plan.directory());
     }
     Files.createDirectories(dir);
-    DrillGround ground =
-        DrillGround.at(
-            dir,
-            freeBasePort(),
-            drill.needsCuts(),
-            drill.needsSpareNode(),
-            line -> shell().say("drill %s: %s", drill.word(), line));
+    return DrillGround.at(
+        dir, freeBasePort(), withCuts, withSpare, line -> shell().say("drill %s: %s", word, line));
+  }
+
+  private DrillReport onOwnCluster(DrillScript drill, DrillGround ground, DrillRun.Plan plan)
+      throws IOException {
     DrillReport held;
     // An interrupted drill is undecided.
     try (ground;
@@ -176,12 +240,15 @@ public final class DrillCommand extends FlotillaCommand {
     if (held.held()) {
       ground.delete();
     } else {
-      shell().say("drill %s: logs and data of the servers are kept in %s", drill.word(), dir);
+      shell()
+          .say(
+              "drill %s: logs and data of the servers are kept in %s",
+              drill.word(), plan.directory().resolve("cluster"));
     }
     return held;
   }
 
-  private DrillReport onGiven(Drill drill, DrillRun.Plan plan) throws IOException {
+  private DrillReport onGiven(DrillScript drill, DrillRun.Plan plan) throws IOException {
     ShardMap map;
     try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(endpoints))) {
       Optional<String> unfit = DrillRun.unfit(client);
@@ -196,10 +263,14 @@ public final class DrillCommand extends FlotillaCommand {
     return hold(drill, new GivenCluster(endpoints, map.groups().values().iterator().next()), plan);
   }
 
-  private DrillReport hold(Drill drill, DrillSite site, DrillRun.Plan plan) throws IOException {
+  private DrillReport hold(DrillScript drill, DrillSite site, DrillRun.Plan plan)
+      throws IOException {
     try {
-      return new DrillRun(drill, site, plan)
-          .run(line -> shell().say("drill %s: %s", drill.word(), line));
+      DrillReport result =
+          new DrillRun(drill, site, plan)
+              .run(line -> shell().say("drill %s: %s", drill.word(), line));
+      print(result, plan);
+      return result;
     } catch (CompletionException failure) {
       // The operator's own calls failed, not those of the clients: there is no verdict.
       throw failure.getCause() instanceof FlotillaException known
@@ -231,7 +302,7 @@ public final class DrillCommand extends FlotillaCommand {
     throw CommandFailure.usage("no free ports were found; choose a --base-port");
   }
 
-  private void tell(DrillReport held, DrillRun.Plan plan) {
+  private void print(DrillReport held, DrillRun.Plan plan) {
     shell()
         .out()
         .printf(

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.bench.drill.DrillSite;
+import io.flotilla.bench.drill.RollingUpgrade;
 import io.flotilla.deploy.relay.Relay;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Shell;
@@ -84,6 +85,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   /** Deletes what the servers have written; call after {@link #close}. */
   public void delete() throws IOException {
     Playground.deleteAll(layout.dir());
+  }
+
+  /** Installs the old release on all nodes. Call before {@link #open}. */
+  public RollingUpgrade.Installer installOld(Path launcher) {
+    nodes().forEach(node -> servers.install(node, Optional.of(launcher)));
+    return (node, release) ->
+        servers.install(
+            node, release == RollingUpgrade.Release.OLD ? Optional.of(launcher) : Optional.empty());
   }
 
   @Override

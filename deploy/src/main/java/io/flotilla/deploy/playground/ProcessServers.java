@@ -36,6 +36,7 @@ final class ProcessServers implements Servers {
   private final Shell shell;
   private final IntFunction<List<String>> options;
   private final Map<Integer, Process> processes = new TreeMap<>();
+  private final Map<Integer, Path> launchers = new TreeMap<>();
   private boolean isClosed;
 
   ProcessServers(Layout layout, Shell shell) {
@@ -56,8 +57,13 @@ final class ProcessServers implements Servers {
     if (isClosed) {
       throw new IOException("the playground is stopping");
     }
-    ProcessBuilder builder =
-        new ProcessBuilder(command(layout.configFile(node), options.apply(node)));
+    Path launcher = launchers.get(node);
+    List<String> command =
+        new ArrayList<>(
+            launcher == null ? thisRelease(options.apply(node)) : List.of(launcher.toString()));
+    command.addAll(
+        List.of("server", "--config", layout.configFile(node).toString(), "--until-end-of-input"));
+    ProcessBuilder builder = new ProcessBuilder(command);
     // Variables of the user's own servers are not meant for these.
     builder.environment().keySet().removeIf(name -> name.startsWith("FLOTILLA_"));
     builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
@@ -67,6 +73,13 @@ final class ProcessServers implements Servers {
     Thread watcher = new Thread(() -> noticed(node, process), "flotilla-node-" + node);
     watcher.setDaemon(true);
     watcher.start();
+  }
+
+  /**
+   * From its next start on, the node runs another distribution's launcher, or else this release.
+   */
+  synchronized void install(int node, Optional<Path> launcher) {
+    launcher.ifPresentOrElse(path -> launchers.put(node, path), () -> launchers.remove(node));
   }
 
   @Override
@@ -147,7 +160,7 @@ final class ProcessServers implements Servers {
     }
   }
 
-  private static List<String> command(Path config, List<String> options) {
+  private static List<String> thisRelease(List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(ProcessHandle.current().info().command().orElse("java"));
     command.addAll(JVM);
@@ -155,15 +168,7 @@ final class ProcessServers implements Servers {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> INHERITED.stream().anyMatch(argument::startsWith))
         .forEach(command::add);
-    command.addAll(
-        List.of(
-            "-cp",
-            System.getProperty("java.class.path", ""),
-            MAIN,
-            "server",
-            "--config",
-            config.toString(),
-            "--until-end-of-input"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path", ""), MAIN));
     return command;
   }
 

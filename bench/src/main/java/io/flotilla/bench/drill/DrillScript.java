@@ -1,0 +1,86 @@
+package io.flotilla.bench.drill;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** What a drill does to the cluster while the clients run. */
+public final class DrillScript {
+  public static final String UPGRADE = "upgrade";
+  public static final String MANUAL = "manual";
+
+  private final String word;
+  private final String about;
+  private final boolean isCrowded;
+  private final Steps steps;
+
+  private interface Steps {
+    void play(Stage stage) throws IOException;
+  }
+
+  private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
+    this.word = word;
+    this.about = about;
+    this.isCrowded = isCrowded;
+    this.steps = steps;
+  }
+
+  /** A drill that repeats its steps until the time is up. */
+  public static DrillScript of(Drill drill) {
+    return new DrillScript(drill.word(), drill.about(), drill.isCrowded(), drill::play);
+  }
+
+  /** One rolling upgrade of a cluster that runs the previous release. */
+  public static DrillScript upgrade(RollingUpgrade.Installer installer) {
+    return new DrillScript(
+        UPGRADE,
+        "the nodes are upgraded one at a time",
+        false,
+        stage -> new RollingUpgrade(stage, installer).play());
+  }
+
+  /**
+   * The operator changes the cluster. Each line names the step that begins; a blank one ends it.
+   */
+  public static DrillScript manual(InputStream steps) {
+    return new DrillScript(
+        MANUAL,
+        "name each of your steps in a line, and end the input for the verdict",
+        false,
+        stage -> follow(stage, steps));
+  }
+
+  /** The name on the command line. */
+  public String word() {
+    return word;
+  }
+
+  String about() {
+    return about;
+  }
+
+  boolean isCrowded() {
+    return isCrowded;
+  }
+
+  void play(Stage stage) throws IOException {
+    steps.play(stage);
+  }
+
+  private static void follow(Stage stage, InputStream steps) throws IOException {
+    // TextLines reads ahead to detect the encoding, so it would record the steps too late.
+    BufferedReader lines = new BufferedReader(new InputStreamReader(steps, StandardCharsets.UTF_8));
+    String line = lines.readLine();
+    while (line != null) {
+      Optional<RecordedLoad.Fault> step =
+          Optional.of(line.replace("\ufeff", ""))
+              .filter(name -> !name.isBlank())
+              .map(name -> stage.fault("%s", name));
+      line = lines.readLine();
+      step.ifPresent(RecordedLoad.Fault::over);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.flotilla.deploy.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The drills that take more than a name: an old distribution, or the operator's steps. */
+final class DrillCommandTest {
+  @TempDir Path temp;
+
+  /** The old distribution is this release, held at the first feature level. */
+  @Test
+  void upgradeWithOneDowngradeLosesNothing() throws IOException {
+    Path launcher = Files.createDirectories(temp.resolve("old/bin")).resolve("flotilla");
+    Files.writeString(
+        launcher,
+        String.format(
+            Locale.ROOT,
+            """
+            #!/bin/sh
+            echo started >>"$0.log"
+            export FLOTILLA_UPGRADE_FEATURE_LEVEL=1
+            exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' io.flotilla.deploy.cli.Flotilla "$@"
+            """,
+            System.getProperty("java.home"),
+            System.getProperty("java.class.path")));
+    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+
+    CommandResult result =
+        CommandResult.run("drill", "upgrade", "--from", temp + "/old", "--report", temp.toString());
+
+    assertThat(result.succeeded().out()).contains("upgrade: linearizable", "lost 0, duplicated 0");
+    assertThat(Files.readAllLines(Path.of(launcher + ".log"))).hasSize(4);
+  }
+
+  @Test
+  void manualStepsAppearInTheReportAsText() throws IOException {
+    byte[] steps = "\ufeffpull <cable> 100%\r\n\r\nplug it in".getBytes(StandardCharsets.UTF_8);
+    try (SingleNode node = new SingleNode(temp.resolve("cluster"))) {
+      CommandResult result =
+          node.run(
+              steps,
+              "drill",
+              "manual",
+              "--endpoints",
+              node.endpoint(),
+              "--report",
+              temp.toString());
+      assertThat(result.succeeded().out()).contains("manual: linearizable", "faults 2");
+    }
+    assertThat(temp.resolve("manual/report.html"))
+        .content(StandardCharsets.UTF_8)
+        .contains("pull &lt;cable&gt; 100%");
+  }
+
+  @Test
+  void missingOrMisplacedOptionsAreRefused() {
+    String empty = temp.toString();
+    CommandResult.run("drill", "upgrade").refused("--from");
+    CommandResult.run("drill", "pause", "--from", empty).refused("--from");
+    CommandResult.run("drill", "upgrade", "--from", empty).refused("bin/flotilla");
+    CommandResult.run("drill", "manual").refused("--endpoints");
+  }
+}
