@@ -15,6 +15,7 @@ import io.flotilla.internal.v1.BackupShard;
 import io.flotilla.internal.v1.ReplicasResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -123,11 +124,25 @@ public final class ReplicaClient {
 
   /** Rows of a shard after {@code after}, which is empty for the first page. */
   public CompletableFuture<BackupPage> page(GroupBackup backup, int shard, ByteString after) {
+    return changes(backup, shard, after, 0)
+        .thenApply(
+            page ->
+                new BackupPage(
+                    page.rows().stream()
+                        .map(row -> new BackupPage.Row(row.key(), row.value().orElseThrow()))
+                        .toList(),
+                    page.hasMore()));
+  }
+
+  /** The same keys as {@link #page}, with values only for rows above {@code sinceVersion}. */
+  public CompletableFuture<ChangePage> changes(
+      GroupBackup backup, int shard, ByteString after, long sinceVersion) {
     BackupPageRequest request =
         BackupPageRequest.newBuilder()
             .setBackup(backup.id())
             .setShard(shard)
             .setAfter(after)
+            .setSinceVersion(sinceVersion)
             .build();
     return begin(
         whole ->
@@ -265,15 +280,21 @@ public final class ReplicaClient {
         .toList();
   }
 
-  private static BackupPage readPage(ByteString answer) throws InvalidProtocolBufferException {
+  private static ChangePage readPage(ByteString answer) throws InvalidProtocolBufferException {
     BackupPageResponse response = BackupPageResponse.parseFrom(answer);
     if (response.getMore() && response.getRowsCount() == 0) {
       throw new InvalidProtocolBufferException("an empty page announces more rows");
     }
-    return new BackupPage(
+    return new ChangePage(
         response.getRowsList().stream()
-            .map(row -> new BackupPage.Row(row.getKey(), row.getValue()))
+            .map(
+                row ->
+                    new ChangePage.Row(
+                        row.getKey(),
+                        row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
+                        row.getFingerprint()))
             .toList(),
-        response.getMore());
+        response.getMore(),
+        response.getVersion());
   }
 }

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.deploy.data.BackupCommand;
-import io.flotilla.deploy.data.RestoreCommand;
+import io.flotilla.deploy.backup.BackupCommand;
+import io.flotilla.deploy.backup.RestoreCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;

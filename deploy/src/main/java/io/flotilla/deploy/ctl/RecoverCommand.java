@@ -7,7 +7,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReplicaState;
-import io.flotilla.deploy.data.RecoveryDirectory;
+import io.flotilla.deploy.backup.RecoveryDirectory;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;

@@ -3,7 +3,7 @@ package io.flotilla.deploy.data;
 import io.flotilla.base.text.TextException;
 
 /** A line that cannot be imported, and why. */
-final class BadRecord extends Exception {
+public final class BadRecord extends Exception {
   private static final long serialVersionUID = 1;
 
   BadRecord(String why) {

@@ -6,7 +6,7 @@ import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 import com.google.protobuf.ByteString;
 
 /** One key with its value, as a file has it. */
-record ImportRecord(ByteString key, ByteString value) {
+public record ImportRecord(ByteString key, ByteString value) {
 
   /** Refuses what every server would refuse, before any of it is sent. */
   void check() throws BadRecord {

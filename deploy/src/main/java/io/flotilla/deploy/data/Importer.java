@@ -22,7 +22,7 @@ import java.util.function.LongConsumer;
  * <p>Two records of one key are never in flight together: the later line must win, and a retry
  * could reorder them.
  */
-final class Importer {
+public final class Importer {
   private static final int IN_FLIGHT_MAX = 512;
   private static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
 
@@ -39,7 +39,7 @@ final class Importer {
   }
 
   /** Passes every record to {@code write}. */
-  Importer(Write write, String file) {
+  public Importer(Write write, String file) {
     this.write = write;
     this.file = file;
   }
@@ -49,7 +49,7 @@ final class Importer {
    *
    * @param progress receives the number of acknowledged records
    */
-  long run(RecordReader records, LongConsumer progress) throws IOException {
+  public long run(RecordReader records, LongConsumer progress) throws IOException {
     try {
       for (var next = records.next(); next.isPresent(); next = records.next()) {
         send(records.line(), next.get());
@@ -130,7 +130,7 @@ final class Importer {
   private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}
 
   /** Writes one record to the cluster. */
-  interface Write {
+  public interface Write {
     CompletableFuture<?> write(ByteString key, ByteString value);
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * A record as one line of JSON: {@code {"key":..,"value":..}}; bytes that are not UTF-8 stand as
  * base64 under {@code key_b64} and {@code value_b64}.
  */
-final class JsonLine {
+public final class JsonLine {
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -29,13 +29,25 @@ final class JsonLine {
 
   private JsonLine() {}
 
+  /** A line of a backup. A deletion has no value, and is written as {@code "value":null}. */
+  public record Change(ByteString key, Optional<ByteString> value) {}
+
   /** Writes one object, without an end of line. */
   static void write(OutputStream out, ByteString key, ByteString value) throws IOException {
+    write(out, new Change(key, Optional.of(value)));
+  }
+
+  /** Writes a record or a deletion, without an end of line. */
+  public static void write(OutputStream out, Change change) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
-      field(json, "key", key);
-      field(json, "value", value);
+      field(json, "key", change.key());
+      if (change.value().isPresent()) {
+        field(json, "value", change.value().get());
+      } else {
+        json.writeNullField("value");
+      }
       json.writeEndObject();
     }
     line.writeTo(out);
@@ -43,6 +55,17 @@ final class JsonLine {
 
   /** Reads one line; whatever is not exactly a record is refused. */
   static ImportRecord read(String line) throws BadRecord, IOException {
+    Change record = parse(line, false);
+    return new ImportRecord(record.key(), record.value().orElseThrow());
+  }
+
+  /** Reads a record or a deletion. */
+  public static Change readChange(String line) throws BadRecord, IOException {
+    return parse(line, true);
+  }
+
+  private static Change parse(String line, boolean allowsDeletion) throws BadRecord, IOException {
+    boolean isDeletion = false;
     Optional<ByteString> key = Optional.empty();
     Optional<ByteString> value = Optional.empty();
     try (JsonParser json = JSON.createParser(line)) {
@@ -52,6 +75,11 @@ final class JsonLine {
       }
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String name = json.currentName();
+        json.nextToken();
+        if (allowsDeletion && name.equals("value") && json.hasToken(JsonToken.VALUE_NULL)) {
+          isDeletion = true;
+          continue;
+        }
         switch (name) {
           case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
           case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
@@ -70,10 +98,10 @@ final class JsonLine {
       int column = malformed.getLocation() == null ? 0 : malformed.getLocation().getColumnNr();
       throw new BadRecord(JsonMistake.explain(malformed.getOriginalMessage(), column));
     }
-    if (key.isEmpty() || value.isEmpty()) {
+    if (key.isEmpty() || (value.isEmpty() && !isDeletion)) {
       throw new BadRecord(key.isEmpty() ? "no key" : "no value");
     }
-    return new ImportRecord(key.get(), value.get());
+    return new Change(key.get(), value);
   }
 
   private static Optional<ByteString> once(
@@ -85,7 +113,7 @@ final class JsonLine {
   }
 
   private static ByteString bytes(String name, JsonParser json) throws BadRecord, IOException {
-    if (json.nextToken() != JsonToken.VALUE_STRING) {
+    if (!json.hasToken(JsonToken.VALUE_STRING)) {
       throw new BadRecord("'" + name + "' is not a string: write it in quotes");
     }
     String text = json.getText();

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Reads one {@link JsonLine} from each line that is not blank. */
-final class JsonLinesReader implements RecordReader {
+public final class JsonLinesReader implements RecordReader {
   private final TextLines lines;
 
-  JsonLinesReader(TextLines lines) {
+  public JsonLinesReader(TextLines lines) {
     this.lines = lines;
   }
 

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** The records of a file, in order. One thread. */
-interface RecordReader {
+public interface RecordReader {
   /**
    * The next record; empty after the last.
    *

@@ -14,10 +14,6 @@
  * │ └ ImportRecord, BadRecord   a valid record; an invalid line
  * └ Importer                    puts many records at a time
  * ExportCommand, JsonLine       export all records; one record as JSON
- * BackupCommand, Backup         copy every shard into a directory
- * └ BackupFile, Checksums       one file; the list that completes a backup
- * RestoreCommand, Restore       load a backup into a new cluster
- * RecoveryDirectory             the directory of ctl recover --save
  * </pre>
  */
 package io.flotilla.deploy.data;

@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.ChangePage;
 import io.flotilla.internal.v1.BackupCloseRequest;
 import io.flotilla.internal.v1.BackupCloseResponse;
 import io.flotilla.internal.v1.BackupOpenRequest;
@@ -217,7 +218,7 @@ public final class BackupService {
     BackupPageRequest request = BackupPageRequest.parseFrom(call.request());
     int shard = request.getShard();
     ByteString after = request.getAfter();
-    read(request.getBackup(), shard, after, reply, group -> toProto(group.page(shard, after)));
+    read(request.getBackup(), shard, after, reply, group -> readPage(group, request));
   }
 
   private void rows(Call call, RpcReply reply) throws InvalidProtocolBufferException {
@@ -258,10 +259,20 @@ public final class BackupService {
     }
   }
 
-  private static BackupPageResponse toProto(ScanPage page) {
-    BackupPageResponse.Builder response = BackupPageResponse.newBuilder().setMore(page.more());
+  private static BackupPageResponse readPage(PinnedGroup group, BackupPageRequest request)
+      throws StoreDamage {
+    ScanPage page = group.page(request.getShard(), request.getAfter());
+    BackupPageResponse.Builder response =
+        BackupPageResponse.newBuilder()
+            .setMore(page.more())
+            .setVersion(group.shard(request.getShard()).tally().counter());
     for (PageRow row : page.rows()) {
-      response.addRows(BackupRow.newBuilder().setKey(row.key()).setValue(row.row().value()));
+      BackupRow.Builder sent = BackupRow.newBuilder().setKey(row.key());
+      ByteString value = row.row().value();
+      response.addRows(
+          row.row().counter() > request.getSinceVersion()
+              ? sent.setValue(value)
+              : sent.setFingerprint(ChangePage.fingerprint(value)));
     }
     return response.build();
   }

@@ -1,9 +1,9 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
-import com.google.protobuf.ByteString;
+import com.google.common.io.CountingOutputStream;
+import io.flotilla.deploy.data.JsonLine;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -16,24 +16,22 @@ final class BackupFile implements AutoCloseable {
 
   private final FileChannel channel;
   private final DigestOutputStream digest;
-  private final OutputStream out;
-  private long bytes;
+  private final CountingOutputStream out;
 
   BackupFile(Path path) throws IOException {
     this.channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     this.digest = new DigestOutputStream(Channels.newOutputStream(channel), Checksums.sha256());
-    this.out = new BufferedOutputStream(digest, BUFFER_BYTES);
+    this.out = new CountingOutputStream(new BufferedOutputStream(digest, BUFFER_BYTES));
   }
 
-  void write(ByteString key, ByteString value) throws IOException {
-    JsonLine.write(out, key, value);
+  void write(JsonLine.Change change) throws IOException {
+    JsonLine.write(out, change);
     out.write('\n');
-    bytes += key.size() + value.size();
   }
 
-  /** Bytes of keys and values. */
+  /** The size of the file so far. */
   long bytes() {
-    return bytes;
+    return out.getCount();
   }
 
   /** Syncs the file and returns its checksum. */

@@ -1,14 +1,18 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import com.google.common.io.CountingInputStream;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.data.Importer;
+import io.flotilla.deploy.data.JsonLinesReader;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Writes the records of a verified backup into a cluster. One thread. */
 final class Restore {
@@ -24,6 +28,31 @@ final class Restore {
   }
 
   void run(Checksums checksums) throws IOException {
+    Optional<BackupIndex> index = BackupIndex.read(directory, checksums);
+    if (index.isPresent() && index.get().increments() > 0) {
+      mergeShards(index.get());
+    } else {
+      importFiles(checksums);
+    }
+  }
+
+  /** Writes only the newest record of each key, so the cluster never holds an outdated one. */
+  private void mergeShards(BackupIndex index) throws IOException {
+    Progress progress = new Progress(shell, "records");
+    long records = 0;
+    for (Map.Entry<Integer, BackupIndex.Shard> shard : index.shards().entrySet()) {
+      long before = records;
+      double part = shard.getKey() / (index.shards().lastKey() + 1.0);
+      try (SavedRecords saved = new SavedRecords(directory, shard.getValue())) {
+        records +=
+            new Importer(write, directory + ", shard " + shard.getKey())
+                .run(saved, done -> progress.at(before + done, part));
+      }
+    }
+    progress.end("restored", records);
+  }
+
+  private void importFiles(Checksums checksums) throws IOException {
     List<Path> files =
         checksums.files().keySet().stream()
             .filter(file -> file.endsWith(".jsonl"))

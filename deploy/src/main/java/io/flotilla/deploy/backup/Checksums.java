@@ -1,4 +1,4 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
@@ -13,7 +13,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
@@ -42,7 +41,7 @@ final class Checksums {
   }
 
   /** The files, by name. */
-  SortedMap<String, String> files() {
+  Map<String, String> files() {
     return byName;
   }
 
@@ -85,12 +84,12 @@ final class Checksums {
   /**
    * Reads all files and throws on a checksum mismatch. {@code progress} receives the bytes read.
    */
-  void check(Path directory, LongConsumer progress) throws IOException {
+  void check(Path directory, LongConsumer progress, String consequence) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     for (Map.Entry<String, String> file : byName.entrySet()) {
       Path path = directory.resolve(file.getKey());
       if (!Files.isReadable(path)) {
-        throw CommandFailure.of(Exit.NO, "%s: is missing; nothing was restored", path);
+        throw CommandFailure.of(Exit.NO, "%s: is missing; %s", path, consequence);
       }
       MessageDigest digest = sha256();
       try (InputStream in = Files.newInputStream(path)) {
@@ -101,12 +100,12 @@ final class Checksums {
       }
       if (!HexFormat.of().formatHex(digest.digest()).equals(file.getValue())) {
         throw CommandFailure.of(
-            Exit.NO, "%s: is damaged: checksum mismatch; nothing was restored", path);
+            Exit.NO, "%s: is damaged: checksum mismatch; %s", path, consequence);
       }
     }
   }
 
-  private static void force(Path path, StandardOpenOption how) throws IOException {
+  static void force(Path path, StandardOpenOption how) throws IOException {
     try (FileChannel channel = FileChannel.open(path, how)) {
       channel.force(true);
     }

@@ -1,7 +1,8 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
@@ -73,7 +74,7 @@ public final class RestoreCommand extends ClientCommand {
   }
 
   private void requireEmpty(FlotillaClient client) {
-    if (!await(client.scan(Arguments.key(""), 1, Optional.empty())).rows().isEmpty()) {
+    if (!await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
       throw CommandFailure.of(
           Exit.NO, "the cluster holds data; a backup is restored into a new one (see --force)");
     }
@@ -89,7 +90,9 @@ public final class RestoreCommand extends ClientCommand {
     AtomicLong read = new AtomicLong();
     Progress progress = new Progress(shell(), "bytes");
     checksums.check(
-        directory, more -> progress.at(read.addAndGet(more), Math.min(1, read.get() / all)));
+        directory,
+        more -> progress.at(read.addAndGet(more), Math.min(1, read.get() / all)),
+        "nothing was restored");
     progress.end("checked", read.get());
   }
 }

@@ -1,14 +1,13 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.BackupPage;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
+import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.view.MapJson;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Copies every shard once, from a group that served it when its state was written out. A shard that
@@ -39,12 +37,16 @@ final class Backup {
   /** The size at which a new file is started. */
   private static final long FILE_BYTES = 64L << 20;
 
+  private static final int REPORT_ROWS = 256;
+
   private final FlotillaClient client;
   private final Path directory;
   private final Watcher watcher;
   private final Checksums checksums = new Checksums();
   private final List<Taken> taken = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
+  private final TreeMap<Integer, BackupIndex.Shard> indexed = new TreeMap<>();
+  private Optional<BackupIndex> base = Optional.empty();
   private int files;
 
   /** Receives progress. */
@@ -60,6 +62,12 @@ final class Backup {
     this.client = client;
     this.directory = directory;
     this.watcher = watcher;
+  }
+
+  /** Makes this an incremental backup. Call before the first round. */
+  void buildOn(BaseBackup previous) throws IOException {
+    previous.linkInto(directory, checksums);
+    base = Optional.of(previous.index());
   }
 
   /** Rows copied so far. */
@@ -127,6 +135,12 @@ final class Backup {
       json.writeEndObject();
     }
     checksums.write(directory, ABOUT, text.toByteArray());
+    if (base.isPresent()) {
+      new BackupIndex(base.get().increments() + 1, base.get().fullBytes(), indexed)
+          .write(directory, checksums);
+    } else if (!indexed.isEmpty()) {
+      new BackupIndex(0, BackupIndex.bytes(indexed), indexed).write(directory, checksums);
+    }
     checksums.write(directory);
   }
 
@@ -143,8 +157,10 @@ final class Backup {
     Part part = begin();
     try {
       for (int shard : wanted) {
-        read(source, shard, part);
+        // A later round replaces this entry if the group fails.
+        indexed.put(shard, read(source, shard, part));
         part.shards++;
+        part.report();
       }
     } catch (FlotillaException lost) {
       part.delete();
@@ -176,45 +192,74 @@ final class Backup {
     part.checksums.forEach(checksums::add);
   }
 
-  private void read(GroupBackup source, int shard, Part part) throws IOException {
-    CompletableFuture<BackupPage> next = client.replicas().page(source, shard, ByteString.EMPTY);
-    boolean isMore = true;
-    while (isMore) {
-      BackupPage page = Await.end(next);
-      isMore = page.hasMore();
-      if (isMore) {
-        // Fetch the next page while this one is written.
-        ByteString last = page.rows().get(page.rows().size() - 1).key();
-        next = client.replicas().page(source, shard, last);
-      }
-      part.write(page.rows());
+  private BackupIndex.Shard read(GroupBackup source, int shard, Part part) throws IOException {
+    BackupIndex.Shard before =
+        base.map(index -> index.shards().get(shard)).orElse(BackupIndex.Shard.EMPTY);
+    ShardChanges.Pages pages =
+        (after, since) -> client.replicas().changes(source, shard, after, since);
+    try (SavedRecords saved = new SavedRecords(directory, before)) {
+      long version = new ShardChanges(pages, saved, part::write).copy(before.version());
+      List<BackupIndex.Run> runs = new ArrayList<>(before.runs());
+      runs.addAll(part.takeRuns());
+      return new BackupIndex.Shard(version, runs);
     }
+  }
+
+  private String nextFileName() {
+    String name;
+    do {
+      name = String.format(Locale.ROOT, "records-%05d.jsonl", ++files);
+    } while (checksums.files().containsKey(name));
+    return name;
   }
 
   /** The files of one group. */
   final class Part {
     private final TreeMap<String, byte[]> checksums = new TreeMap<>();
+    private final List<BackupIndex.Run> runs = new ArrayList<>();
+    private long runStart;
     private Optional<BackupFile> open = Optional.empty();
     private String name = "";
     private long rows;
     private int shards;
 
-    void write(List<BackupPage.Row> page) throws IOException {
+    void write(JsonLine.Change change) throws IOException {
       if (open.isEmpty()) {
-        name = String.format(Locale.ROOT, "records-%05d.jsonl", ++files);
+        name = nextFileName();
         open = Optional.of(new BackupFile(directory.resolve(name)));
+        runStart = 0;
       }
-      for (BackupPage.Row row : page) {
-        open.get().write(row.key(), row.value());
+      open.get().write(change);
+      rows++;
+      if (rows % REPORT_ROWS == 0) {
+        report();
       }
-      rows += page.size();
-      watcher.at(rows() + rows, shards() + shards);
       if (open.get().bytes() >= FILE_BYTES) {
         end();
       }
     }
 
+    private void report() {
+      watcher.at(rows() + rows, shards() + shards);
+    }
+
+    /** The runs written since the last call. */
+    private List<BackupIndex.Run> takeRuns() {
+      endRun();
+      List<BackupIndex.Run> ended = List.copyOf(runs);
+      runs.clear();
+      return ended;
+    }
+
+    private void endRun() {
+      if (open.isPresent() && open.get().bytes() > runStart) {
+        runs.add(new BackupIndex.Run(name, runStart, open.get().bytes() - runStart));
+        runStart = open.get().bytes();
+      }
+    }
+
     void end() throws IOException {
+      endRun();
       if (open.isPresent()) {
         try (BackupFile file = open.get()) {
           checksums.put(name, file.finish());

@@ -1,4 +1,4 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
@@ -10,10 +10,13 @@ import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Writes all data into a directory. */
@@ -27,8 +30,27 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 100;
 
-  @Parameters(paramLabel = "DIR")
-  private Path directory = Path.of("");
+  @Parameters(paramLabel = "DIR", arity = "0..1")
+  private Optional<Path> target = Optional.empty();
+
+  @Option(
+      names = "--since",
+      paramLabel = "LAST",
+      description = "Copy only the changes since the backup in LAST, and hard-link its files.")
+  private Optional<Path> since = Optional.empty();
+
+  @Option(
+      names = "--into",
+      paramLabel = "PARENT",
+      description = "Instead of DIR: add an incremental backup below PARENT, and print its path.")
+  private Optional<Path> into = Optional.empty();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "With --into: afterwards delete all but the newest N backups (default: keep all).")
+  private Optional<Integer> keep = Optional.empty();
 
   public BackupCommand(Shell shell) {
     super(shell);
@@ -36,7 +58,43 @@ public final class BackupCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    checkOptions();
+    if (target.isPresent()) {
+      save(client, target.get(), since);
+      return Exit.DONE;
+    }
+    create(into.orElseThrow());
+    try (BackupSeries series = new BackupSeries(into.orElseThrow())) {
+      Instant began = Instant.now();
+      save(client, series.begin(), series.newest());
+      shell().out().println(series.commit(began));
+      series.keepNewest(keep.orElse(Integer.MAX_VALUE));
+    }
+    return Exit.DONE;
+  }
+
+  private void checkOptions() throws IOException {
+    if (target.isPresent() == into.isPresent()) {
+      throw CommandFailure.usage("name either DIR or --into PARENT");
+    }
+    if (into.isPresent() && since.isPresent()) {
+      throw CommandFailure.usage("--into finds the last backup itself; leave --since out");
+    }
+    if (keep.isPresent() && (into.isEmpty() || keep.get() < 1)) {
+      throw CommandFailure.usage("--keep needs --into, and a number of at least 1");
+    }
+    if (since.isPresent()) {
+      Checksums.read(since.get());
+    }
+  }
+
+  private void save(FlotillaClient client, Path directory, Optional<Path> last) throws IOException {
     String cluster = await(client.admin().status()).getCluster();
+    Optional<BaseBackup> base =
+        last.isEmpty()
+            ? Optional.empty()
+            : BaseBackup.open(
+                last.get(), cluster, reason -> shell().say("%s; taking a full backup", reason));
     ShardMap map = await(client.admin().query(-1));
     prepare(directory);
     TreeSet<Integer> missing = new TreeSet<>();
@@ -46,12 +104,15 @@ public final class BackupCommand extends ClientCommand {
       }
     }
     int shards = missing.size();
-    Progress progress = new Progress(shell(), "records");
+    Progress progress = new Progress(shell(), base.isPresent() ? "changes" : "records");
     Backup backup =
         new Backup(
             client,
             directory,
             (rows, taken) -> progress.at(rows, (double) taken / Math.max(1, shards)));
+    if (base.isPresent()) {
+      backup.buildOn(base.get());
+    }
     long gainedNanos = System.nanoTime();
     while (!missing.isEmpty()) {
       if (missing.removeAll(backup.round(map, missing))) {
@@ -67,7 +128,6 @@ public final class BackupCommand extends ClientCommand {
     }
     backup.seal(cluster, map, Set.of());
     progress.end("saved", backup.rows());
-    return Exit.DONE;
   }
 
   /** Makes {@code directory}, which must be empty or absent. */
@@ -83,6 +143,10 @@ public final class BackupCommand extends ClientCommand {
         }
       }
     }
+    create(directory);
+  }
+
+  private static void create(Path directory) {
     try {
       Files.createDirectories(directory);
     } catch (IOException refused) {

@@ -1,11 +1,11 @@
-package io.flotilla.deploy.data;
+package io.flotilla.deploy.backup;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.BackupPage;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -94,11 +95,11 @@ public final class RecoveryDirectory implements SaveDirectory {
     long offset = shard.getStart();
     while (offset < shard.getEnd()) {
       Archive.Page page = archive.read(offset);
-      part.write(
-          page.rows().stream()
-              .filter(row -> row.getKind() == MovedRow.Kind.DATA)
-              .map(row -> new BackupPage.Row(row.getKey(), row.getValue()))
-              .toList());
+      for (MovedRow row : page.rows()) {
+        if (row.getKind() == MovedRow.Kind.DATA) {
+          part.write(new JsonLine.Change(row.getKey(), Optional.of(row.getValue())));
+        }
+      }
       offset = page.next();
     }
   }

@@ -1,0 +1,34 @@
+package io.flotilla.client;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rows of one shard in a {@link GroupBackup}, by ascending key, without the values of old rows.
+ *
+ * @param rows never empty if there are more
+ * @param hasMore whether rows follow the last of these
+ * @param version the shard's modification counter; 0 from release 0.1.0, which sends all values
+ */
+public record ChangePage(List<Row> rows, boolean hasMore, long version) {
+  /** A key with its value, or with the value's {@link ChangePage#fingerprint} if the row is old. */
+  public record Row(ByteString key, Optional<ByteString> value, long fingerprint) {
+    /** Whether the row holds {@code expected}. */
+    public boolean hasValue(ByteString expected) {
+      return value.isPresent()
+          ? value.get().equals(expected)
+          : fingerprint == ChangePage.fingerprint(expected);
+    }
+  }
+
+  public ChangePage {
+    rows = List.copyOf(rows);
+  }
+
+  /** The FarmHash Fingerprint64 of a value. */
+  public static long fingerprint(ByteString value) {
+    return Hashing.farmHashFingerprint64().hashBytes(value.toByteArray()).asLong();
+  }
+}
