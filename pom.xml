@@ -44,6 +44,7 @@
     <checkstyle.version>10.26.1</checkstyle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
+    <fabric8.version>7.5.2</fabric8.version>
     <grpc.version>1.85.1</grpc.version>
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -155,7 +156,7 @@
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
       </dependency>
-      <!-- Reached by two roads that disagree about the version. -->
+      <!-- Two dependencies ask for different versions. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
@@ -222,6 +223,21 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-model-apps</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-model-networking</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-model-policy</artifactId>
+        <version>${fabric8.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -344,6 +360,26 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.7.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.vafer</groupId>
+          <artifactId>jdeb</artifactId>
+          <version>1.14</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

@@ -1,0 +1,24 @@
+# One Flotilla node. `flotilla config` explains every key.
+# As shipped, the node listens on 127.0.0.1 only.
+
+node:
+  id: 1 # Unique in the cluster. The unit flotilla@N overrides it with N.
+  dir: /var/lib/flotilla/data
+  # zone: a # Replicas of a group go to different zones.
+
+# For three hosts, uncomment the rest and put in your host names or IP addresses.
+# Only the id, the zone and `advertise` differ between hosts.
+
+#cluster: prod # Keeps an empty node from joining another cluster.
+#insecure: true # There is no TLS or authentication. Use a trusted network.
+#listen:
+#  client: 0.0.0.0:7101
+#  peer: 0.0.0.0:7301
+#  admin: 0.0.0.0:7201 # Status page, metrics and probes.
+#advertise: # How clients and other nodes reach this host.
+#  client: db1:7101
+#  peer: db1:7301
+#controllers: # The first three nodes. Nodes added later use the same list.
+#  - 1=db1:7101
+#  - 2=db2:7101
+#  - 3=db3:7101
