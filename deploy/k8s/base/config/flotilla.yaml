@@ -1,0 +1,8 @@
+# Settings of all pods. The StatefulSet's variables add ids, addresses, hosts and zones.
+node:
+  dir: /var/lib/flotilla/data
+insecure: true # There is no TLS or authentication. The production overlay has a NetworkPolicy.
+listen:
+  client: 0.0.0.0:7101
+  peer: 0.0.0.0:7301
+  admin: 0.0.0.0:7201

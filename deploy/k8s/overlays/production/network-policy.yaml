@@ -1,0 +1,27 @@
+# Flotilla has no authentication. Only namespaces with these labels may reach it.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: flotilla
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: flotilla
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: flotilla
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              flotilla-client: "true"
+      ports:
+        - port: 7101
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              flotilla-monitoring: "true"
+      ports:
+        - port: 7201
