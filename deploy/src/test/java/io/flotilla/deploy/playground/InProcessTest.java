@@ -299,7 +299,7 @@ final class InProcessTest {
         new Playground(small, new InProcessServers(small, Shell.real()), false)) {
       assertThatThrownBy(() -> third.start(line -> {}))
           .isInstanceOf(CommandFailure.class)
-          .hasMessageContaining("node1 is gone");
+          .hasMessageContaining("node1 is missing");
     }
   }
 
