@@ -56,7 +56,7 @@ final class SimCommandTest {
     run("sim --seed 3 --trace");
 
     assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(once);
-    assertThat(once).contains("leads group 0.1 in term 1").contains("asks put");
+    assertThat(once).contains("leads group 0.1 in term 1").contains("calls put");
   }
 
   @Test
