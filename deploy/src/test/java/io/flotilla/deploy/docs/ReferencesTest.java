@@ -16,6 +16,9 @@ import org.junit.jupiter.api.Test;
 final class ReferencesTest {
   private static final String SOURCE_FOLDERS = "base|client|sim|" + Checkout.FOLDERS;
 
+  /** Names of other systems that look like classes, such as the phases of a Kubernetes pod. */
+  private static final Set<String> FOREIGN_NAMES = Set.of("Running");
+
   @Test
   void relativeLinksResolve() {
     assertAllExist(ReferencesTest::linkTargets, ReferencesTest::resolves);
@@ -61,7 +64,7 @@ final class ReferencesTest {
             page.inlineCode().stream()
                 .filter(code -> code.matches("[A-Z][a-z]\\w*(\\.\\w+)?(\\(\\))?"))
                 .map(code -> code.replace("()", "")),
-        name -> isName(name.split("\\."), identifiers));
+        name -> FOREIGN_NAMES.contains(name) || isName(name.split("\\."), identifiers));
   }
 
   private static boolean isName(String[] parts, Set<String> identifiers) {
@@ -71,12 +74,13 @@ final class ReferencesTest {
         : sources.stream().anyMatch(source -> source.contains(parts[parts.length - 1]));
   }
 
-  /** A path starts at the root of the checkout, or below the package {@code io.flotilla}. */
+  /** A path starts at the root or below {@code io.flotilla}, or is the end of a file's path. */
   private static boolean isPath(String name) {
     String folder = "/io/flotilla/" + name + "/";
     return Files.exists(Checkout.ROOT.resolve(name))
         || Checkout.sourcesOf("io/flotilla/" + name).findAny().isPresent()
-        || Checkout.FILES.keySet().stream().anyMatch(path -> path.contains(folder));
+        || Checkout.FILES.keySet().stream()
+            .anyMatch(path -> path.contains(folder) || path.endsWith("/" + name));
   }
 
   private static Stream<String> linkTargets(Page page) {
