@@ -11,6 +11,7 @@ import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.DrainRequest;
+import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.MoveRequest;
@@ -19,11 +20,14 @@ import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodesRequest;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.PinRequest;
+import io.flotilla.v1.PlacementRequest;
+import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.ReplaceRequest;
+import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
 import io.flotilla.v1.TransferLeaderRequest;
@@ -204,6 +208,24 @@ public final class AdminClient {
   /** Leaders, positions and shard counts of all groups. */
   public CompletableFuture<StatusResponse> status() {
     return read("Status", StatusRequest.getDefaultInstance(), StatusResponse::parseFrom);
+  }
+
+  /** How replicas and leaders are spread, with warnings and the planned steps. */
+  public CompletableFuture<PlacementResponse> placement() {
+    return read("Placement", PlacementRequest.getDefaultInstance(), PlacementResponse::parseFrom);
+  }
+
+  /** Turns automatic placement on or off. */
+  public CompletableFuture<ChangeResponse> setPlacement(SetPlacementRequest request) {
+    return change("SetPlacement", request, ChangeResponse::parseFrom);
+  }
+
+  /** Removes a node that is stopped and holds no replica. An unknown node is refused. */
+  public CompletableFuture<ChangeResponse> forgetNode(int node) {
+    return change(
+        "ForgetNode",
+        ForgetNodeRequest.newBuilder().setNode(node).build(),
+        ChangeResponse::parseFrom);
   }
 
   private <T> CompletableFuture<T> read(String method, MessageLite request, Answer<T> parser) {

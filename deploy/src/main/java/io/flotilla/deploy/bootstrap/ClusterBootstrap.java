@@ -3,6 +3,7 @@ package io.flotilla.deploy.bootstrap;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Replies.Result;
 import io.flotilla.base.rpc.Rpc;
@@ -75,6 +76,14 @@ public final class ClusterBootstrap {
             .distinct()
             .toList();
     return clusters.size() == 1 && !clusters.get(0).isEmpty();
+  }
+
+  /** The highest feature level that all these nodes understand. */
+  public int featureLevel(SortedMap<Integer, String> controllers) {
+    return hellos(new Plan("", controllers, 0, 0)).values().stream()
+        .mapToInt(hello -> FeatureLevel.of(hello.getFeatureLevel()))
+        .min()
+        .orElse(FeatureLevel.FIRST);
   }
 
   /** Carries the plan out; the result is the id of the cluster. */

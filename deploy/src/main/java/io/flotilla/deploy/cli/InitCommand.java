@@ -4,12 +4,16 @@ import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.bootstrap.ClusterBootstrap;
+import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.shardctrler.state.PlacementState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,9 +28,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description =
-        "Initialize a new cluster on its first controllers. If it is interrupted, run"
-            + " the same command again.")
+        "Initialize a new cluster on its first controllers and create its groups."
+            + " If it is interrupted, run the same command again.")
 final class InitCommand extends FlotillaCommand {
+  /** The first groups need two elections, on servers that have only just started. */
+  private static final Duration GROUPS_WAIT_MIN = Duration.ofSeconds(30);
+
   @Option(
       names = "--controllers",
       required = true,
@@ -62,6 +69,11 @@ final class InitCommand extends FlotillaCommand {
       description = "How long a node may take to answer (default 10s).")
   private Duration timeout = Duration.ofSeconds(10);
 
+  @Option(
+      names = "--manual",
+      description = "Create no groups and leave automatic placement off; use 'ctl join'.")
+  private boolean isManual;
+
   InitCommand(Shell shell) {
     super(shell);
   }
@@ -85,8 +97,27 @@ final class InitCommand extends FlotillaCommand {
           .println(
               bootstrap.carryOut(
                   new ClusterBootstrap.Plan(name.orElse(""), named(), shards, replicas)));
+      shell().out().flush();
+      if (!isManual && bootstrap.featureLevel(named()) < PlacementState.FEATURE_LEVEL) {
+        shell()
+            .say(
+                "warning: a controller announces feature level 1, so placement is off; create groups with 'ctl join'");
+      } else if (!isManual) {
+        createGroups();
+      }
     }
     return Exit.DONE;
+  }
+
+  private void createGroups() {
+    Duration wait = timeout.compareTo(GROUPS_WAIT_MIN) > 0 ? timeout : GROUPS_WAIT_MIN;
+    ClientConfig config =
+        ClientConfig.of(List.copyOf(named().values())).withDeadline(GROUPS_WAIT_MIN);
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      new FirstGroups(client.admin(), wait)
+          .create(replicas)
+          .forEach(line -> shell().say("warning: %s", line));
+    }
   }
 
   private SortedMap<Integer, String> named() {

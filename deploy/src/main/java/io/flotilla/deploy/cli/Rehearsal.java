@@ -50,7 +50,7 @@ public final class Rehearsal {
               () -> play(input, "server", "--config", config.toString(), "--until-end-of-input"));
       // Wait first, or the server and the command would set up logging at the same time.
       until(() -> isOpen(port));
-      until(() -> play("init", "--controllers", "1=" + client) == Exit.DONE);
+      until(() -> play("init", "--manual", "--controllers", "1=" + client) == Exit.DONE);
       // Retry until the node has registered with its controller.
       until(() -> play("ctl", "join", "1", "1", "--endpoints", client) == Exit.DONE);
       play("put", "key", "value", "--endpoints", client);

@@ -22,7 +22,10 @@ public final class CtlCommand extends FlotillaCommand {
     List<Object> commands =
         List.of(
             new StatusCommand(shell),
-            new NodesCommand(shell),
+            new CommandLine(new NodesCommand(shell)).addSubcommand(new ForgetNodeCommand(shell)),
+            new CommandLine(new PlacementCommand(shell))
+                .addSubcommand(new EnablePlacementCommand(shell))
+                .addSubcommand(new DisablePlacementCommand(shell)),
             new QueryCommand(shell),
             new JoinCommand(shell),
             new LeaveCommand(shell),

@@ -34,7 +34,7 @@ final class DrainCommand extends WaitingCommand {
     } else {
       changedReplicas(
           client,
-          await(client.admin().drain(node)).getVersion(),
+          versionOf(await(client.admin().drain(node))),
           "replicas moved",
           () -> left(client));
     }

@@ -33,7 +33,7 @@ final class JoinCommand extends WaitingCommand {
             .addGroups(JoinGroup.newBuilder().setGid(gid).addAllNodes(nodes))
             .setHold(hold)
             .build();
-    long version = await(client.admin().join(request)).getVersion();
+    long version = versionOf(await(client.admin().join(request)));
     return changed(client, version, WaitingCommand::isSpread);
   }
 }

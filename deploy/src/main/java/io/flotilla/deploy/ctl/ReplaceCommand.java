@@ -33,7 +33,7 @@ final class ReplaceCommand extends WaitingCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    long version = await(client.admin().replace(gid, from, to)).getVersion();
+    long version = versionOf(await(client.admin().replace(gid, from, to)));
     changedReplicas(client, version, "replicas replaced", () -> named(client, false).count());
     if (isWaiting()) {
       requireDone(client);

@@ -60,6 +60,8 @@ final class StatusCommand extends ListingCommand {
     }
     print(table);
     printWarnings(status);
+    shell().out().flush();
+    status.getWarningsList().forEach(line -> shell().say("warning: %s", line));
     return Exit.DONE;
   }
 

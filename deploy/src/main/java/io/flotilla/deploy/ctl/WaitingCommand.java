@@ -3,11 +3,13 @@ package io.flotilla.deploy.ctl;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.v1.ChangeResponse;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -83,7 +85,7 @@ abstract class WaitingCommand extends ClientCommand {
     long atFirst = 0;
     boolean settled = false;
     while (!settled) {
-      pause();
+      Await.pause(POLL_MILLIS);
       Rest now = latest(version, rest, stalls);
       atFirst = Math.max(atFirst, now.left());
       progress.at(
@@ -108,7 +110,7 @@ abstract class WaitingCommand extends ClientCommand {
         }
         shell()
             .say("still waiting for map version %d: %s", version, CommandFailure.reasonOf(failure));
-        pause();
+        Await.pause(POLL_MILLIS);
       }
     }
   }
@@ -117,12 +119,9 @@ abstract class WaitingCommand extends ClientCommand {
     return map.shards().stream().filter(shard -> shard.owner() != shard.target()).count();
   }
 
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; the change continues");
-    }
+  /** Prints the warnings of a change, and returns its map version. */
+  final long versionOf(ChangeResponse change) {
+    change.getWarningsList().forEach(line -> shell().say("warning: %s", line));
+    return change.getVersion();
   }
 }

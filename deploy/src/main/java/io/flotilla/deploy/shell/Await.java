@@ -31,4 +31,14 @@ public final class Await {
       throw CommandFailure.of(Exit.UNKNOWN, "interrupted");
     }
   }
+
+  /** Sleeps between two polls. */
+  public static void pause(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw CommandFailure.of(Exit.UNKNOWN, "interrupted while waiting; the change continues");
+    }
+  }
 }

@@ -38,6 +38,7 @@ public final class StatusJson {
       json.writeEndObject();
     }
     json.writeEndArray();
+    Table.writeList(json, "warnings", status.getWarningsList());
     json.writeArrayFieldStart("links_down");
     for (DownLink link : status.getLinksDownList()) {
       json.writeStartObject();

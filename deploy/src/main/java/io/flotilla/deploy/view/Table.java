@@ -83,6 +83,12 @@ public final class Table {
     }
   }
 
+  /** Writes a field that holds numbers or texts. */
+  static void writeList(JsonGenerator json, String name, List<?> values) throws IOException {
+    json.writeFieldName(name);
+    write(json, values);
+  }
+
   private static String text(Object value) {
     if (value instanceof Double number) {
       return String.format(Locale.ROOT, "%.1f", number);

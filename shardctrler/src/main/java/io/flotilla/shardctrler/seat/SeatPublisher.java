@@ -93,6 +93,7 @@ public final class SeatPublisher {
   }
 
   private void sendAll(Seats seats) {
+    updates.keySet().retainAll(state.get().nodes().keySet());
     for (NodeAddress node : state.get().nodes().values()) {
       Update update = new Update(node, seats.version(), generation);
       if (!update.equals(updates.put(node.node(), update))) {

@@ -10,7 +10,6 @@ import io.flotilla.shardctrler.state.CtrlResult.Changed;
 import io.flotilla.v1.AbandonRequest;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.ChangeResponse;
-import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PinRequest;
@@ -28,7 +27,6 @@ final class Changes {
   boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     ByteString bytes = call.request();
     switch (call.method()) {
-      case Methods.JOIN -> change(join(JoinRequest.parseFrom(bytes)), reply);
       case Methods.LEAVE -> {
         LeaveRequest leave = LeaveRequest.parseFrom(bytes);
         change(
@@ -49,10 +47,7 @@ final class Changes {
         change(
             new CtrlCommand.Replace(replace.getGid(), replace.getFrom(), replace.getTo()), reply);
       }
-      case Methods.DRAIN -> {
-        DrainRequest drain = DrainRequest.parseFrom(bytes);
-        change(new CtrlCommand.Drain(drain.getNode(), !drain.getUndo()), reply);
-      }
+
       default -> {
         return false;
       }
@@ -76,7 +71,7 @@ final class Changes {
         });
   }
 
-  private static CtrlCommand join(JoinRequest request) {
+  static CtrlCommand.Join join(JoinRequest request) {
     return new CtrlCommand.Join(
         request.getGroupsList().stream()
             .map(group -> new NewGroup(group.getGid(), group.getNodesList()))

@@ -118,7 +118,7 @@ final class ControllerForwarder {
       }
       // While any node is off, the leader needs the whole time of a survey for these.
       boolean isSurvey =
-          call.method().equals(Methods.STATUS) || call.method().equals(Methods.NODES);
+          List.of(Methods.STATUS, Methods.NODES, Methods.PLACEMENT).contains(call.method());
       long survey = isSurvey ? Math.min(remaining, Survey.TIMEOUT_NANOS) : 0;
       return survey + Math.min((remaining - survey + 1) / 2, 2 * QUERY_NANOS);
     }

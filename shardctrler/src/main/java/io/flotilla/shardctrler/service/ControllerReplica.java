@@ -35,6 +35,7 @@ final class ControllerReplica {
   private final SeatPublisher seats;
   private final SessionExpiry expiry;
   private final LevelDriver level;
+  private final PlacementService placement;
   private long termLed;
 
   ControllerReplica(
@@ -67,9 +68,10 @@ final class ControllerReplica {
                     hellos -> then.accept(Views.featureLevels(hellos))),
             node.config().featureLevel());
     LeaderTransfers transfers = new LeaderTransfers(loop, rpc, group, machine::state);
+    this.placement = new PlacementService(node, config.placement(), machine::state, log, transfers);
     this.service =
         new ControllerService(
-            loop, rpc, cluster, config, node::find, machine, log, driver, expiry, transfers);
+            loop, rpc, cluster, config, node::find, machine, log, driver, expiry, placement);
     learnNodes();
   }
 
@@ -99,6 +101,7 @@ final class ControllerReplica {
     driver.onApplied();
     replacements.onApplied();
     seats.onApplied();
+    placement.onApplied();
   }
 
   /** Stops all work that only a leader does. */
@@ -110,6 +113,7 @@ final class ControllerReplica {
       seats.stop();
       expiry.stop();
       level.stop();
+      placement.stop();
       service.watchers().dismiss();
     }
   }
@@ -130,6 +134,7 @@ final class ControllerReplica {
             seats.start();
             expiry.start();
             level.start();
+            placement.start();
           } else {
             loop.schedule(RETRY_NANOS, () -> takeOver(term));
           }

@@ -6,6 +6,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
+import io.flotilla.shardctrler.policy.ProfileService;
 import io.flotilla.shardctrler.rebuild.SeatReportService;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatFiles;
@@ -47,13 +48,14 @@ public final class ControllerRole implements NodeRole {
         new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);
     ControllerFront front = new ControllerFront(seams.loop(), controller, forwarder);
     front.bind(seams.server());
-    Registration registered = new Registration(node, front);
+    Registration registered = new Registration(node, front, config.placement().host());
     held = Optional.of(controller);
     seat = Optional.of(place);
     registration = Optional.of(registered);
     registered.start();
     place.start();
     new SeatReportService(node, place).bind();
+    new ProfileService(node, config.placement()).bind();
   }
 
   @Override

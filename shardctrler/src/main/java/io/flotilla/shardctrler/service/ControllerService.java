@@ -31,7 +31,6 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RebalanceRequest;
-import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.WatchRequest;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +56,7 @@ final class ControllerService implements Backend {
   private final Changes changes;
   private final Assignments assignments;
   private final Rebalancing rebalancing;
-  private final LeaderTransfers transfers;
+  private final PlacementService placement;
 
   ControllerService(
       EventLoop loop,
@@ -69,7 +68,7 @@ final class ControllerService implements Backend {
       ControllerLog log,
       MoveDriver driver,
       SessionExpiry expiry,
-      LeaderTransfers transfers) {
+      PlacementService placement) {
     this.cluster = cluster;
     this.config = config;
     this.addresses = addresses;
@@ -82,7 +81,7 @@ final class ControllerService implements Backend {
     this.changes = new Changes(log);
     this.assignments = new Assignments(loop, log, machine, survey, changes);
     this.rebalancing = new Rebalancing(loop, log, machine, survey);
-    this.transfers = transfers;
+    this.placement = placement;
     this.watchers =
         new Watchers(
             loop, () -> state().map().version(), () -> answer(state().map()), () -> cluster);
@@ -106,7 +105,7 @@ final class ControllerService implements Backend {
   @Override
   public void serve(Call call, RpcReply reply) {
     try {
-      if (!changes.serve(call, reply)) {
+      if (!changes.serve(call, reply) && !placement.serve(call, reply)) {
         dispatch(call, reply);
       }
     } catch (InvalidProtocolBufferException malformed) {
@@ -144,10 +143,7 @@ final class ControllerService implements Backend {
       case Methods.EVACUATE ->
           new EvacuateCall(log, machine, EvacuateRequest.parseFrom(bytes), reply).serve();
       case Methods.REBALANCE -> rebalancing.serve(RebalanceRequest.parseFrom(bytes), reply);
-      case Methods.TRANSFER_LEADER -> {
-        TransferLeaderRequest transfer = TransferLeaderRequest.parseFrom(bytes);
-        log.read(reply, () -> transfers.serve(transfer, reply));
-      }
+
       case Methods.REGISTER -> register(RegisterRequest.parseFrom(bytes), reply);
       case Methods.LEASE_BLOCK -> lease(LeaseBlockRequest.parseFrom(bytes), reply);
       case Methods.REPORT -> {
@@ -191,6 +187,7 @@ final class ControllerService implements Backend {
                 Views.status(cluster, log.leader(), state(), replicas).toBuilder()
                     .addAllControllers(voting())
                     .addAllLinksDown(links.all())
+                    .addAllWarnings(placement.warnings(replicas, links))
                     .build()
                     .toByteString()));
   }

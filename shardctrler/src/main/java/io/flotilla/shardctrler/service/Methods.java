@@ -21,6 +21,9 @@ final class Methods {
   static final String MOVES = "flotilla.v1.Controller/Moves";
   static final String NODES = "flotilla.v1.Controller/Nodes";
   static final String STATUS = "flotilla.v1.Controller/Status";
+  static final String PLACEMENT = "flotilla.v1.Controller/Placement";
+  static final String SET_PLACEMENT = "flotilla.v1.Controller/SetPlacement";
+  static final String FORGET_NODE = "flotilla.v1.Controller/ForgetNode";
   static final String REGISTER = "flotilla.internal.v1.Node/Register";
   static final String LEASE_BLOCK = "flotilla.internal.v1.Node/LeaseBlock";
   static final String REPORT = "flotilla.internal.v1.Group/Report";
@@ -49,12 +52,15 @@ final class Methods {
           MOVES,
           NODES,
           STATUS,
+          PLACEMENT,
+          SET_PLACEMENT,
+          FORGET_NODE,
           REGISTER,
           LEASE_BLOCK,
           REPORT);
 
   private static final List<String> RETRYABLE =
-      List.of(QUERY, WATCH_AFTER, MOVES, NODES, STATUS, REPORT);
+      List.of(QUERY, WATCH_AFTER, MOVES, NODES, STATUS, PLACEMENT, REPORT);
 
   private Methods() {}
 

@@ -32,12 +32,12 @@ final class Registration implements RpcReply {
   private Optional<Timeout> pause = Optional.empty();
   private boolean isStopped;
 
-  Registration(NodeAccess node, ControllerFront front) {
+  Registration(NodeAccess node, ControllerFront front, String host) {
     this.loop = node.seams().loop();
     this.front = front;
     this.listener = node.listener();
     this.meter = node.seams().meter();
-    this.request = SeatMessages.registration(node).toByteString();
+    this.request = SeatMessages.registration(node).toBuilder().setHost(host).build().toByteString();
   }
 
   /** The controller may have taken this node for outdated, or may need it for a seat. */

@@ -15,6 +15,8 @@
  *       ├ Changes                            administrative changes
  *       ├ Assignments, Rebalancing           assign single shards; spread all
  *       ├ LeaderTransfers                    makes a named node lead a group
+ *       ├ PlacementService                   calls about placement; runs its driver
+ *       │ └ PlacementCalls, PlacementView    its calls to nodes; the dry run
  *       ├ EvacuateCall                       moves shards out of lost groups
  *       ├ DuplicateNodeCheck                 detects two nodes with one id
  *       ├ Watchers                           long polls for a newer map

@@ -41,8 +41,11 @@ public final class CommandCodec {
           .getRegisterBuilder()
           .setNode(Messages.voter(register.node()))
           .setZone(register.zone())
+          .setHost(register.host())
           .setWithoutData(!register.holdsData())
           .setFeatureLevel(register.featureLevel());
+    } else if (command instanceof CtrlCommand.Placement placement) {
+      PlacementCodec.encode(placement.command(), entry.getPlacementBuilder());
     } else if (command instanceof Join join) {
       encodeJoin(join, entry.getJoinBuilder());
     } else if (command instanceof Leave leave) {
@@ -96,7 +99,8 @@ public final class CommandCodec {
               Messages.node(entry.getRegister().getNode()),
               entry.getRegister().getZone(),
               !entry.getRegister().getWithoutData(),
-              FeatureLevel.of(entry.getRegister().getFeatureLevel()));
+              FeatureLevel.of(entry.getRegister().getFeatureLevel()),
+              entry.getRegister().getHost());
       case JOIN -> join(entry.getJoin());
       case LEAVE ->
           new Leave(
@@ -140,6 +144,7 @@ public final class CommandCodec {
       case GIVE_UP -> new GiveUp(entry.getGiveUp().getReplacement(), entry.getGiveUp().getReason());
       case RAISE_LEVEL ->
           new RaiseLevel(entry.getRaiseLevel().getLevel(), entry.getRaiseLevel().getNodesList());
+      case PLACEMENT -> new CtrlCommand.Placement(PlacementCodec.decode(entry.getPlacement()));
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no command");
     };
   }
@@ -205,14 +210,14 @@ public final class CommandCodec {
     }
   }
 
-  private static void encodeJoin(Join join, ControllerEntry.Join.Builder entry) {
+  static void encodeJoin(Join join, ControllerEntry.Join.Builder entry) {
     entry.setHold(join.hold());
     for (NewGroup group : join.groups()) {
       entry.addGroupsBuilder().setGid(group.gid()).addAllNodes(group.nodes());
     }
   }
 
-  private static Join join(ControllerEntry.Join entry) {
+  static Join join(ControllerEntry.Join entry) {
     return new Join(
         entry.getGroupsList().stream()
             .map(group -> new NewGroup(group.getGid(), group.getNodesList()))

@@ -65,6 +65,17 @@ public final class ControllerMachine {
   }
 
   CtrlResult apply(CtrlCommand command) {
+    if (command instanceof CtrlCommand.Placement placement) {
+      return new PlacementRules(state).apply(placement.command());
+    }
+    CtrlResult result = dispatch(command);
+    if (state.placement().isEnabled() && !(result instanceof Refused)) {
+      new PlacementRules(state).recordManual(command);
+    }
+    return result;
+  }
+
+  private CtrlResult dispatch(CtrlCommand command) {
     ShardRules shards = new ShardRules(state);
     ReplicaRules replicas = new ReplicaRules(state, shards);
     GroupRules groups = new GroupRules(state, shards, replicas);

@@ -40,6 +40,7 @@ public final class ControllerState {
   final TreeSet<Integer> pinned = new TreeSet<>();
   final Replacements replacements = new Replacements();
   final SessionBlocks blocks;
+  private final PlacementState placement = new PlacementState();
   private final MapHistory history;
   private final MapDraft draft;
   private final TreeMap<Long, Move> moves = new TreeMap<>();
@@ -84,6 +85,28 @@ public final class ControllerState {
   /** The zone of a node; empty if it has none. */
   public String zoneOf(int node) {
     return zones.getOrDefault(node, "");
+  }
+
+  /** The zone and host of a node, by its latest registration if it has one. */
+  public FailureDomain domainOf(NodeAddress node) {
+    int id = node.node();
+    return FailureDomain.of(
+        zoneOf(id), placement.hosts.getOrDefault(id, ""), nodes.getOrDefault(id, node).peer());
+  }
+
+  /** Whether a node has the data role. */
+  public boolean holdsData(int node) {
+    return !withoutData.contains(node);
+  }
+
+  /** Whether a node has not announced the cluster's feature level. */
+  public boolean isOutdated(int node) {
+    return outdated.contains(node);
+  }
+
+  /** The state of automatic placement. */
+  public PlacementState placement() {
+    return placement;
   }
 
   /** The controller's members; empty until its first leader has recorded them. */

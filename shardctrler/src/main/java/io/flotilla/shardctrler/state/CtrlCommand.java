@@ -12,8 +12,13 @@ public sealed interface CtrlCommand {
    * @param zone its failure domain; may be empty
    * @param featureLevel the highest that its release supports
    */
-  record Register(NodeAddress node, String zone, boolean holdsData, int featureLevel)
+  record Register(NodeAddress node, String zone, boolean holdsData, int featureLevel, String host)
       implements CtrlCommand {
+    /** A node without {@code node.host}. */
+    public Register(NodeAddress node, String zone, boolean holdsData, int featureLevel) {
+      this(node, zone, holdsData, featureLevel, "");
+    }
+
     /** A data node of this release, without a zone. */
     public Register(NodeAddress node) {
       this(node, "", true, FeatureLevel.LATEST);
@@ -174,4 +179,7 @@ public sealed interface CtrlCommand {
    * @param incarnation the incarnation of that side's group
    */
   record Ack(long move, boolean isTarget, long incarnation, MoveTally tally) {}
+
+  /** A command of automatic placement. */
+  record Placement(PlacementCommand command) implements CtrlCommand {}
 }

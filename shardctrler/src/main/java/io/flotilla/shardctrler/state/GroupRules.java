@@ -48,6 +48,11 @@ final class GroupRules {
     }
     state.nodes.put(node.node(), node);
     state.zones.put(node.node(), register.zone());
+    state.placement().hosts.remove(node.node());
+    // Replicas of release 0.1.0 ignore the host. Nodes register again when the level rises.
+    if (state.featureLevel() >= PlacementState.FEATURE_LEVEL && !register.host().isEmpty()) {
+      state.placement().hosts.put(node.node(), register.host());
+    }
     state.outdated.remove(node.node());
     if (register.holdsData()) {
       state.withoutData.remove(node.node());
@@ -288,7 +293,8 @@ final class GroupRules {
     }
     for (int node : group.nodes()) {
       if (!state.nodes.containsKey(node)) {
-        return fault("group %d: node %d has never registered", gid, node);
+        return fault(
+            "group %d: node %d has never registered; start it, or see 'ctl nodes'", gid, node);
       }
       if (state.outdated.contains(node)) {
         return Optional.of(LevelRules.outdated(node));

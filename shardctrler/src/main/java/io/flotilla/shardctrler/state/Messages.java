@@ -34,7 +34,8 @@ public final class Messages {
         node(request.getNode()),
         request.getZone(),
         !request.getWithoutData(),
-        FeatureLevel.of(request.getFeatureLevel()));
+        FeatureLevel.of(request.getFeatureLevel()),
+        request.getHost());
   }
 
   /** Encodes a move's figures. */

@@ -45,8 +45,65 @@ final class ReplicaRules {
     if (fault.isPresent()) {
       return new Refused(fault.get());
     }
+    Optional<String> shared = sharedDomain(group(replace.gid()), replace.from(), replace.to());
+    if (shared.isPresent() && state.placement().isEnabled()) {
+      return new Refused(shared.get() + ", or run 'ctl placement disable' first");
+    }
     begin(group(replace.gid()), replace.from(), replace.to());
+    return shards.changed(shared.stream().toList());
+  }
+
+  /** Starts a step of the planner, unless the state has changed since it was planned. */
+  CtrlResult place(PlacementCommand.PlaceReplica step) {
+    int gid = step.gid();
+    Replacement live = state.replacements.live.get(gid);
+    if (live != null && live.isOfLostDisk() && live.from() == step.from()) {
+      // The node was lost while its empty disk was refilled. That change has to end first.
+      state.replacements.live.put(gid, live.givenUp("node " + step.from() + " is silent"));
+      state.placement().successors.put(gid, step.to());
+      return shards.changed();
+    }
+    boolean isGrowth =
+        step.from() == 0
+            && live == null
+            && state
+                .group(gid)
+                .filter(group -> group.nodes().size() < state.placement().replicas)
+                .isPresent();
+    Replace replace = new Replace(gid, step.from(), step.to());
+    Optional<String> fault = isGrowth ? targetFault(replace) : replaceFault(replace);
+    if (fault.isPresent()) {
+      return new Refused(fault.get());
+    }
+    if (isGrowth) {
+      admit(group(gid), 0, step.to());
+    } else {
+      begin(group(gid), step.from(), step.to());
+    }
     return shards.changed();
+  }
+
+  /** Describes a replacement that brings replicas closer together although it need not. */
+  private Optional<String> sharedDomain(GroupMembers group, int from, int to) {
+    long overlap = overlap(group, from, address(to));
+    if (overlap <= overlap(group, from, group.nodes().get(placeOf(group, from)))) {
+      return Optional.empty();
+    }
+    return target(group, from)
+        .filter(better -> overlap(group, from, address(better)) < overlap)
+        .flatMap(
+            better ->
+                fault(
+                    "node %d shares a host or zone with another replica of %s; use node %d",
+                    to, nameOf(group.gid()), better));
+  }
+
+  /** How much {@code node} has in common with the members that stay. */
+  private long overlap(GroupMembers group, int from, NodeAddress node) {
+    return group.nodes().stream()
+        .filter(member -> member.node() != from)
+        .mapToLong(member -> state.domainOf(node).overlap(state.domainOf(member)))
+        .sum();
   }
 
   CtrlResult drain(Drain drain) {
@@ -63,7 +120,7 @@ final class ReplicaRules {
         return new Refused(
             String.format(
                 Locale.ROOT,
-                "%s has nowhere to go from node %d: no other node can take it",
+                "%s has nowhere to go from node %d: no other node can take it; add a node first",
                 nameOf(group.gid()),
                 node));
       }
@@ -84,7 +141,7 @@ final class ReplicaRules {
       // state.
       if (hasCome && hasLeft) {
         end(replacement.done());
-      } else if (replacement.isGivenUp() && !hasCome && !hasLeft) {
+      } else if (replacement.isGivenUp() && !hasCome && (!hasLeft || replacement.leaving() == 0)) {
         end(replacement);
       }
     }
@@ -153,6 +210,10 @@ final class ReplicaRules {
         return;
       }
     }
+    if (state.placement().isEnabled()) {
+      // The planner drains nodes: it knows which targets respond and have space.
+      return;
+    }
     for (NodeAddress member : group.nodes()) {
       Optional<Integer> target =
           state.replacements.drained.contains(member.node())
@@ -199,12 +260,18 @@ final class ReplicaRules {
     }
     state.put(group.with(nodes, replicas));
     state.replacements.end(over);
+    Integer successor = state.placement().successors.remove(over.gid());
+    if (successor != null
+        && over.isOfLostDisk()
+        && replaceFault(new Replace(over.gid(), over.from(), successor)).isEmpty()) {
+      begin(group(over.gid()), over.from(), successor);
+    }
     tend();
   }
 
   /**
    * The best node for a replica that leaves {@code from}: fewest recent failures, then fewest group
-   * members in its zone, then fewest replicas.
+   * members on its host and in its zone, then fewest replicas.
    */
   private Optional<Integer> target(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
@@ -226,8 +293,12 @@ final class ReplicaRules {
     return gid == Seats.GID || !state.withoutData.contains(node);
   }
 
-  /** How many remaining members of the group are in the zone of {@code node}. */
+  /** The overlap that {@link #target} minimizes, by the rule of the feature level. */
   private long neighbours(GroupMembers group, int from, int node) {
+    if (state.featureLevel() >= PlacementState.FEATURE_LEVEL) {
+      return overlap(group, from, address(node));
+    }
+    // Replicas of release 0.1.0 must choose the same node, and they ignore hosts.
     String zone = state.zoneOf(node);
     return group.nodes().stream()
         .mapToInt(NodeAddress::node)
@@ -259,6 +330,11 @@ final class ReplicaRules {
     if (!isOn(group(gid), replace.from())) {
       return fault("node %d has no replica of %s", replace.from(), nameOf(gid));
     }
+    return targetFault(replace);
+  }
+
+  private Optional<String> targetFault(Replace replace) {
+    int gid = replace.gid();
     if (!state.nodes.containsKey(replace.to())) {
       return Optional.of(neverRegistered(replace.to()));
     }
@@ -304,7 +380,7 @@ final class ReplicaRules {
   }
 
   private static String neverRegistered(int node) {
-    return "node " + node + " has never registered";
+    return "node " + node + " has never registered; start it, or see 'ctl nodes'";
   }
 
   @FormatMethod

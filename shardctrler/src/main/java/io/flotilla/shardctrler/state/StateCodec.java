@@ -40,6 +40,7 @@ final class StateCodec {
     encodeReplacements(state.replacements(), blob);
     state.zones.forEach((node, zone) -> blob.addZonesBuilder().setNode(node).setZone(zone));
     blob.addAllWithoutData(state.withoutData);
+    PlacementCodec.save(state.placement(), blob);
     if (state.featureLevel() > FeatureLevel.FIRST) {
       // Replicas of release 0.1.0 write nothing here, and equal states give equal bytes.
       blob.setFeatureLevel(state.featureLevel()).addAllOutdated(state.outdated);
@@ -81,6 +82,7 @@ final class StateCodec {
     decodeReplacements(blob, state.replacements);
     blob.getZonesList().forEach(each -> state.zones.put(each.getNode(), each.getZone()));
     state.withoutData.addAll(blob.getWithoutDataList());
+    PlacementCodec.restore(blob.getPlacement(), state.placement());
     state.restoreLevel(FeatureLevel.of(blob.getFeatureLevel()), blob.getOutdatedList());
     if (blob.hasController()) {
       state.restore(new Seats(blob.getSeatsVersion(), Messages.members(blob.getController())));

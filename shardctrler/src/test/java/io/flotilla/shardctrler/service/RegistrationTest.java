@@ -26,7 +26,7 @@ final class RegistrationTest {
     ControllerForwarder none =
         new ControllerForwarder(node.seams().loop(), node.seams().rpc(), List::of);
     ControllerFront front = new ControllerFront(node.seams().loop(), new Controller(), none);
-    node.seams().loop().execute(new Registration(node, front)::start);
+    node.seams().loop().execute(new Registration(node, front, "")::start);
   }
 
   @Test

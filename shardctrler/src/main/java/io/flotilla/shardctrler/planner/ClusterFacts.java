@@ -1,0 +1,59 @@
+package io.flotilla.shardctrler.planner;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+
+/**
+ * The planner's input.
+ *
+ * @param replicas how many a group should have
+ * @param groupsMade how many groups placement has created or adopted, including those that have
+ *     left
+ * @param nextGid this gid and all above it are unused
+ * @param movingShards how many shards are not with their target group yet
+ */
+public record ClusterFacts(
+    SortedMap<Integer, NodeFacts> nodes,
+    List<GroupFacts> groups,
+    int replicas,
+    int shards,
+    int groupsMade,
+    int nextGid,
+    int movingShards) {
+  NodeFacts node(int id) {
+    return Objects.requireNonNull(nodes.get(id));
+  }
+
+  List<GroupFacts> dataGroups() {
+    return groups.stream().filter(group -> !group.isController()).toList();
+  }
+
+  /** The nodes that may be given data. */
+  List<Integer> dataNodes() {
+    return nodes.values().stream()
+        .filter(node -> node.isAvailable() && node.holdsData())
+        .map(NodeFacts::id)
+        .toList();
+  }
+
+  /** The nodes that hold a replica and do not respond. */
+  List<NodeFacts> silentHolders() {
+    return nodes.values().stream()
+        .filter(node -> !node.responds() && holdsReplicas(node.id()))
+        .toList();
+  }
+
+  boolean holdsReplicas(int node) {
+    return groups.stream().anyMatch(group -> group.nodes().contains(node));
+  }
+
+  /** With half of the nodes silent, a network fault is likelier than that many dead machines. */
+  boolean isMassOutage() {
+    return silentHolders().size() >= nodes.values().stream().filter(NodeFacts::responds).count();
+  }
+
+  boolean isHealthy() {
+    return silentHolders().isEmpty() && groups.stream().allMatch(GroupFacts::isHealthy);
+  }
+}

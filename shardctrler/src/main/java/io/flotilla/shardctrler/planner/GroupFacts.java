@@ -1,0 +1,50 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.state.Seats;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the planner knows about one group; gid 0 is the controller.
+ *
+ * @param nodes where its replicas are once {@code change} has ended
+ * @param live the nodes whose replicas work. A node that only the group's leader reaches is one.
+ * @param leader 0 if there is none
+ * @param operations of clients, in about the last minute
+ * @param isManual whether an operator chose its nodes
+ * @param isLeaderManual whether an operator chose its present leader
+ */
+public record GroupFacts(
+    int gid,
+    List<Integer> nodes,
+    List<Integer> live,
+    int leader,
+    Optional<Change> change,
+    long bytes,
+    long operations,
+    boolean isManual,
+    boolean isLeaderManual) {
+  /** A replacement in progress. {@code from} equals {@code to} while an empty disk is refilled. */
+  public record Change(int from, int to) {}
+
+  boolean isController() {
+    return gid == Seats.GID;
+  }
+
+  /** Whether it has a leader and a majority, so that it can change its members. */
+  boolean isServing() {
+    return leader != 0 && 2 * nodes.stream().filter(this::isLive).count() > nodes.size();
+  }
+
+  boolean isHealthy() {
+    return leader != 0 && nodes.stream().allMatch(this::isLive);
+  }
+
+  /** The old replica votes until the new one has caught up. */
+  private boolean isLive(int node) {
+    return live.contains(node)
+        || change
+            .filter(c -> c.to() == node && (c.from() == 0 || live.contains(c.from())))
+            .isPresent();
+  }
+}

@@ -1,0 +1,133 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import io.flotilla.shardctrler.state.FailureDomain;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The placement as it will be after the steps planned so far. */
+final class Layout {
+  /** Bounds the time that one plan takes on the loop. The next plan continues. */
+  private static final int STEPS_MAX = 64;
+
+  private final ClusterFacts facts;
+  private final TreeMap<Integer, List<Integer>> members = new TreeMap<>();
+  private final TreeMap<Integer, Usage> usage = new TreeMap<>();
+  private final List<PlacementStep> steps = new ArrayList<>();
+
+  /** What the data groups use of one node. */
+  private static final class Usage {
+    int replicas;
+    long bytes;
+    long addedBytes;
+  }
+
+  Layout(ClusterFacts facts) {
+    this.facts = facts;
+    facts.groups().forEach(group -> members.put(group.gid(), new ArrayList<>(group.nodes())));
+    for (GroupFacts group : facts.dataGroups()) {
+      group.nodes().forEach(node -> count(group, node, 1));
+      group.change().ifPresent(change -> copy(group, change.from(), change.to()));
+    }
+  }
+
+  List<PlacementStep> steps() {
+    return List.copyOf(steps);
+  }
+
+  boolean isFull() {
+    return steps.size() >= STEPS_MAX;
+  }
+
+  List<Integer> nodesOf(GroupFacts group) {
+    return Objects.requireNonNull(members.get(group.gid()));
+  }
+
+  int replicasOn(int node) {
+    return usageOf(node).replicas;
+  }
+
+  long freeBytes(int node) {
+    return facts.node(node).freeBytes() - usageOf(node).addedBytes;
+  }
+
+  boolean isLowOnDisk(int node) {
+    return freeBytes(node) < usageOf(node).bytes / 8;
+  }
+
+  /** A merge of the replica's files needs its size a second time. */
+  boolean fits(GroupFacts group, int node) {
+    return freeBytes(node) > 2 * group.bytes();
+  }
+
+  /** Far from {@link #isLowOnDisk}, so that a replica does not move back and forth. */
+  boolean fitsEasily(GroupFacts group, int node) {
+    return freeBytes(node) - 3 * group.bytes() > (usageOf(node).bytes + group.bytes()) / 4;
+  }
+
+  /** The available nodes without a replica of the group that have space for one. */
+  Stream<Integer> candidates(GroupFacts group) {
+    return facts.nodes().values().stream()
+        .filter(node -> node.isAvailable() && (node.holdsData() || group.isController()))
+        .map(NodeFacts::id)
+        .filter(node -> !nodesOf(group).contains(node) && fits(group, node));
+  }
+
+  /** How much {@code node} has in common with {@code others}, apart from {@code leaving}. */
+  int overlap(List<Integer> others, int leaving, int node) {
+    FailureDomain domain = facts.node(node).domain();
+    int sum = 0;
+    for (int other : others) {
+      sum += other == leaving ? 0 : domain.overlap(facts.node(other).domain());
+    }
+    return sum;
+  }
+
+  /** Orders the nodes that could join {@code others} in place of {@code leaving}, best first. */
+  Comparator<Integer> preference(List<Integer> others, int leaving) {
+    return Comparator.<Integer>comparingInt(node -> overlap(others, leaving, node))
+        .thenComparing(this::isLowOnDisk)
+        .thenComparingInt(this::replicasOn)
+        .thenComparingLong(node -> usageOf(node).bytes)
+        .thenComparingInt(node -> node);
+  }
+
+  /** Plans to move a replica, or to add one if {@code from} is 0. */
+  void move(Cause cause, GroupFacts group, int from, int to) {
+    nodesOf(group).removeIf(node -> node == from);
+    nodesOf(group).add(to);
+    if (!group.isController()) {
+      count(group, from, -1);
+      count(group, to, 1);
+      copy(group, from, to);
+    }
+    steps.add(new PlacementStep(cause, group.gid(), from, List.of(to)));
+  }
+
+  void create(int gid, List<Integer> nodes) {
+    nodes.forEach(node -> usageOf(node).replicas++);
+    steps.add(new PlacementStep(Cause.FEW_GROUPS, gid, 0, nodes));
+  }
+
+  void transfer(Cause cause, GroupFacts group, int from, int to) {
+    steps.add(new PlacementStep(cause, group.gid(), from, List.of(to)));
+  }
+
+  private void count(GroupFacts group, int node, int replicas) {
+    usageOf(node).replicas += replicas;
+    usageOf(node).bytes += replicas * group.bytes();
+  }
+
+  private void copy(GroupFacts group, int from, int to) {
+    usageOf(from).addedBytes -= group.bytes();
+    usageOf(to).addedBytes += group.bytes();
+  }
+
+  private Usage usageOf(int node) {
+    return usage.computeIfAbsent(node, unused -> new Usage());
+  }
+}

@@ -1,0 +1,37 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.state.FailureDomain;
+
+/**
+ * What the planner knows about one node.
+ *
+ * @param freeBytes on its disk
+ * @param backoff why it gets nothing for now; empty if no step to it has failed recently
+ */
+public record NodeFacts(
+    int id,
+    FailureDomain domain,
+    boolean holdsData,
+    boolean isDrained,
+    Health health,
+    long freeBytes,
+    String backoff) {
+  /** How the node responds to the controller's leader. */
+  public enum Health {
+    UP,
+    /** It has only just begun to respond. */
+    STARTING,
+    SILENT,
+    /** It has been silent for {@code placement.replace-after}. */
+    LOST
+  }
+
+  boolean responds() {
+    return health == Health.UP || health == Health.STARTING;
+  }
+
+  /** Whether it may be given replicas and leaders. */
+  boolean isAvailable() {
+    return responds() && !isDrained && backoff.isEmpty();
+  }
+}

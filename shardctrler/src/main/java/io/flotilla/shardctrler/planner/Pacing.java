@@ -1,0 +1,114 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Selects the steps that start now: a few at a time, and one incoming copy for each node. */
+final class Pacing {
+  private static final int AT_ONCE_MAX = 4;
+
+  private final ClusterFacts facts;
+  private final TreeSet<Integer> busyGroups = new TreeSet<>();
+  private final TreeSet<Integer> receivers = new TreeSet<>();
+  private final TreeMap<Integer, Integer> stalledRefills = new TreeMap<>();
+
+  private Pacing(ClusterFacts facts) {
+    this.facts = facts;
+    // A change of a group without a leader copies nothing and must not block the others.
+    facts.groups().stream()
+        .filter(group -> group.leader() != 0)
+        .forEach(group -> group.change().ifPresent(change -> occupy(group.gid(), change)));
+  }
+
+  static List<PlacementStep> next(ClusterFacts facts, List<PlacementStep> steps) {
+    if (steps.isEmpty()) {
+      return steps;
+    }
+    Pacing pacing = new Pacing(facts);
+    return steps.get(0).isRepair() ? pacing.repairs(steps) : pacing.balancing(steps);
+  }
+
+  /** What has to end before the placement is final. */
+  static List<String> waiting(ClusterFacts facts) {
+    List<String> lines = new ArrayList<>();
+    for (NodeFacts node : facts.nodes().values()) {
+      String name = "node " + node.id();
+      if (node.health() == Health.STARTING) {
+        lines.add(name + " has only just begun to respond");
+      } else if (node.isDrained() && facts.holdsReplicas(node.id())) {
+        lines.add(name + " is being drained");
+      } else if (node.responds() && !node.isDrained() && !node.backoff().isEmpty()) {
+        lines.add(name + " will be tried again");
+      }
+    }
+    facts.silentHolders().forEach(node -> lines.add("node " + node.id() + " is silent"));
+    Warnings.aboutGroups(facts, group -> !group.isHealthy(), "a replica or the leader is missing")
+        .ifPresent(lines::add);
+    Warnings.aboutGroups(facts, group -> group.change().isPresent(), "a replica is being copied")
+        .ifPresent(lines::add);
+    if (facts.movingShards() > 0) {
+      lines.add("shards are moving");
+    }
+    if (facts.dataGroups().isEmpty()) {
+      lines.add("there is no group");
+    }
+    return lines;
+  }
+
+  private void occupy(int gid, GroupFacts.Change change) {
+    if (change.from() == change.to() && !facts.node(change.to()).responds()) {
+      stalledRefills.put(gid, change.to());
+    } else {
+      busyGroups.add(gid);
+      receivers.add(change.to());
+    }
+  }
+
+  /** Repairs of different groups are independent, so one that must wait is skipped. */
+  private List<PlacementStep> repairs(List<PlacementStep> steps) {
+    List<PlacementStep> next = new ArrayList<>();
+    TreeSet<Integer> seen = new TreeSet<>();
+    for (PlacementStep step : steps) {
+      boolean isPossible = stalledRefills.getOrDefault(step.gid(), step.from()) == step.from();
+      if (step.isRepair() && isPossible && seen.add(step.gid()) && admit(step)) {
+        next.add(step);
+      }
+    }
+    return next;
+  }
+
+  /** A balancing step is an improvement only after the steps before it, so none is skipped. */
+  private List<PlacementStep> balancing(List<PlacementStep> steps) {
+    Action action = steps.get(0).action();
+    if (facts.movingShards() > 0
+        || facts.nodes().values().stream().anyMatch(node -> node.health() == Health.STARTING)
+        || (action != Action.MOVE_REPLICA && !busyGroups.isEmpty())) {
+      return List.of();
+    }
+    List<PlacementStep> next = new ArrayList<>();
+    for (PlacementStep step : steps) {
+      // New groups start together, so that no shard moves twice.
+      if (step.action() != action || (action != Action.CREATE_GROUP && !admit(step))) {
+        break;
+      }
+      next.add(step);
+    }
+    return next;
+  }
+
+  private boolean admit(PlacementStep step) {
+    if (receivers.size() >= AT_ONCE_MAX
+        || busyGroups.contains(step.gid())
+        || receivers.contains(step.target())
+        || facts.node(step.target()).health() != Health.UP) {
+      return false;
+    }
+    busyGroups.add(step.gid());
+    receivers.add(step.target());
+    return true;
+  }
+}

@@ -1,0 +1,80 @@
+package io.flotilla.shardctrler.planner;
+
+import java.util.List;
+
+/**
+ * One change of the placement.
+ *
+ * @param from the node that gives up a replica or the leadership; 0 for none
+ * @param to the node that takes it, or the nodes of a new group
+ */
+public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
+  /** What a step does. */
+  public enum Action {
+    CREATE_GROUP,
+    ADD_REPLICA,
+    MOVE_REPLICA,
+    MOVE_LEADER
+  }
+
+  /** Why a step is needed. */
+  public enum Cause {
+    LOST_NODE,
+    DRAIN,
+    FEW_REPLICAS,
+    FEW_GROUPS,
+    SHARED_DOMAIN,
+    LOW_DISK,
+    REPLICA_COUNT,
+    LEADER_COUNT,
+    LEADER_LOAD
+  }
+
+  /** What it does. */
+  public Action action() {
+    return switch (cause) {
+      case FEW_GROUPS -> Action.CREATE_GROUP;
+      case FEW_REPLICAS -> Action.ADD_REPLICA;
+      case LOST_NODE, DRAIN, SHARED_DOMAIN, LOW_DISK, REPLICA_COUNT -> Action.MOVE_REPLICA;
+      case LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
+    };
+  }
+
+  /** The node that takes the replica or the leadership. */
+  public int target() {
+    return to.get(0);
+  }
+
+  /** The cause, for operators. */
+  public String reason() {
+    String source = "node " + from;
+    return switch (cause) {
+      case LOST_NODE -> source + " has been silent for placement.replace-after";
+      case DRAIN -> source + " is drained";
+      case FEW_REPLICAS -> "the group has too few replicas";
+      case FEW_GROUPS -> "the cluster has too few groups for its nodes";
+      case SHARED_DOMAIN -> source + " shares a host or zone with another replica";
+      case LOW_DISK -> source + " is low on disk space";
+      case REPLICA_COUNT -> source + " holds more replicas";
+      case LEADER_COUNT -> source + " leads more groups";
+      case LEADER_LOAD -> "the load of the two nodes differs";
+    };
+  }
+
+  /** One line for the log. */
+  public String text() {
+    String route = " of group " + gid + " from node " + from + " to node " + target();
+    String what =
+        switch (action()) {
+          case CREATE_GROUP -> "creates group " + gid + " on nodes " + to;
+          case ADD_REPLICA -> "adds a replica of group " + gid + " on node " + target();
+          case MOVE_REPLICA -> "moves the replica" + route;
+          case MOVE_LEADER -> "moves the leader" + route;
+        };
+    return "placement " + what + ": " + reason();
+  }
+
+  boolean isRepair() {
+    return cause == Cause.LOST_NODE || cause == Cause.DRAIN || cause == Cause.FEW_REPLICAS;
+  }
+}

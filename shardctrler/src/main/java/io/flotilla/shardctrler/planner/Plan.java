@@ -1,0 +1,18 @@
+package io.flotilla.shardctrler.planner;
+
+import java.util.List;
+
+/**
+ * The planner's output.
+ *
+ * @param steps in order; each assumes that the earlier ones are done
+ * @param next the steps that may start now
+ * @param waiting what has to end before the placement is final, one line each
+ */
+public record Plan(List<PlacementStep> steps, List<PlacementStep> next, List<String> waiting) {
+  /** Whether nothing is left to do. Load changes all the time, so steps for it do not count. */
+  public boolean isBalanced() {
+    return waiting.isEmpty()
+        && steps.stream().allMatch(step -> step.cause() == PlacementStep.Cause.LEADER_LOAD);
+  }
+}

@@ -1,0 +1,25 @@
+package io.flotilla.shardctrler.planner;
+
+/**
+ * Plans the steps from the present placement to a balanced one.
+ *
+ * <p>Each step improves one of these measures and worsens none before it, so plans cannot cycle:
+ * replicas on lost and drained nodes, missing replicas and groups, shared hosts, shared zones,
+ * replicas on full disks, uneven replica counts, uneven leader counts, uneven load.
+ */
+public final class Planner {
+  private Planner() {}
+
+  /** The plan for these facts. */
+  public static Plan plan(ClusterFacts facts) {
+    Layout layout = new Layout(facts);
+    new Repairs(facts, layout).plan();
+    // Moves that balance around a silent node would be undone when it returns.
+    if (facts.isHealthy()) {
+      NewGroups.plan(facts, layout);
+      new ReplicaBalance(facts, layout).plan();
+      new LeaderBalance(facts, layout).plan();
+    }
+    return new Plan(layout.steps(), Pacing.next(facts, layout.steps()), Pacing.waiting(facts));
+  }
+}

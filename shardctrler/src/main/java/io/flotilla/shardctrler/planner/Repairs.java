@@ -1,0 +1,69 @@
+package io.flotilla.shardctrler.planner;
+
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import java.util.Comparator;
+import java.util.List;
+
+/** Gives each group a full set of replicas on nodes that stay. */
+final class Repairs {
+  private static final int CONTROLLER_REPLICAS = 3;
+
+  private final ClusterFacts facts;
+  private final Layout layout;
+
+  Repairs(ClusterFacts facts, Layout layout) {
+    this.facts = facts;
+    this.layout = layout;
+  }
+
+  void plan() {
+    // A change of a group without a majority would never end, and would hinder its recovery.
+    List<GroupFacts> serving = facts.groups().stream().filter(GroupFacts::isServing).toList();
+    if (!facts.isMassOutage()) {
+      serving.forEach(this::replaceLost);
+    }
+    serving.forEach(this::drain);
+    serving.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+  }
+
+  private void replaceLost(GroupFacts group) {
+    for (int node : group.nodes()) {
+      NodeFacts member = facts.node(node);
+      if (member.health() == NodeFacts.Health.LOST
+          && !member.isDrained()
+          && !group.live().contains(node)) {
+        place(Cause.LOST_NODE, group, node);
+      }
+    }
+  }
+
+  private void drain(GroupFacts group) {
+    layout.nodesOf(group).stream()
+        .filter(node -> facts.node(node).isDrained())
+        .sorted(Comparator.comparing(group.live()::contains))
+        .toList()
+        .forEach(node -> place(Cause.DRAIN, group, node));
+  }
+
+  private void grow(GroupFacts group) {
+    int missing =
+        (group.isController() ? CONTROLLER_REPLICAS : facts.replicas()) - group.nodes().size();
+    // A controller of two stops when either node does, so it grows only if it can reach three.
+    if (group.isController()
+        && (facts.replicas() < CONTROLLER_REPLICAS || layout.candidates(group).count() < missing)) {
+      return;
+    }
+    for (int i = 0; i < missing; i++) {
+      place(Cause.FEW_REPLICAS, group, 0);
+    }
+  }
+
+  private void place(Cause cause, GroupFacts group, int from) {
+    if (!layout.isFull()) {
+      layout
+          .candidates(group)
+          .min(layout.preference(layout.nodesOf(group), from))
+          .ifPresent(to -> layout.move(cause, group, from, to));
+    }
+  }
+}

@@ -1,0 +1,210 @@
+package io.flotilla.shardctrler.planner;
+
+import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.shardctrler.state.FailureDomain;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Describes the weaknesses of a placement. Each line names the cause and what to do next. */
+public final class Warnings {
+  private static final int NAMED_GROUPS_MAX = 12;
+
+  private final ClusterFacts facts;
+  private final Layout layout;
+  private final boolean isAutomatic;
+  private final List<String> lines = new ArrayList<>();
+
+  private Warnings(ClusterFacts facts, boolean isAutomatic) {
+    this.facts = facts;
+    this.layout = new Layout(facts);
+    this.isAutomatic = isAutomatic;
+  }
+
+  /** The warnings; the advice depends on whether the controller carries out its plans. */
+  public static List<String> of(ClusterFacts facts, boolean isAutomatic) {
+    Warnings warnings = new Warnings(facts, isAutomatic);
+    facts.nodes().values().forEach(warnings::checkNode);
+    warnings.checkGroups();
+    warnings.checkZoneNames();
+    warnings.checkDomains();
+    warnings.checkBalance();
+    return List.copyOf(warnings.lines);
+  }
+
+  /** The warning about a drained node whose replicas cannot leave it now, if there is one. */
+  public static List<String> ofDrain(ClusterFacts facts, int node) {
+    Warnings warnings = new Warnings(facts, true);
+    if (warnings.isIrreplaceable(node) && facts.node(node).isDrained()) {
+      warnings.checkNode(facts.node(node));
+    }
+    return List.copyOf(warnings.lines);
+  }
+
+  /** One line for all groups that pass {@code test}. */
+  static Optional<String> aboutGroups(ClusterFacts facts, Predicate<GroupFacts> test, String text) {
+    List<String> gids =
+        facts.groups().stream().filter(test).map(group -> String.valueOf(group.gid())).toList();
+    int more = gids.size() - NAMED_GROUPS_MAX;
+    String named =
+        more > 0
+            ? String.join(",", gids.subList(0, NAMED_GROUPS_MAX)) + " and " + more + " more"
+            : String.join(",", gids);
+    return gids.isEmpty()
+        ? Optional.empty()
+        : Optional.of((gids.size() == 1 ? "group " : "groups ") + named + ": " + text);
+  }
+
+  private void checkNode(NodeFacts node) {
+    int id = node.id();
+    boolean isEmpty = !facts.holdsReplicas(id);
+    if ((node.isDrained() || !node.responds()) && isIrreplaceable(id)) {
+      add(
+          "node %d is %s, and no other node can take its replicas; start or add a node",
+          id, node.isDrained() ? "drained" : "silent");
+    } else if (!node.responds() && isEmpty) {
+      add(
+          "node %d is silent and holds nothing; check its log and its advertise.client, or run 'ctl nodes forget %d'",
+          id, id);
+    } else if (!node.responds() && !node.isDrained()) {
+      add("node %d is silent; start it, or run 'ctl drain %d' to replace it now", id, id);
+    } else if (node.isDrained() && isEmpty) {
+      add(
+          "node %d is drained; run 'ctl drain %d --undo' to use it, or stop it and run 'ctl nodes forget %d'",
+          id, id, id);
+    } else if (node.responds() && layout.isLowOnDisk(id)) {
+      add("node %d is low on disk space; free some or add a node", id);
+    } else if (!node.backoff().isEmpty()) {
+      add("node %d %s; check its disk and its advertise.peer", id, node.backoff());
+    }
+  }
+
+  private boolean isIrreplaceable(int node) {
+    return facts.groups().stream()
+        .anyMatch(
+            group -> group.nodes().contains(node) && layout.candidates(group).findAny().isEmpty());
+  }
+
+  private void checkGroups() {
+    if (isAutomatic && facts.isMassOutage()) {
+      lines.add(
+          "at least half of the nodes are silent, so none is replaced; check the network, or drain the nodes that are gone");
+    }
+    if (facts.dataGroups().isEmpty()) {
+      add(
+          "no group stores keys; %s",
+          facts.dataNodes().isEmpty()
+              ? "start a node with the data role"
+              : "run 'ctl placement enable' or 'ctl join'");
+    }
+    warn(
+        group ->
+            2 * group.nodes().stream().filter(node -> facts.node(node).responds()).count()
+                <= group.nodes().size(),
+        "no majority responds; start the silent nodes, or run 'ctl recover'");
+    String advice =
+        facts.dataNodes().size() < Math.max(3, facts.replicas())
+            ? "add a node"
+            : "see 'ctl placement'";
+    warn(
+        group -> group.nodes().size() == 2,
+        "2 replicas survive no failure; "
+            + (facts.replicas() < 3
+                ? "with three nodes, run 'ctl placement enable --replicas 3'"
+                : advice));
+    warn(
+        group ->
+            !group.isController()
+                && group.nodes().size() != 2
+                && group.nodes().size() < facts.replicas(),
+        "fewer than " + facts.replicas() + " replicas; " + advice);
+  }
+
+  private void checkZoneNames() {
+    TreeMap<String, NodeFacts> byZone = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    TreeMap<String, NodeFacts> byHost = new TreeMap<>();
+    boolean hasZones = zones() > 0;
+    for (NodeFacts node : facts.nodes().values()) {
+      String zone = node.domain().zone();
+      NodeFacts sameZone = byZone.computeIfAbsent(zone, unused -> node);
+      NodeFacts sameHost = byHost.computeIfAbsent(node.domain().host(), unused -> node);
+      if (hasZones && zone.isEmpty()) {
+        add("node %d has no zone, but other nodes do; set its node.zone and restart it", node.id());
+      } else if (!sameZone.domain().zone().equals(zone)) {
+        add(
+            "nodes %d and %d are in zones '%s' and '%s', which count as two; correct node.zone",
+            sameZone.id(), node.id(), sameZone.domain().zone(), zone);
+      } else if (!node.domain().isLoopback() && !sameHost.domain().zone().equals(zone)) {
+        add(
+            "nodes %d and %d share host %s but not a zone; correct node.zone or node.host",
+            sameHost.id(), node.id(), node.domain().host());
+      }
+    }
+  }
+
+  private void checkDomains() {
+    // A cluster on the loopback address is a trial on one machine.
+    warn(
+        group -> mostInOne(group, domain -> domain.isLoopback() ? "" : domain.host()) > 1,
+        "replicas share a host; check node.host, add a host, or see 'ctl placement'");
+    if (zones() > 1) {
+      warn(
+          group ->
+              mostInOne(group, FailureDomain::zone) > Math.max(1, (group.nodes().size() - 1) / 2),
+          "the loss of one zone would leave no majority; add a node in another zone, or see 'ctl placement'");
+    }
+  }
+
+  private void checkBalance() {
+    List<Integer> nodes =
+        facts.dataNodes().stream().sorted(Comparator.comparingInt(layout::replicasOn)).toList();
+    if (!nodes.isEmpty()) {
+      int least = nodes.get(0);
+      int most = nodes.get(nodes.size() - 1);
+      if (layout.replicasOn(most) - layout.replicasOn(least) > 1) {
+        add(
+            "replicas are unbalanced: node %d holds %d and node %d holds %d; %s",
+            most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
+      }
+    }
+  }
+
+  private String balanceAdvice() {
+    if (!isAutomatic || facts.dataGroups().stream().anyMatch(GroupFacts::isManual)) {
+      return "'ctl placement enable' lets the controller move all groups";
+    }
+    return "if 'ctl placement' plans no step, even out the zones, hosts and disks";
+  }
+
+  private long zones() {
+    return facts.nodes().values().stream()
+        .map(node -> node.domain().zone())
+        .filter(zone -> !zone.isEmpty())
+        .distinct()
+        .count();
+  }
+
+  private int mostInOne(GroupFacts group, Function<FailureDomain, String> name) {
+    List<String> names =
+        group.nodes().stream()
+            .map(node -> name.apply(facts.node(node).domain()))
+            .filter(each -> !each.isEmpty())
+            .toList();
+    return names.stream().mapToInt(each -> Collections.frequency(names, each)).max().orElse(0);
+  }
+
+  private void warn(Predicate<GroupFacts> test, String text) {
+    aboutGroups(facts, test, text).ifPresent(lines::add);
+  }
+
+  @FormatMethod
+  private void add(String format, Object... arguments) {
+    lines.add(String.format(Locale.ROOT, format, arguments));
+  }
+}

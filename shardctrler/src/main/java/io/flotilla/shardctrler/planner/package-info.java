@@ -1,0 +1,12 @@
+/**
+ * Decides which nodes should hold and lead each group. Pure: facts in, a plan out.
+ *
+ * <ul>
+ *   <li>Input: {@code ClusterFacts}, with {@code NodeFacts} and {@code GroupFacts}.
+ *   <li>{@code Planner} applies the rules to a {@code Layout} in this order: {@code Repairs},
+ *       {@code NewGroups}, {@code ReplicaBalance}, {@code LeaderBalance}.
+ *   <li>Output: a {@code Plan} of {@code PlacementStep}s. {@code Pacing} selects the steps that
+ *       start now, and {@code Warnings} describes the weaknesses of the present placement.
+ * </ul>
+ */
+package io.flotilla.shardctrler.planner;

@@ -1,0 +1,239 @@
+package io.flotilla.shardctrler.service;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardctrler.planner.ClusterFacts;
+import io.flotilla.shardctrler.planner.Warnings;
+import io.flotilla.shardctrler.policy.PlacementConfig;
+import io.flotilla.shardctrler.policy.PlacementDriver;
+import io.flotilla.shardctrler.policy.Reports;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.CtrlCommand;
+import io.flotilla.shardctrler.state.CtrlResult;
+import io.flotilla.shardctrler.state.LevelRules;
+import io.flotilla.shardctrler.state.PlacementCommand;
+import io.flotilla.shardctrler.state.PlacementRules;
+import io.flotilla.shardctrler.state.PlacementState;
+import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.DrainRequest;
+import io.flotilla.v1.ForgetNodeRequest;
+import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.SetPlacementRequest;
+import io.flotilla.v1.TransferLeaderRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Serves the calls about placement, and runs its driver while it is on. Owned by the loop. */
+final class PlacementService {
+  private final NodeAccess node;
+  private final PlacementConfig config;
+  private final Supplier<ControllerState> state;
+  private final ControllerLog log;
+  private final LeaderTransfers transfers;
+  private final Survey survey;
+  private final PlacementCalls calls;
+  private final Changes changes;
+  private Optional<PlacementDriver> driver = Optional.empty();
+  private boolean isLeading;
+
+  PlacementService(
+      NodeAccess node,
+      PlacementConfig config,
+      Supplier<ControllerState> state,
+      ControllerLog log,
+      LeaderTransfers transfers) {
+    this.node = node;
+    this.config = config;
+    this.state = state;
+    this.log = log;
+    this.transfers = transfers;
+    this.survey = new Survey(node.seams().loop(), node.seams().rpc());
+    this.calls = new PlacementCalls(survey, transfers, state);
+    this.changes = new Changes(log);
+  }
+
+  /** This node leads, and has applied all earlier entries. */
+  void start() {
+    isLeading = true;
+    onApplied();
+  }
+
+  void stop() {
+    isLeading = false;
+    onApplied();
+  }
+
+  void onApplied() {
+    if (!isLeading || !state.get().placement().isEnabled()) {
+      driver.ifPresent(PlacementDriver::stop);
+      driver = Optional.empty();
+    } else if (driver.isPresent()) {
+      driver.get().onApplied();
+    } else {
+      driver = Optional.of(new PlacementDriver(node, config, state, log, calls));
+      driver.get().start();
+    }
+  }
+
+  /** Serves {@code call} if it concerns placement; false if not. */
+  boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    ByteString bytes = call.request();
+    switch (call.method()) {
+      case Methods.PLACEMENT ->
+          log.read(
+              reply, () -> calls.survey(reports -> reply.answer(dryRun(reports).toByteString())));
+      case Methods.SET_PLACEMENT -> {
+        SetPlacementRequest request = SetPlacementRequest.parseFrom(bytes);
+        PlacementCommand command =
+            request.getEnabled()
+                ? new PlacementCommand.Enable(request.getReplicas(), request.getInitial())
+                : new PlacementCommand.Disable();
+        atFeatureLevel(reply, () -> changes.change(command.entry(), reply));
+      }
+      case Methods.FORGET_NODE -> {
+        int id = ForgetNodeRequest.parseFrom(bytes).getNode();
+        atFeatureLevel(reply, () -> forget(id, reply));
+      }
+      case Methods.DRAIN -> drain(DrainRequest.parseFrom(bytes), reply);
+      case Methods.JOIN -> join(Changes.join(JoinRequest.parseFrom(bytes)), reply);
+      case Methods.TRANSFER_LEADER -> {
+        TransferLeaderRequest request = TransferLeaderRequest.parseFrom(bytes);
+        log.read(reply, () -> transfer(request, reply));
+      }
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The warnings for a status call, which has surveyed the replicas and links. */
+  List<String> warnings(SortedMap<Integer, ByteString> replicas, DownLinks links) {
+    return Warnings.of(
+        driver
+            .flatMap(PlacementDriver::latestFacts)
+            .orElseGet(
+                () -> preview(PlacementCalls.reports(new TreeMap<>(), replicas, links.answers()))),
+        state.get().placement().isEnabled());
+  }
+
+  private ClusterFacts preview(Reports reports) {
+    return PlacementDriver.preview(state.get(), reports, node.identity().node());
+  }
+
+  private PlacementResponse dryRun(Reports reports) {
+    ClusterFacts facts =
+        driver.map(running -> running.facts(reports)).orElseGet(() -> preview(reports));
+    return PlacementView.of(
+        facts,
+        state.get().placement().isEnabled(),
+        driver.map(PlacementDriver::pausing).orElse(List.of()));
+  }
+
+  /** A script that runs {@code init} and then {@code ctl join} expects only its own groups. */
+  private void join(CtrlCommand.Join join, RpcReply reply) {
+    if (PlacementRules.hasOnlyAutomaticGroups(state.get())) {
+      calls.survey(
+          reports ->
+              changes.change(
+                  reports.showNoData(state.get().map())
+                      ? new PlacementCommand.TakeOver(join).entry()
+                      : join,
+                  reply));
+    } else {
+      changes.change(join, reply);
+    }
+  }
+
+  /** The rules accept a drain if another node is registered, but that node may be silent. */
+  private void drain(DrainRequest request, RpcReply reply) {
+    int id = request.getNode();
+    log.change(
+        new CtrlCommand.Drain(id, !request.getUndo()),
+        reply,
+        result -> {
+          ChangeResponse.Builder response =
+              ChangeResponse.newBuilder().setVersion(((CtrlResult.Changed) result).version());
+          driver
+              .flatMap(PlacementDriver::latestFacts)
+              .ifPresent(facts -> response.addAllWarnings(Warnings.ofDrain(facts, id)));
+          reply.answer(response.build().toByteString());
+        });
+  }
+
+  private void transfer(TransferLeaderRequest request, RpcReply reply) {
+    if (state.get().placement().isEnabled() && request.getGid() != Seats.GID) {
+      log.change(
+          new PlacementCommand.KeepLeader(request.getGid(), request.getNode()).entry(),
+          reply,
+          result -> node.seams().loop().execute(() -> transfers.serve(request, reply)));
+    } else {
+      transfers.serve(request, reply);
+    }
+  }
+
+  /** A running node would register again. */
+  private void forget(int id, RpcReply reply) {
+    survey.ask(
+        Stream.ofNullable(state.get().nodes().get(id)).toList(),
+        Methods.HELLO,
+        hellos -> {
+          if (Views.featureLevels(hellos).containsKey(id)) {
+            reply.fail(
+                Failures.invalid(
+                    "node "
+                        + id
+                        + " is running; run 'ctl drain "
+                        + id
+                        + " --wait' and stop the node first"));
+          } else {
+            changes.change(new PlacementCommand.ForgetNode(id).entry(), reply);
+          }
+        });
+  }
+
+  /** Runs {@code then} only if every replica of the controller can apply placement commands. */
+  private void atFeatureLevel(RpcReply reply, Runnable then) {
+    log.read(
+        reply,
+        () -> {
+          if (state.get().featureLevel() >= PlacementState.FEATURE_LEVEL) {
+            then.run();
+          } else {
+            survey.ask(
+                state.get().nodes().values(),
+                Methods.HELLO,
+                hellos -> raiseLevel(Views.featureLevels(hellos), reply));
+          }
+        });
+  }
+
+  /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
+  private void raiseLevel(SortedMap<Integer, Integer> announced, RpcReply reply) {
+    Optional<CtrlCommand.RaiseLevel> raise = LevelRules.next(state.get(), announced);
+    raise.ifPresent(command -> log.propose(command, isApplied -> {}));
+    Optional<Integer> old =
+        announced.entrySet().stream()
+            .filter(each -> each.getValue() < PlacementState.FEATURE_LEVEL)
+            .map(Map.Entry::getKey)
+            .findFirst();
+    reply.fail(
+        raise.isEmpty() && old.isPresent()
+            ? Failures.invalid(
+                "node "
+                    + old.get()
+                    + " announces feature level 1; upgrade it, or remove its upgrade.feature-level")
+            : Failures.unavailable(
+                "this needs feature level 2, which waits for every node that has a replica"));
+  }
+}

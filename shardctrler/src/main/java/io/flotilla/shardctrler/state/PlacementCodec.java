@@ -1,0 +1,83 @@
+package io.flotilla.shardctrler.state;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.internal.v1.ControllerBlob;
+import io.flotilla.internal.v1.ControllerEntry;
+
+/** Encodes the commands and the state of automatic placement. */
+final class PlacementCodec {
+  private PlacementCodec() {}
+
+  static void encode(PlacementCommand command, ControllerEntry.Placement.Builder entry) {
+    if (command instanceof PlacementCommand.Enable enable) {
+      entry.getEnableBuilder().setReplicas(enable.replicas()).setInitial(enable.isInitial());
+    } else if (command instanceof PlacementCommand.Disable) {
+      entry.setDisable(true);
+    } else if (command instanceof PlacementCommand.AddGroups add) {
+      CommandCodec.encodeJoin(
+          new CtrlCommand.Join(add.groups(), false), entry.getAddGroupsBuilder());
+    } else if (command instanceof PlacementCommand.PlaceReplica place) {
+      entry.getPlaceReplicaBuilder().setGid(place.gid()).setFrom(place.from()).setTo(place.to());
+    } else if (command instanceof PlacementCommand.TakeOver takeOver) {
+      CommandCodec.encodeJoin(takeOver.join(), entry.getTakeOverBuilder());
+    } else if (command instanceof PlacementCommand.KeepLeader keep) {
+      entry.getKeepLeaderBuilder().setGid(keep.gid()).setNode(keep.node());
+    } else {
+      entry.setForgetNode(((PlacementCommand.ForgetNode) command).node());
+    }
+  }
+
+  static PlacementCommand decode(ControllerEntry.Placement entry)
+      throws InvalidProtocolBufferException {
+    return switch (entry.getCommandCase()) {
+      case ENABLE ->
+          new PlacementCommand.Enable(
+              entry.getEnable().getReplicas(), entry.getEnable().getInitial());
+      case DISABLE -> new PlacementCommand.Disable();
+      case ADD_GROUPS ->
+          new PlacementCommand.AddGroups(CommandCodec.join(entry.getAddGroups()).groups());
+      case PLACE_REPLICA ->
+          new PlacementCommand.PlaceReplica(
+              entry.getPlaceReplica().getGid(),
+              entry.getPlaceReplica().getFrom(),
+              entry.getPlaceReplica().getTo());
+      case TAKE_OVER -> new PlacementCommand.TakeOver(CommandCodec.join(entry.getTakeOver()));
+      case KEEP_LEADER ->
+          new PlacementCommand.KeepLeader(
+              entry.getKeepLeader().getGid(), entry.getKeepLeader().getNode());
+      case FORGET_NODE -> new PlacementCommand.ForgetNode(entry.getForgetNode());
+      case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no placement command");
+    };
+  }
+
+  /** Writes nothing for an empty state, as release 0.1.0 does. */
+  static void save(PlacementState state, ControllerBlob.Builder blob) {
+    ControllerBlob.Placement.Builder saved =
+        ControllerBlob.Placement.newBuilder()
+            .setEnabled(state.isEnabled)
+            .setReplicas(state.replicas)
+            .setGroupsMade(state.groupsMade)
+            .addAllManualGroups(state.manualGroups)
+            .addAllManualShards(state.manualShards);
+    state.hosts.forEach((node, host) -> saved.addHostsBuilder().setNode(node).setHost(host));
+    state.manualLeaders.forEach(
+        (gid, node) -> saved.addManualLeadersBuilder().setGid(gid).setNode(node));
+    state.successors.forEach((gid, node) -> saved.addSuccessorsBuilder().setGid(gid).setNode(node));
+    if (saved.build().getSerializedSize() > 0) {
+      blob.setPlacement(saved);
+    }
+  }
+
+  static void restore(ControllerBlob.Placement saved, PlacementState state) {
+    state.isEnabled = saved.getEnabled();
+    state.replicas = saved.getReplicas();
+    state.groupsMade = saved.getGroupsMade();
+    state.manualGroups.addAll(saved.getManualGroupsList());
+    state.manualShards.addAll(saved.getManualShardsList());
+    saved.getHostsList().forEach(each -> state.hosts.put(each.getNode(), each.getHost()));
+    saved
+        .getManualLeadersList()
+        .forEach(each -> state.manualLeaders.put(each.getGid(), each.getNode()));
+    saved.getSuccessorsList().forEach(each -> state.successors.put(each.getGid(), each.getNode()));
+  }
+}

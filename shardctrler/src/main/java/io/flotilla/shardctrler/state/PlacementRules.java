@@ -1,0 +1,199 @@
+package io.flotilla.shardctrler.state;
+
+import io.flotilla.base.shard.ShardEntry;
+import io.flotilla.shardctrler.state.CtrlCommand.Join;
+import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
+import io.flotilla.shardctrler.state.CtrlResult.Changed;
+import io.flotilla.shardctrler.state.CtrlResult.Refused;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/** Applies the commands of automatic placement. A refused command changes nothing. */
+public final class PlacementRules {
+  private static final int REPLICAS_DEFAULT = 3;
+
+  private final ControllerState state;
+  private final PlacementState placement;
+  private final ShardRules shards;
+  private final ReplicaRules replicas;
+  private final GroupRules groups;
+
+  PlacementRules(ControllerState state) {
+    this.state = state;
+    this.placement = state.placement();
+    this.shards = new ShardRules(state);
+    this.replicas = new ReplicaRules(state, shards);
+    this.groups = new GroupRules(state, shards, replicas);
+  }
+
+  /** How many replicas a group should have. If that was never set, the smallest group decides. */
+  public static int replicasWanted(ControllerState state) {
+    return state.placement().replicas > 0
+        ? state.placement().replicas
+        : state.map().groups().values().stream()
+            .mapToInt(group -> group.nodeIds().size())
+            .min()
+            .orElse(REPLICAS_DEFAULT);
+  }
+
+  /** The first gid from which on enough are unused for all groups that a cluster can have. */
+  public static int nextGid(ControllerState state) {
+    int next = PlacementState.FIRST_GID;
+    for (int used : state.incarnations.tailMap(next).keySet()) {
+      next = used - next < GroupRules.GROUPS_MAX ? used + 1 : next;
+    }
+    return next;
+  }
+
+  /** Whether placement is on and has created all groups. */
+  public static boolean hasOnlyAutomaticGroups(ControllerState state) {
+    return state.placement().isEnabled
+        && state.map().groups().keySet().stream()
+            .allMatch(gid -> gid >= PlacementState.FIRST_GID && !state.placement().isManual(gid));
+  }
+
+  CtrlResult apply(PlacementCommand command) {
+    if (command instanceof PlacementCommand.Enable enable) {
+      return enable(enable);
+    } else if (command instanceof PlacementCommand.Disable) {
+      disable();
+      return shards.changed();
+    } else if (command instanceof PlacementCommand.ForgetNode forget) {
+      return forget(forget.node());
+    } else if (command instanceof PlacementCommand.TakeOver takeOver) {
+      return takeOver(takeOver.join());
+    } else if (command instanceof PlacementCommand.KeepLeader keep) {
+      if (placement.isEnabled
+          && state
+              .group(keep.gid())
+              .filter(group -> group.nodeIds().contains(keep.node()))
+              .isPresent()) {
+        placement.manualLeaders.put(keep.gid(), keep.node());
+      }
+      return shards.changed();
+    } else if (!placement.isEnabled) {
+      return new Refused("placement was turned off after this step was planned");
+    } else if (command instanceof PlacementCommand.AddGroups add) {
+      return addGroups(add.groups());
+    }
+    return replicas.place((PlacementCommand.PlaceReplica) command);
+  }
+
+  /** Records what an operator's command has decided, so that placement does not undo it. */
+  void recordManual(CtrlCommand command) {
+    if (command instanceof Join join) {
+      join.groups().forEach(group -> placement.manualGroups.add(group.gid()));
+    } else if (command instanceof CtrlCommand.Replace replace) {
+      placement.manualGroups.add(replace.gid());
+    } else if (command instanceof CtrlCommand.Cancel cancel) {
+      state
+          .replacements
+          .find(cancel.move())
+          .ifPresent(live -> placement.manualGroups.add(live.gid()));
+    } else if (command instanceof CtrlCommand.Assign assign) {
+      placement.manualShards.add(assign.shard());
+    } else if (command instanceof CtrlCommand.Rebalance) {
+      placement.manualShards.clear();
+    }
+  }
+
+  private CtrlResult enable(PlacementCommand.Enable enable) {
+    if (enable.replicas() < 0 || enable.replicas() > GroupRules.VOTERS_MAX) {
+      return new Refused(
+          "a group has 1 to " + GroupRules.VOTERS_MAX + " replicas, not " + enable.replicas());
+    }
+    if (!enable.isInitial() || state.incarnations.isEmpty()) {
+      placement.replicas = enable.replicas() > 0 ? enable.replicas() : replicasWanted(state);
+      placement.groupsMade = state.staying().size();
+      placement.isEnabled = true;
+      placement.clearManual();
+    }
+    return shards.changed();
+  }
+
+  private void disable() {
+    placement.isEnabled = false;
+    placement.clearManual();
+    // From now on the rules continue a drain, not the planner.
+    replicas.tend();
+  }
+
+  private CtrlResult forget(int node) {
+    if (!state.nodes.containsKey(node)) {
+      return new Refused("there is no node " + node + "; 'ctl nodes' lists the nodes");
+    }
+    if (state.groups().stream().anyMatch(group -> group.nodeIds().contains(node))) {
+      return new Refused(
+          "node " + node + " still has replicas; run 'ctl drain " + node + " --wait' first");
+    }
+    state.nodes.remove(node);
+    state.zones.remove(node);
+    state.withoutData.remove(node);
+    state.outdated.remove(node);
+    state.replacements.drained.remove(node);
+    placement.hosts.remove(node);
+    return shards.changed();
+  }
+
+  /** The automatic groups leave by ordinary moves, so a key that was written meanwhile is kept. */
+  private CtrlResult takeOver(Join join) {
+    if (!hasOnlyAutomaticGroups(state)) {
+      return groups.join(join);
+    }
+    SortedSet<Integer> automatic = state.staying();
+    join.groups().forEach(group -> automatic.remove(group.gid()));
+    CtrlResult result = groups.join(new Join(join.groups(), join.hold() || !automatic.isEmpty()));
+    if (!(result instanceof Changed joined)) {
+      return result;
+    }
+    disable();
+    placement.replicas = 0;
+    if (!automatic.isEmpty()) {
+      groups.leave(new CtrlCommand.Leave(List.copyOf(automatic), join.hold(), false));
+    }
+    List<String> warnings = new ArrayList<>(joined.warnings());
+    warnings.add(
+        "a join in an empty cluster replaces the automatic groups and turns placement off; 'ctl placement enable' turns it on");
+    return shards.changed(warnings);
+  }
+
+  private CtrlResult addGroups(List<NewGroup> added) {
+    if (added.stream().anyMatch(group -> state.incarnations.containsKey(group.gid()))) {
+      return new Refused("a gid was used after this step was planned");
+    }
+    boolean areFirst = state.staying().isEmpty();
+    CtrlResult result = groups.join(new Join(added, !areFirst));
+    if (result instanceof Refused) {
+      return result;
+    }
+    placement.groupsMade += added.size();
+    if (!areFirst) {
+      added.forEach(group -> fill(group.gid()));
+    }
+    return shards.changed();
+  }
+
+  /** Takes shards from the largest groups. A rebalance would also move some between old groups. */
+  private void fill(int gid) {
+    int share = Math.max(1, state.draft().shardCount() / state.staying().size());
+    TreeMap<Integer, ArrayDeque<Integer>> movable = new TreeMap<>();
+    for (int shard = 0; shard < state.draft().shardCount(); shard++) {
+      ShardEntry entry = state.entry(shard);
+      if (entry.owner() == entry.target()
+          && !state.pinned.contains(shard)
+          && !placement.manualShards.contains(shard)) {
+        movable.computeIfAbsent(entry.owner(), unused -> new ArrayDeque<>()).add(shard);
+      }
+    }
+    for (int taken = 0; taken < share; taken++) {
+      movable.values().stream()
+          .filter(held -> !held.isEmpty())
+          .max(Comparator.comparingInt(ArrayDeque::size))
+          .ifPresent(held -> state.draft().setTarget(held.removeLast(), gid));
+    }
+  }
+}

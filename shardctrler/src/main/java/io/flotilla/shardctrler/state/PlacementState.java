@@ -1,0 +1,53 @@
+package io.flotilla.shardctrler.state;
+
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The replicated part of automatic placement: whether it is on, and what it must leave alone. */
+public final class PlacementState {
+  /** Below this level the state is empty. */
+  public static final int FEATURE_LEVEL = 2;
+
+  /** Automatic groups are numbered from here, so that low gids stay free for {@code ctl join}. */
+  public static final int FIRST_GID = 9_001;
+
+  /** By node, {@code node.host} where it is set. */
+  final TreeMap<Integer, String> hosts = new TreeMap<>();
+
+  final TreeSet<Integer> manualGroups = new TreeSet<>();
+  final TreeSet<Integer> manualShards = new TreeSet<>();
+  final TreeMap<Integer, Integer> manualLeaders = new TreeMap<>();
+
+  /** By gid, the node that gets the replica once the refill of a lost node has been given up. */
+  final TreeMap<Integer, Integer> successors = new TreeMap<>();
+
+  boolean isEnabled;
+  int replicas;
+  int groupsMade;
+
+  /** Whether {@code init} or an operator has turned placement on. */
+  public boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /** Groups that have left still count, so that placement does not undo a {@code ctl leave}. */
+  public int groupsMade() {
+    return groupsMade;
+  }
+
+  /** Whether an operator chose the nodes of the group. */
+  public boolean isManual(int gid) {
+    return manualGroups.contains(gid);
+  }
+
+  /** Whether an operator chose {@code node} to lead the group. */
+  public boolean isManualLeader(int gid, int node) {
+    return manualLeaders.getOrDefault(gid, -1) == node;
+  }
+
+  void clearManual() {
+    manualGroups.clear();
+    manualShards.clear();
+    manualLeaders.clear();
+  }
+}

@@ -1,0 +1,159 @@
+package io.flotilla.shardctrler.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import io.flotilla.shardctrler.state.FailureDomain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Carries out plans, with copies that take a random time, and checks every step that starts. */
+final class ModelCluster {
+  static final long GROUP_BYTES = 100;
+
+  final TreeMap<Integer, Machine> machines = new TreeMap<>();
+  final TreeMap<Integer, Group> groups = new TreeMap<>();
+  final SplittableRandom random;
+  int replicas = 3;
+
+  static final class Machine {
+    FailureDomain domain;
+    Health health = Health.UP;
+    boolean isDrained;
+    long diskBytes = 1_000_000;
+
+    boolean responds() {
+      return health == Health.UP || health == Health.STARTING;
+    }
+  }
+
+  static final class Group {
+    final List<Integer> nodes = new ArrayList<>();
+    Optional<GroupFacts.Change> change = Optional.empty();
+    int leader;
+    long operations;
+    boolean isManual;
+  }
+
+  ModelCluster(long seed) {
+    this.random = new SplittableRandom(seed);
+  }
+
+  /** A balanced cluster of nodes on separate hosts. */
+  static ModelCluster of(int nodes) {
+    ModelCluster cluster = new ModelCluster(nodes);
+    IntStream.range(0, nodes).forEach(i -> cluster.add("", "h" + i));
+    cluster.converge();
+    return cluster;
+  }
+
+  Machine add(String zone, String host) {
+    Machine machine = new Machine();
+    machine.domain = new FailureDomain(zone, host);
+    machines.put(machines.size() + 1, machine);
+    return machine;
+  }
+
+  /** Runs until no step can start; returns the steps taken. */
+  List<PlacementStep> converge() {
+    List<PlacementStep> taken = new ArrayList<>();
+    while (true) {
+      List<PlacementStep> next = Planner.plan(facts()).next();
+      if (next.isEmpty() && copies().isEmpty()) {
+        return taken;
+      }
+      next.forEach(this::start);
+      taken.addAll(next);
+      assertThat(taken.size()).as("steps without an end").isLessThan(500);
+      assertThat(copies().stream().map(group -> group.change.get().to()))
+          .doesNotHaveDuplicates()
+          .hasSizeLessThanOrEqualTo(4);
+      copies().stream()
+          .filter(group -> random.nextBoolean())
+          .forEach(group -> group.change = Optional.empty());
+    }
+  }
+
+  long replicasOn(int node) {
+    return groups.values().stream().filter(group -> group.nodes.contains(node)).count();
+  }
+
+  long leadersOn(int node) {
+    return groups.values().stream().filter(group -> group.leader == node).count();
+  }
+
+  ClusterFacts facts() {
+    TreeMap<Integer, NodeFacts> nodes = new TreeMap<>();
+    // Files are larger than the live bytes that the planner knows.
+    machines.forEach(
+        (id, each) ->
+            nodes.put(
+                id,
+                new NodeFacts(
+                    id,
+                    each.domain,
+                    true,
+                    each.isDrained,
+                    each.health,
+                    Math.max(0, each.diskBytes - 2 * GROUP_BYTES * replicasOn(id)),
+                    "")));
+    List<GroupFacts> all = new ArrayList<>();
+    groups.forEach(
+        (gid, group) -> {
+          List<Integer> live = live(group);
+          if (2 * live.size() <= group.nodes.size()) {
+            group.leader = 0;
+          } else if (!live.contains(group.leader)) {
+            group.leader = live.get(random.nextInt(live.size()));
+          }
+          all.add(
+              new GroupFacts(
+                  gid,
+                  List.copyOf(group.nodes),
+                  live,
+                  group.leader,
+                  group.change,
+                  GROUP_BYTES,
+                  group.operations,
+                  group.isManual,
+                  false));
+        });
+    return new ClusterFacts(nodes, all, replicas, 256, groups.size(), groups.size() + 1, 0);
+  }
+
+  private void start(PlacementStep step) {
+    assertThat(step.to())
+        .allMatch(node -> machines.get(node).health == Health.UP && !machines.get(node).isDrained);
+    Group group = groups.computeIfAbsent(step.gid(), gid -> new Group());
+    assertThat(group.change).isEmpty();
+    if (step.action() == Action.MOVE_LEADER) {
+      assertThat(group.leader).isEqualTo(step.from());
+      assertThat(group.nodes).contains(step.target());
+      group.leader = step.target();
+      return;
+    }
+    if (step.action() != Action.CREATE_GROUP) {
+      assertThat(2 * live(group).size())
+          .as("a majority before %s", step)
+          .isGreaterThan(group.nodes.size());
+      assertThat(group.nodes.remove((Integer) step.from())).isEqualTo(step.from() != 0);
+      assertThat(!group.isManual || step.isRepair()).as("%s in a manual group", step).isTrue();
+      group.change = Optional.of(new GroupFacts.Change(step.from(), step.target()));
+    }
+    group.nodes.addAll(step.to());
+    assertThat(group.nodes).doesNotHaveDuplicates().hasSizeLessThanOrEqualTo(replicas);
+  }
+
+  private List<Integer> live(Group group) {
+    return group.nodes.stream().filter(node -> machines.get(node).responds()).toList();
+  }
+
+  private List<Group> copies() {
+    return groups.values().stream().filter(group -> group.change.isPresent()).toList();
+  }
+}

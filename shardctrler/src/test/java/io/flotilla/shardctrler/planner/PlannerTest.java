@@ -1,0 +1,176 @@
+package io.flotilla.shardctrler.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import io.flotilla.shardctrler.planner.PlacementStep.Cause;
+import io.flotilla.shardctrler.state.FailureDomain;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class PlannerTest {
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 150);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void anyHistoryConvergesToReplicasOnSeparateHostsAndZones(long seed) {
+    ModelCluster cluster = new ModelCluster(seed);
+    cluster.replicas = 1 + 2 * cluster.random.nextInt(3);
+    int zones = 1 + cluster.random.nextInt(4);
+    for (int event = 0; event < 30; event++) {
+      if (event == 0 || cluster.random.nextInt(3) == 0) {
+        int host = cluster.random.nextInt(8);
+        cluster.add("z" + host % zones, "h" + host);
+      } else {
+        disturb(cluster);
+      }
+      cluster.converge();
+    }
+    for (ModelCluster.Machine machine : cluster.machines.values()) {
+      machine.health = Health.UP;
+      machine.isDrained = false;
+      machine.diskBytes = 1_000_000;
+    }
+    cluster.groups.values().forEach(group -> group.isManual = false);
+    cluster.converge();
+
+    assertThat(Planner.plan(cluster.facts()).isBalanced()).isTrue();
+    for (ModelCluster.Group group : cluster.groups.values()) {
+      assertThat(group.nodes).hasSize(Math.min(cluster.replicas, cluster.machines.size()));
+      for (Function<FailureDomain, String> name :
+          List.<Function<FailureDomain, String>>of(FailureDomain::host, FailureDomain::zone)) {
+        long existing =
+            cluster.machines.values().stream()
+                .map(each -> name.apply(each.domain))
+                .distinct()
+                .count();
+        assertThat(
+                group.nodes.stream()
+                    .map(node -> name.apply(cluster.machines.get(node).domain))
+                    .distinct()
+                    .count())
+            .isEqualTo(Math.min(existing, group.nodes.size()));
+      }
+    }
+  }
+
+  @Test
+  void eachNewNodeGetsItsShareAndNoOtherReplicaMoves() {
+    ModelCluster cluster = ModelCluster.of(3);
+    for (int node = 4; node <= 20; node++) {
+      int added = node;
+      cluster.add("", "new" + node);
+
+      assertThat(cluster.converge())
+          .filteredOn(step -> step.action() == Action.MOVE_REPLICA)
+          .isNotEmpty()
+          .allMatch(step -> step.target() == added);
+      long groups = cluster.groups.size();
+      assertThat(groups).isEqualTo(Math.max(12, 2 * node));
+      assertThat(cluster.replicasOn(node)).isEqualTo(3 * groups / node);
+      for (int each : cluster.machines.keySet()) {
+        assertThat(cluster.replicasOn(each))
+            .isBetween(3 * groups / node, (3 * groups + node - 1) / node);
+        assertThat(cluster.leadersOn(each)).isBetween(groups / node, (groups + node - 1) / node);
+      }
+    }
+  }
+
+  @Test
+  void silentNodeStopsBalancingAndIsReplacedOnceLost() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.add("", "new");
+    cluster.machines.get(1).health = Health.SILENT;
+    assertThat(cluster.converge()).isEmpty();
+    assertThat(warnings(cluster)).contains("node 1 is silent; start it, or run 'ctl drain 1'");
+
+    cluster.machines.get(1).health = Health.LOST;
+    cluster.converge();
+    assertThat(cluster.replicasOn(1)).isZero();
+    assertThat(warnings(cluster)).contains("'ctl nodes forget 1'");
+  }
+
+  @Test
+  void nothingIsReplacedWhileHalfOfTheNodesAreSilent() {
+    ModelCluster cluster = ModelCluster.of(6);
+    List.of(1, 2, 4).forEach(node -> cluster.machines.get(node).health = Health.LOST);
+    assertThat(cluster.converge()).isEmpty();
+    assertThat(warnings(cluster)).contains("half of the nodes are silent");
+
+    cluster.machines.get(4).isDrained = true;
+    assertThat(cluster.converge()).isNotEmpty().allMatch(step -> step.from() == 4);
+  }
+
+  @Test
+  void smallDiskTakesFewerReplicasAndFullDiskGivesSomeUp() {
+    ModelCluster cluster = ModelCluster.of(4);
+    ModelCluster.Machine small = cluster.add("", "small");
+    small.diskBytes = 10 * ModelCluster.GROUP_BYTES;
+    cluster.converge();
+    assertThat(cluster.replicasOn(5)).isEqualTo(3);
+
+    small.diskBytes = 6 * ModelCluster.GROUP_BYTES;
+    assertThat(warnings(cluster)).contains("node 5 is low on disk space", "unbalanced");
+    assertThat(cluster.converge().get(0).cause()).isEqualTo(Cause.LOW_DISK);
+    assertThat(cluster.replicasOn(5)).isEqualTo(2);
+  }
+
+  @Test
+  void busyGroupsGetLeadersOnDifferentNodes() {
+    ModelCluster cluster = ModelCluster.of(3);
+    List<ModelCluster.Group> busy =
+        cluster.groups.values().stream().filter(group -> group.leader == 1).limit(3).toList();
+    busy.forEach(group -> group.operations = 100_000);
+
+    assertThat(cluster.converge()).hasSize(4).allMatch(step -> step.cause() == Cause.LEADER_LOAD);
+    assertThat(busy.stream().map(group -> group.leader)).containsExactlyInAnyOrder(1, 2, 3);
+  }
+
+  @Test
+  void weakPlacementsAndDoubtfulZonesAreReported() {
+    assertThat(warnings(ModelCluster.of(3))).isEmpty();
+    assertThat(warnings(ModelCluster.of(2))).contains("2 replicas survive no failure; add a node");
+
+    ModelCluster cluster = new ModelCluster(1);
+    cluster.add("eu", "a");
+    cluster.add("eu", "a");
+    cluster.add("EU", "b");
+    cluster.converge();
+    cluster.add("", "c");
+    cluster.add("us", "a");
+    assertThat(warnings(cluster))
+        .contains(
+            "replicas share a host",
+            "the loss of one zone",
+            "'eu' and 'EU'",
+            "node 4 has no zone",
+            "nodes 1 and 5 share host a but not a zone");
+  }
+
+  private static String warnings(ModelCluster cluster) {
+    return String.join("\n", Warnings.of(cluster.facts(), true));
+  }
+
+  private static void disturb(ModelCluster cluster) {
+    SplittableRandom random = cluster.random;
+    ModelCluster.Machine machine =
+        cluster.machines.get(1 + random.nextInt(cluster.machines.size()));
+    switch (random.nextInt(6)) {
+      case 0 -> machine.health = Health.values()[random.nextInt(4)];
+      case 1 -> cluster.machines.values().forEach(each -> each.health = Health.UP);
+      case 2 -> machine.isDrained = !machine.isDrained;
+      case 3 -> machine.diskBytes = random.nextLong(30 * ModelCluster.GROUP_BYTES);
+      case 4 -> cluster.groups.get(1 + random.nextInt(cluster.groups.size())).isManual = true;
+      default ->
+          cluster.groups.values().forEach(group -> group.operations = 1L << random.nextInt(20));
+    }
+  }
+}

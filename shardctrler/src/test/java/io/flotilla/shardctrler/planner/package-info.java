@@ -1,0 +1,2 @@
+/** Tests the planner against a model that carries out its steps. */
+package io.flotilla.shardctrler.planner;
