@@ -1,0 +1,156 @@
+# Prometheus alert rules. Scrape each cluster in its own job, with "flotilla" in the job's name.
+groups:
+  - name: flotilla
+    rules:
+      - alert: FlotillaGroupsUnavailable
+        expr: max by (job) (flotilla_cluster_groups_unavailable) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Groups have no leader or no majority"
+          description: /api/health on any node names the groups and the nodes to start.
+      - alert: FlotillaControllerWithoutLeader
+        expr: max by (job) (flotilla_controller_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The controller has no leader"
+          description: Start a majority of its nodes. If they are lost, see flotilla ctl recover-controller.
+      - alert: FlotillaGroupsWithoutMajority
+        expr: flotilla_raft_groups_without_majority > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Replicas on {{ $labels.instance }} reach no majority"
+          description: /api/health names the nodes or links that are down.
+      - alert: FlotillaGroupsWithoutLeader
+        expr: flotilla_raft_groups_without_leader > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Replicas on {{ $labels.instance }} know no leader"
+          description: Read /api/health and /api/events.
+      - alert: FlotillaReplicasDiverged
+        expr: flotilla_shard_groups_diverged > 0 or increase(flotilla_shard_replicas_diverged_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found replicas that differ"
+          description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+      - alert: FlotillaDiskFull
+        expr: flotilla_wal_full == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full"
+          description: Free space or grow the volume. The node continues without a restart.
+      - alert: FlotillaAllNodesDown
+        expr: max by (job) (up{job=~".*flotilla.*"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node answers scrapes"
+          description: Check the processes, and the network path from Prometheus.
+      - alert: FlotillaNodeDown
+        expr: up{job=~".*flotilla.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes"
+          description: Read the end of its node.log and start it.
+      - alert: FlotillaNodeNotReady
+        expr: flotilla_node_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready"
+          description: Its /readyz gives the reason.
+      - alert: FlotillaGroupsDegraded
+        expr: max by (job) (flotilla_cluster_groups_degraded) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Groups serve with a voter missing"
+          description: Restart no other node. /api/health names the missing replicas.
+      - alert: FlotillaLinkDown
+        expr: flotilla_raft_peers_unreachable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a peer"
+          description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+      - alert: FlotillaFrequentElections
+        expr: increase(flotilla_raft_elections_won_total[10m]) > 3 * (flotilla_raft_replicas > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Leaders on {{ $labels.instance }} change often"
+          description: Look for pauses and slow disks in /api/events. On starved machines, raise raft.election.
+      - alert: FlotillaDiskFilling
+        expr: flotilla_disk_available_bytes / flotilla_disk_size_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has less than 15% left"
+          description: Grow the volume or add a node.
+      - alert: FlotillaDiskSlow
+        expr: flotilla_wal_write_delay_seconds > 0.25
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Log writes on {{ $labels.instance }} wait more than 250 ms"
+          description: Check the disk and its other users, or drain the node.
+      - alert: FlotillaDiskCorruption
+        expr: flotilla_wal_damages_total + flotilla_shard_checkpoints_damaged_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found corrupt data since it started"
+          description: The node fetches the data from its peers. Check or replace the disk.
+      - alert: FlotillaCheckpointsFailing
+        expr: rate(flotilla_store_checkpoint_failures_total[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write checkpoints"
+          description: Check free space and the limit of open files.
+      - alert: FlotillaSlowWrites
+        expr: histogram_quantile(0.99, rate(flotilla_shard_write_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of writes on {{ $labels.instance }} is above 250 ms"
+          description: Its slow.log shows which stage takes the time.
+      - alert: FlotillaSlowReads
+        expr: histogram_quantile(0.99, rate(flotilla_shard_read_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of reads on {{ $labels.instance }} is above 250 ms"
+          description: Its slow.log shows which stage takes the time.
+      - alert: FlotillaBusy
+        expr: sum without (code) (rate(flotilla_shard_errors_total{code="BUSY"}[2m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses operations as BUSY"
+          description: Check its disk, look for hot shards in flotilla ctl status, or add a node.
+      - alert: FlotillaOperationsFailing
+        expr: sum without (code) (rate(flotilla_shard_errors_total{code=~"UNAVAILABLE|UNKNOWN"}[2m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Operations fail on {{ $labels.instance }}"
+          description: Read /api/health and its slow.log.
+      - alert: FlotillaGarbageCollection
+        expr: sum without (gc) (rate(jvm_gc_collection_seconds_sum{gc!~".*(Cycles|Concurrent).*"}[5m])) > 0.2 and flotilla_node_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} spends more than 20% of its time in garbage collection"
+          description: Give it a larger heap.
+      - alert: FlotillaFileDescriptors
+        expr: process_open_fds / process_max_fds > 0.8 and flotilla_node_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80% of its file descriptors"
+          description: Raise the limit of open files.

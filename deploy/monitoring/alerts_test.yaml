@@ -1,0 +1,345 @@
+# Run with: promtool test rules alerts_test.yaml
+# Each series is healthy for 20 minutes and faulty from then on.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: FlotillaGroupsUnavailable
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_groups_unavailable{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+      - series: 'flotilla_cluster_groups_unavailable{job="flotilla",instance="b"}'
+        values: 0x50
+    alert_rule_test:
+      - {alertname: FlotillaGroupsUnavailable, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaGroupsUnavailable
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: Groups have no leader or no majority
+              description: /api/health on any node names the groups and the nodes to start.
+  - name: FlotillaControllerWithoutLeader
+    interval: 1m
+    input_series:
+      - series: 'flotilla_controller_leader{job="flotilla",instance="a"}'
+        values: 1x19 0x30
+      - series: 'flotilla_controller_leader{job="flotilla",instance="b"}'
+        values: 0x50
+    alert_rule_test:
+      - {alertname: FlotillaControllerWithoutLeader, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaControllerWithoutLeader
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: The controller has no leader
+              description: Start a majority of its nodes. If they are lost, see flotilla ctl recover-controller.
+  - name: FlotillaGroupsWithoutMajority
+    interval: 1m
+    input_series:
+      - series: 'flotilla_raft_groups_without_majority{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaGroupsWithoutMajority, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaGroupsWithoutMajority
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla, instance: a}
+            exp_annotations:
+              summary: Replicas on a reach no majority
+              description: /api/health names the nodes or links that are down.
+  - name: FlotillaGroupsWithoutLeader
+    interval: 1m
+    input_series:
+      - series: 'flotilla_raft_groups_without_leader{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaGroupsWithoutLeader, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaGroupsWithoutLeader
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla, instance: a}
+            exp_annotations:
+              summary: Replicas on a know no leader
+              description: Read /api/health and /api/events.
+  - name: FlotillaReplicasDiverged
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_replicas_diverged_total{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaReplicasDiverged, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaReplicasDiverged
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a found replicas that differ
+              description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+  - name: FlotillaDiskFull
+    interval: 1m
+    input_series:
+      - series: 'flotilla_wal_full{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaDiskFull, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaDiskFull
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The disk of a is full
+              description: Free space or grow the volume. The node continues without a restart.
+  - name: FlotillaAllNodesDown
+    interval: 1m
+    input_series:
+      - series: 'up{job="flotilla",instance="a"}'
+        values: 1x19 0x30
+      - series: 'up{job="flotilla",instance="b"}'
+        values: 0x50
+    alert_rule_test:
+      - {alertname: FlotillaAllNodesDown, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaAllNodesDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: No node answers scrapes
+              description: Check the processes, and the network path from Prometheus.
+  - name: FlotillaNodeDown
+    interval: 1m
+    input_series:
+      - series: 'up{job="flotilla",instance="a"}'
+        values: 1x19 0x30
+    alert_rule_test:
+      - {alertname: FlotillaNodeDown, eval_time: 21m, exp_alerts: []}
+      - alertname: FlotillaNodeDown
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a does not answer scrapes
+              description: Read the end of its node.log and start it.
+  - name: FlotillaNodeNotReady
+    interval: 1m
+    input_series:
+      - series: 'flotilla_node_ready{job="flotilla",instance="a"}'
+        values: 1x19 0x30
+    alert_rule_test:
+      - {alertname: FlotillaNodeNotReady, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaNodeNotReady
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a is not ready
+              description: Its /readyz gives the reason.
+  - name: FlotillaGroupsDegraded
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_groups_degraded{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+      - series: 'flotilla_cluster_groups_degraded{job="flotilla",instance="b"}'
+        values: 0x50
+    alert_rule_test:
+      - {alertname: FlotillaGroupsDegraded, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaGroupsDegraded
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: Groups serve with a voter missing
+              description: Restart no other node. /api/health names the missing replicas.
+  - name: FlotillaLinkDown
+    interval: 1m
+    input_series:
+      - series: 'flotilla_raft_peers_unreachable{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaLinkDown, eval_time: 21m, exp_alerts: []}
+      - alertname: FlotillaLinkDown
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a cannot reach a peer
+              description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+  - name: FlotillaFrequentElections
+    interval: 1m
+    input_series:
+      - series: 'flotilla_raft_elections_won_total{job="flotilla",instance="a"}'
+        values: 0+1x19 39+20x30
+      - series: 'flotilla_raft_replicas{job="flotilla",instance="a"}'
+        values: 4x19 4x30
+    alert_rule_test:
+      - {alertname: FlotillaFrequentElections, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaFrequentElections
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: Leaders on a change often
+              description: Look for pauses and slow disks in /api/events. On starved machines, raise raft.election.
+  - name: FlotillaDiskFilling
+    interval: 1m
+    input_series:
+      - series: 'flotilla_disk_available_bytes{job="flotilla",instance="a"}'
+        values: 16x19 14x30
+      - series: 'flotilla_disk_size_bytes{job="flotilla",instance="a"}'
+        values: 100x19 100x30
+    alert_rule_test:
+      - {alertname: FlotillaDiskFilling, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaDiskFilling
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The disk of a has less than 15% left
+              description: Grow the volume or add a node.
+  - name: FlotillaDiskSlow
+    interval: 1m
+    input_series:
+      - series: 'flotilla_wal_write_delay_seconds{job="flotilla",instance="a"}'
+        values: 0.2x19 0.3x30
+    alert_rule_test:
+      - {alertname: FlotillaDiskSlow, eval_time: 21m, exp_alerts: []}
+      - alertname: FlotillaDiskSlow
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: Log writes on a wait more than 250 ms
+              description: Check the disk and its other users, or drain the node.
+  - name: FlotillaDiskCorruption
+    interval: 1m
+    input_series:
+      - series: 'flotilla_wal_damages_total{job="flotilla",instance="a"}'
+        values: 0x19 0x30
+      - series: 'flotilla_shard_checkpoints_damaged_total{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaDiskCorruption, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaDiskCorruption
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a has found corrupt data since it started
+              description: The node fetches the data from its peers. Check or replace the disk.
+  - name: FlotillaCheckpointsFailing
+    interval: 1m
+    input_series:
+      - series: 'flotilla_store_checkpoint_failures_total{job="flotilla",instance="a"}'
+        values: 0+0x19 1+1x30
+    alert_rule_test:
+      - {alertname: FlotillaCheckpointsFailing, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaCheckpointsFailing
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a cannot write checkpoints
+              description: Check free space and the limit of open files.
+  - name: FlotillaSlowWrites
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_write_seconds_bucket{le="0.016384",job="flotilla",instance="a"}'
+        values: 0+600x19 11700+300x30
+      - series: 'flotilla_shard_write_seconds_bucket{le="1.048576",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+      - series: 'flotilla_shard_write_seconds_bucket{le="+Inf",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+    alert_rule_test:
+      - {alertname: FlotillaSlowWrites, eval_time: 29m, exp_alerts: []}
+      - alertname: FlotillaSlowWrites
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The p99 of writes on a is above 250 ms
+              description: Its slow.log shows which stage takes the time.
+  - name: FlotillaSlowReads
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_read_seconds_bucket{le="0.016384",job="flotilla",instance="a"}'
+        values: 0+600x19 11700+300x30
+      - series: 'flotilla_shard_read_seconds_bucket{le="1.048576",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+      - series: 'flotilla_shard_read_seconds_bucket{le="+Inf",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+    alert_rule_test:
+      - {alertname: FlotillaSlowReads, eval_time: 29m, exp_alerts: []}
+      - alertname: FlotillaSlowReads
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The p99 of reads on a is above 250 ms
+              description: Its slow.log shows which stage takes the time.
+  - name: FlotillaBusy
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_errors_total{code="BUSY",job="flotilla",instance="a"}'
+        values: 0+30x19 1170+600x30
+      - series: 'flotilla_shard_errors_total{code="NOT_LEADER",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+    alert_rule_test:
+      - {alertname: FlotillaBusy, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaBusy
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a refuses operations as BUSY
+              description: Check its disk, look for hot shards in flotilla ctl status, or add a node.
+  - name: FlotillaOperationsFailing
+    interval: 1m
+    input_series:
+      - series: 'flotilla_shard_errors_total{code="UNKNOWN",job="flotilla",instance="a"}'
+        values: 0+30x19 1170+600x30
+      - series: 'flotilla_shard_errors_total{code="WRONG_OWNER",job="flotilla",instance="a"}'
+        values: 0+600x19 12000+600x30
+    alert_rule_test:
+      - {alertname: FlotillaOperationsFailing, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaOperationsFailing
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: Operations fail on a
+              description: Read /api/health and its slow.log.
+  - name: FlotillaGarbageCollection
+    interval: 1m
+    input_series:
+      - series: 'jvm_gc_collection_seconds_sum{gc="Copy",job="flotilla",instance="a"}'
+        values: 0+3x19 107+50x30
+      - series: 'flotilla_node_ready{job="flotilla",instance="a"}'
+        values: 1x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaGarbageCollection, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaGarbageCollection
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a spends more than 20% of its time in garbage collection
+              description: Give it a larger heap.
+  - name: FlotillaFileDescriptors
+    interval: 1m
+    input_series:
+      - series: 'process_open_fds{job="flotilla",instance="a"}'
+        values: 70x19 90x30
+      - series: 'process_max_fds{job="flotilla",instance="a"}'
+        values: 100x19 100x30
+      - series: 'flotilla_node_ready{job="flotilla",instance="a"}'
+        values: 1x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaFileDescriptors, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaFileDescriptors
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a uses more than 80% of its file descriptors
+              description: Raise the limit of open files.
