@@ -1,6 +1,7 @@
 package io.flotilla.raft;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 
 /**
  * One replica of one group, as the code above raft sees it. Every method and callback belongs to
@@ -69,6 +70,18 @@ public interface RaftGroup<R> {
 
   /** The number of this replica in the group, see {@link ReplicaNumber}. */
   int replica();
+
+  /**
+   * For monitoring: the round of the proposal that was just accepted. Ask in the same loop step.
+   */
+  default Optional<? extends RoundTiming> proposalRound() {
+    return Optional.empty();
+  }
+
+  /** The same for the read that {@link #readIndex} has just accepted. */
+  default Optional<? extends RoundTiming> readRound() {
+    return Optional.empty();
+  }
 
   /** Receives the result of a proposal. */
   interface ProposeCallback<R> {

@@ -1,5 +1,7 @@
 package io.flotilla.base;
 
+import java.util.function.DoubleConsumer;
+
 /**
  * Receives metrics. The server exports them; the simulator asserts on them.
  *
@@ -23,9 +25,19 @@ public interface Meter {
   /** Adds to a counter. */
   void count(String name, long increment);
 
+  /** Adds to a counter that has one label. By default the label is ignored. */
+  default void count(String name, String labelValue, long increment) {
+    count(name, increment);
+  }
+
   /** Sets a value that goes up and down. */
   void gauge(String name, double value);
 
   /** Records one sample of a distribution. */
   void observe(String name, double value);
+
+  /** The same for hot paths: the name is looked up once, and the result takes the samples. */
+  default DoubleConsumer histogram(String name) {
+    return value -> observe(name, value);
+  }
 }

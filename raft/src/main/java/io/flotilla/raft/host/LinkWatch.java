@@ -94,15 +94,16 @@ final class LinkWatch implements LinkObserver {
       links.probe(peer, LinkProbe.PING);
       report(peer, link);
     }
+    node.host().setLinksDown(down);
     seams.meter().gauge("flotilla_raft_peers_unreachable", down.size());
     seams.loop().schedule(node.config().raft().electionMaxNanos(), this::round);
   }
 
   private void report(int peer, LinkHealth link) {
     if (link.isDown() && down.add(peer)) {
-      node.listener().noticed(nameOf(peer) + " is down: " + link.symptom());
+      node.listener().linkChanged(true, nameOf(peer) + " is down: " + link.symptom());
     } else if (!link.isDown() && down.remove(peer)) {
-      node.listener().noticed(nameOf(peer) + " is up again");
+      node.listener().linkChanged(false, nameOf(peer) + " is up again");
     }
   }
 

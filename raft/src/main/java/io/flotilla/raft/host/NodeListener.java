@@ -23,6 +23,11 @@ public interface NodeListener {
   /** A one-line notice for the operator; the node keeps running. */
   default void noticed(String line) {}
 
+  /** The link to a peer has gone down or is up again; the line names the peer. */
+  default void linkChanged(boolean isDown, String line) {
+    noticed(line);
+  }
+
   /** The disk has failed: the node acknowledges nothing until it is restarted. */
   void latched(String reason);
 }

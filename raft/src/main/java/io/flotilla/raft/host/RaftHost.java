@@ -30,6 +30,7 @@ import io.flotilla.raft.wal.Wal;
 import io.flotilla.raft.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -55,6 +56,8 @@ public final class RaftHost {
   private final ClosedReplicas closed;
   private final QuiescentReplicas quiescent;
   private MissingReplica missing = (group, replica) -> {};
+  private HostObserver observer = HostObserver.NONE;
+  private SortedSet<Integer> linksDown = Collections.emptySortedSet();
   private boolean isLatched;
 
   /**
@@ -110,7 +113,7 @@ public final class RaftHost {
             spec.id(),
             coreOf(spec, recovery, lost),
             machine,
-            listener::onStatus,
+            status -> statusChanged(spec.id(), status, listener),
             turns::wake,
             config,
             portsOf(spec));
@@ -118,6 +121,13 @@ public final class RaftHost {
     quiescent.turned(runner);
     runner.repair(recovery);
     return runner.group();
+  }
+
+  private void statusChanged(GroupId id, GroupStatus status, GroupListener listener) {
+    if (runners.containsKey(id)) {
+      observer.statusChanged(id, status);
+    }
+    listener.onStatus(status);
   }
 
   private RaftCore coreOf(GroupSpec spec, GroupRecovery recovery, Optional<LogPosition> lost) {
@@ -142,7 +152,9 @@ public final class RaftHost {
         new LeaderPlacement(spec.home(), delay, links, config.heartbeatNanos() / 2),
         budget,
         wal::keepAfter,
-        seams.random());
+        seams.random(),
+        seams.loop()::nanoTime,
+        target -> observer.transferStarted(spec.id(), target));
   }
 
   /** Combines the losses of the log and the checkpoint. */
@@ -213,6 +225,30 @@ public final class RaftHost {
   /** Sets the listener for every message to a replica that is not open. */
   public void onMissing(MissingReplica listener) {
     missing = listener;
+  }
+
+  /** Sets the observer of all replicas. */
+  public void observeWith(HostObserver next) {
+    observer = next;
+  }
+
+  /** The nodes that share a group with this one and do not answer it. */
+  public SortedSet<Integer> linksDown() {
+    return linksDown;
+  }
+
+  void setLinksDown(SortedSet<Integer> peers) {
+    linksDown = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
+  }
+
+  /** Whether the log waits for disk space. */
+  public boolean isDiskFull() {
+    return budget.isDiskFull();
+  }
+
+  /** How long writes wait for the log, averaged over a few seconds. */
+  public int writeDelayMillis() {
+    return delay.millis();
   }
 
   /** Groups that have a log here but are not open yet. */

@@ -15,6 +15,7 @@
  * └ GuardedNode                   the node's side of the rollback check
  * RaftHost                        opens, runs and removes replicas
  * ├ GroupSpec, GroupListener      a replica to open; its status changes
+ * ├ HostObserver                  elections and transfers of all replicas
  * ├ ClosedReplicas                log state of replicas that are not open
  * ├ TickWheel, QuiescentReplicas  ticks; which replicas need none
  * ├ TurnQueue                     replicas with work for the next turn

@@ -10,6 +10,7 @@ import io.flotilla.raft.RaftGroup.TransferCallback;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.core.RaftCore;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Starts one group's membership changes and leadership transfers, requested or automatic, and holds
@@ -22,15 +23,17 @@ final class ChangeRequests {
   private final RaftCore core;
   private final LeaderPlacement placement;
   private final Meter meter;
+  private final IntConsumer onTransfer;
   private Optional<ChangeCallback> change = Optional.empty();
   private Optional<TransferCallback> transfer = Optional.empty();
   private long termOfTransfer;
   private int ticksWithoutLeader;
 
-  ChangeRequests(RaftCore core, LeaderPlacement placement, Meter meter) {
+  ChangeRequests(RaftCore core, ReplicaPorts ports) {
     this.core = core;
-    this.placement = placement;
-    this.meter = meter;
+    this.placement = ports.placement();
+    this.meter = ports.meter();
+    this.onTransfer = ports.onTransfer();
   }
 
   /** See {@link RaftGroup#changeMembers}; returns whether the change is still running. */
@@ -57,6 +60,7 @@ final class ChangeRequests {
       callback.onResult(end.get());
       return false;
     }
+    onTransfer.accept(node);
     transfer = Optional.of(callback);
     termOfTransfer = core.status().term();
     ticksWithoutLeader = 0;

@@ -5,14 +5,17 @@ import io.flotilla.base.Meter;
 import io.flotilla.raft.ChangeResult;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.RoundTiming;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.TransferResult;
 import io.flotilla.raft.core.ProposeOutcome;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Ready;
+import java.util.Optional;
 
 /**
  * The caller's side of a replica. Accepts proposals, reads and changes, and answers each exactly
@@ -27,6 +30,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
   private final ChangeRequests changes;
   private final Checkpoints checkpoints;
   private final LogBudget logBudget;
+  private final RoundTimer rounds;
   private final Meter meter;
   private final Runnable wake;
   private boolean isClosed;
@@ -49,7 +53,8 @@ final class GroupHandle<R> implements RaftGroup<R> {
     this.machine = machine;
     this.proposals = proposals;
     this.reads = reads;
-    this.changes = new ChangeRequests(core, ports.placement(), ports.meter());
+    this.changes = new ChangeRequests(core, ports);
+    this.rounds = RoundTimer.ofWrites(ports.clock(), ports.meter());
     this.checkpoints = checkpoints;
     this.logBudget = ports.budget();
     this.meter = ports.meter();
@@ -95,6 +100,7 @@ final class GroupHandle<R> implements RaftGroup<R> {
     ProposeOutcome outcome = core.propose(command);
     if (outcome instanceof ProposeOutcome.Accepted accepted) {
       proposals.add(accepted.position(), callback);
+      rounds.join();
       wake.run();
     } else if (outcome instanceof ProposeOutcome.NotLeader refused) {
       callback.onResult(new ProposeResult.NotLeader<>(refused.leader()));
@@ -123,6 +129,16 @@ final class GroupHandle<R> implements RaftGroup<R> {
     if (reads.askAnywhere(status(), callback)) {
       wake.run();
     }
+  }
+
+  @Override
+  public Optional<? extends RoundTiming> proposalRound() {
+    return rounds.next();
+  }
+
+  @Override
+  public Optional<? extends RoundTiming> readRound() {
+    return reads.nextRound();
   }
 
   @Override
@@ -193,6 +209,20 @@ final class GroupHandle<R> implements RaftGroup<R> {
       reads.statusChanged(status);
       changes.statusChanged(status);
     }
+  }
+
+  /** A turn has drained the core, so the proposals since the last turn are on their way. */
+  void drained(GroupStatus status) {
+    if (status.isLeader()) {
+      rounds.start(status.last().index());
+      rounds.confirmed(status.commitIndex());
+    } else {
+      rounds.abandon();
+    }
+  }
+
+  void persisted(LogPosition last) {
+    rounds.durable(last.index());
   }
 
   boolean isClosed() {

@@ -257,7 +257,9 @@ public final class GroupRunner<R>
   public Ready takeReady(List<WalRecord> into) {
     reads.startRounds();
     Ready ready = core.ready();
-    reads.commitSent(core.status().commitIndex());
+    GroupStatus status = core.status();
+    reads.commitSent(status.commitIndex());
+    handle.drained(status);
     if (isSuspect && core.lost().isEmpty()) {
       isSuspect = false;
       machine.regained();
@@ -295,6 +297,7 @@ public final class GroupRunner<R>
   /** This replica's log is durable up to {@code last}. */
   public void persisted(LogPosition last) {
     core.persisted(last);
+    handle.persisted(last);
     wakeIfNeeded(core.isQuiescent());
   }
 

@@ -52,6 +52,10 @@ public final class LogBudget {
     isDiskFull = isFull;
   }
 
+  public boolean isDiskFull() {
+    return isDiskFull;
+  }
+
   /** Whether proposals are refused. */
   boolean isSpent() {
     return isDiskFull || bytes >= bytesMax;

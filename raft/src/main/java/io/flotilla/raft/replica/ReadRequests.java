@@ -5,9 +5,11 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup.ReadCallback;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.RoundTiming;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.ReadGrant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The read requests of one replica: those that only a leader serves, and those that may be
@@ -17,6 +19,7 @@ final class ReadRequests {
   private final RaftCore core;
   private final Applier<?> applier;
   private final Lease lease;
+  private final RoundTimer timer;
 
   /** Timeout of a forwarded read, in ticks. */
   private final int ticksWithoutAnswer;
@@ -33,6 +36,7 @@ final class ReadRequests {
     this.core = core;
     this.applier = applier;
     this.lease = ports.lease();
+    this.timer = RoundTimer.ofReads(ports.clock(), ports.meter());
     this.ticksWithoutAnswer = (int) (config.electionMaxNanos() / (config.heartbeatNanos() / 2)) + 1;
     this.own = new Reads(config.maxWaitingReads(), 0);
     long lastId = Reads.FORWARDED_FIRST + ports.random().nextLong(Reads.FORWARDED_FIRST);
@@ -41,7 +45,15 @@ final class ReadRequests {
 
   /** Queues a leader-only read; false if it was refused at once. */
   boolean askHere(GroupStatus status, ReadCallback read) {
-    return ask(status.isLeader(), own, status, read);
+    boolean isAccepted = ask(status.isLeader(), own, status, read);
+    if (isAccepted) {
+      timer.join();
+    }
+    return isAccepted;
+  }
+
+  Optional<? extends RoundTiming> nextRound() {
+    return timer.next();
   }
 
   /** Queues a read on any replica that knows a leader; false if it was refused at once. */
@@ -69,6 +81,7 @@ final class ReadRequests {
 
   private void startOwn() {
     long round = own.startRound();
+    timer.start(round);
     lease.asking(round, core.leaseBasis());
     if (!core.readIndex(round)) {
       own.lose(core.status().leader());
@@ -80,6 +93,7 @@ final class ReadRequests {
       if (grant.readId() >= Reads.FORWARDED_FIRST) {
         forwarded.grant(grant.readId(), grant.index());
       } else {
+        timer.confirmed(grant.readId());
         own.grant(grant.readId(), grant.index());
         lease.granted(grant.readId());
       }
@@ -131,6 +145,7 @@ final class ReadRequests {
   /** Refuses the reads that a change of role, term or leader invalidates. */
   void statusChanged(GroupStatus status) {
     if (!status.isLeader()) {
+      timer.abandon();
       own.lose(status.leader());
     }
     forwarded.lose(status.leader());

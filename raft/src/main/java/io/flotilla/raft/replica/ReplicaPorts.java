@@ -5,6 +5,8 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
 import io.flotilla.raft.wal.Wal;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -20,6 +22,8 @@ import java.util.random.RandomGenerator;
  * @param retainedLogs receives the index after which a group's log is retained; see {@link
  *     Wal#keepAfter}
  * @param random the node's source of randomness
+ * @param clock times the rounds
+ * @param onTransfer receives the target of each leadership transfer that begins
  */
 public record ReplicaPorts(
     PeerLinks links,
@@ -29,4 +33,6 @@ public record ReplicaPorts(
     LeaderPlacement placement,
     LogBudget budget,
     ObjLongConsumer<GroupId> retainedLogs,
-    RandomGenerator random) {}
+    RandomGenerator random,
+    LongSupplier clock,
+    IntConsumer onTransfer) {}

@@ -8,6 +8,7 @@
  * ├ GroupHandle                       takes requests and answers each once
  * │ ├ Proposals                       writes that wait to be applied
  * │ ├ ReadRequests, Reads, Lease      reads by quorum round or by lease
+ * │ ├ RoundTimer                      times the rounds of writes and reads
  * │ └ ChangeRequests                  membership changes and leadership transfers
  * ├ TurnRecords, LogReader            log records for the next turn; load old entries
  * ├ Applier, TurnBudget               apply entries; bound the time for it

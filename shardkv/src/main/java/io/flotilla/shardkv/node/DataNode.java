@@ -42,7 +42,7 @@ public final class DataNode {
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
     ControllerCalls calls = new ControllerCalls(seams, controllers);
-    this.operations = new Operations(seams.loop());
+    this.operations = new Operations(seams.loop(), seams.meter());
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(
@@ -99,6 +99,11 @@ public final class DataNode {
   /** The replicas here and what they serve; for invariants and status. */
   public Operations operations() {
     return operations;
+  }
+
+  /** The nodes whose replicas of {@code group} were found to differ. */
+  public List<Integer> diverged(GroupId group) {
+    return List.copyOf(chains.diverged(group));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Refusal;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ final class BatchConnection implements RpcStream.Listener {
   private final RpcStream stream;
   private final EventLoop loop;
   private final Forwarding forwarding;
+  private final OperationStats stats;
   private final ArrayDeque<Outcome> outbox = new ArrayDeque<>();
 
   /** Scans under way, by call number. Of several with one number, the last can be cancelled. */
@@ -47,10 +49,11 @@ final class BatchConnection implements RpcStream.Listener {
   private boolean isFlushQueued;
   private boolean isClosed;
 
-  BatchConnection(RpcStream stream, EventLoop loop, Forwarding forwarding) {
+  BatchConnection(RpcStream stream, EventLoop loop, Forwarding forwarding, OperationStats stats) {
     this.stream = stream;
     this.loop = loop;
     this.forwarding = forwarding;
+    this.stats = stats;
   }
 
   @Override
@@ -114,7 +117,7 @@ final class BatchConnection implements RpcStream.Listener {
       }
       unanswered++;
       long deadline = Intake.deadline(now, operation.getRemainingNanos());
-      forwarding.execute(operation, deadline, caller(operation));
+      forwarding.execute(new PendingOperation(operation, now, deadline, caller(operation), stats));
     }
   }
 
@@ -135,6 +138,7 @@ final class BatchConnection implements RpcStream.Listener {
 
   private void send(Outcome outcome) {
     if (isClosed) {
+      stats.flush();
       return;
     }
     Outcome kept = fits(outcome) ? outcome : busy(outcome.getCall());
@@ -161,12 +165,14 @@ final class BatchConnection implements RpcStream.Listener {
     return !isRead || outboxBytes + outcome.getSerializedSize() <= UNSENT_READ_BYTES_MAX;
   }
 
-  private static Outcome busy(long call) {
+  private Outcome busy(long call) {
+    stats.refused(Refusal.Code.BUSY);
     return Refusals.busy().toBuilder().setCall(call).build();
   }
 
   private void flush() {
     isFlushQueued = false;
+    stats.flush();
     while (!isClosed && !outbox.isEmpty() && stream.isReady()) {
       BatchResponse.Builder frame = BatchResponse.newBuilder();
       int bytes = 0;

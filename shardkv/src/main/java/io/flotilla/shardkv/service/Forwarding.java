@@ -36,12 +36,13 @@ final class Forwarding {
   }
 
   /** Executes an operation here, or at the node that it names. */
-  void execute(Operation request, long deadlineNanos, Caller caller) {
+  void execute(PendingOperation operation) {
+    Operation request = operation.request();
     if (request.getForwardTo() == 0 || namesLeaderHere(request)) {
-      operations.execute(request, deadlineNanos, caller);
+      operations.execute(operation);
       return;
     }
-    PendingOperation operation = new PendingOperation(request, deadlineNanos, caller);
+
     target(request)
         .ifPresentOrElse(
             node -> enqueue(operation, node), () -> operation.complete(Refusals.notLeader(0)));

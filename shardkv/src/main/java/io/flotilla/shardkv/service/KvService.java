@@ -49,7 +49,9 @@ public final class KvService {
   /** Binds every method of the service except OpenSession. */
   public void bind(RpcServer server) {
     Forwarding forwarding = new Forwarding(loop, rpc, operations);
-    server.bindStream(SERVICE + "Batch", stream -> new BatchConnection(stream, loop, forwarding));
+    server.bindStream(
+        SERVICE + "Batch",
+        stream -> new BatchConnection(stream, loop, forwarding, operations.stats()));
     bindUnary(server, "Get", Operation.RequestCase.GET);
     bindUnary(server, "Put", Operation.RequestCase.PUT);
     bindUnary(server, "Append", Operation.RequestCase.APPEND);
@@ -67,7 +69,7 @@ public final class KvService {
   private void unary(Operation.RequestCase method, Call call, RpcReply reply) {
     Optional<ShardMap> map = operations.map();
     if (map.isEmpty()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node has no map yet"));
+      refuse(Refusals.unavailable("this node has no map yet"), reply);
       return;
     }
     try {
@@ -81,12 +83,12 @@ public final class KvService {
           .setRemainingNanos(call.remainingNanos());
       Optional<String> problem = Intake.problemOf(operation.build(), map.get().shardCount());
       if (problem.isPresent()) {
-        finish(Refusals.invalid(problem.get()), reply);
+        refuse(Refusals.invalid(problem.get()), reply);
       } else {
         route(operation.build(), map.get(), call.remainingNanos(), reply);
       }
     } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+      refuse(Refusals.invalid("malformed request"), reply);
     }
   }
 
@@ -104,7 +106,12 @@ public final class KvService {
   /** Reads on a follower: one read-index request per turn is cheaper than forwarding each read. */
   private void readHere(
       OpenGroup group, Operation get, ShardMap map, long remainingNanos, RpcReply reply) {
-    long deadline = Intake.deadline(loop.nanoTime(), remainingNanos);
+    long now = loop.nanoTime();
+    long deadline = Intake.deadline(now, remainingNanos);
+    PendingOperation operation =
+        new PendingOperation(
+            get, now, deadline, outcome -> finish(outcome, reply), operations.stats());
+    operation.admitted(now);
     operations
         .reads()
         .getOnFollower(
@@ -112,7 +119,7 @@ public final class KvService {
             get,
             answer -> {
               if (answer.isPresent()) {
-                finish(answer.get(), reply);
+                operation.complete(answer.get());
               } else {
                 routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), reply);
               }
@@ -123,14 +130,14 @@ public final class KvService {
     Optional<OpenGroup> here = operations.group(operation.getGroup());
     GroupMembers members = map.groups().get(operation.getGroup());
     if (members == null || members.nodes().isEmpty()) {
-      reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "no group serves the shard now"));
+      refuse(Refusals.unavailable("no group serves the shard now"), reply);
       return;
     }
     if (here.isPresent()) {
       // The local replica's view of the leader is fresher than the cache.
       int leader = here.get().raft().status().leader();
       if (leader == 0) {
-        reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the shard's group has no leader"));
+        refuse(Refusals.unavailable("the shard's group has no leader"), reply);
         return;
       }
       leaders.led(members, leader);
@@ -180,11 +187,10 @@ public final class KvService {
     }
   }
 
-  private static void notForwarded(Operation operation, RpcFailure failure, RpcReply reply) {
+  private void notForwarded(Operation operation, RpcFailure failure, RpcReply reply) {
     boolean isDefinite = failure.isDefinite() || Intake.isRead(operation);
-    RpcFailure.Code code =
-        isDefinite ? RpcFailure.Code.UNAVAILABLE : RpcFailure.Code.UNKNOWN_OUTCOME;
-    reply.fail(new RpcFailure(code, "the leader of the shard's group did not answer"));
+    String message = "the leader of the shard's group did not answer";
+    refuse(isDefinite ? Refusals.unavailable(message) : Refusals.unknown(message), reply);
   }
 
   private void executeForwarded(Call call, RpcReply reply) {
@@ -192,13 +198,23 @@ public final class KvService {
       operations.execute(
           Operation.parseFrom(call.request()),
           Intake.deadline(loop.nanoTime(), call.remainingNanos()),
-          outcome -> reply.answer(outcome.toByteString()));
+          outcome -> {
+            operations.stats().flush();
+            reply.answer(outcome.toByteString());
+          });
     } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+      refuse(Refusals.invalid("malformed request"), reply);
     }
   }
 
-  private static void finish(Outcome outcome, RpcReply reply) {
+  /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */
+  private void refuse(Outcome outcome, RpcReply reply) {
+    operations.stats().refused(outcome.getRefusal().getCode());
+    finish(outcome, reply);
+  }
+
+  private void finish(Outcome outcome, RpcReply reply) {
+    operations.stats().flush();
     if (outcome.hasRefusal()) {
       reply.fail(UnaryCalls.failure(outcome.getRefusal()));
     } else {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
@@ -20,16 +21,23 @@ public final class Operations {
   private final ParkedCalls parkedCalls;
   private final ShardGate gate;
   private final Traffic traffic;
+  private final OperationStats stats;
   private final Reads reads;
   private final Writes writes;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
 
+  /** Reports no metrics. */
   public Operations(EventLoop loop) {
+    this(loop, Meter.NONE);
+  }
+
+  public Operations(EventLoop loop, Meter meter) {
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
     this.gate = new ShardGate(parkedCalls, this::map);
     this.traffic = new Traffic(loop);
+    this.stats = new OperationStats(loop::nanoTime, meter);
     this.reads = new Reads(loop, gate, traffic);
     this.writes = new Writes(loop, this::admit);
   }
@@ -93,9 +101,18 @@ public final class Operations {
     return traffic;
   }
 
+  /** The measurements of the calls. */
+  public OperationStats stats() {
+    return stats;
+  }
+
   /** Executes one call. */
   public void execute(Operation request, long deadlineNanos, Caller caller) {
-    PendingOperation operation = new PendingOperation(request, deadlineNanos, caller);
+    execute(new PendingOperation(request, loop.nanoTime(), deadlineNanos, caller, stats));
+  }
+
+  void execute(PendingOperation operation) {
+    Operation request = operation.request();
     if (map.isEmpty()) {
       operation.complete(Refusals.unavailable("this node has no map yet"));
       return;
@@ -127,16 +144,25 @@ public final class Operations {
     if (group == null) {
       operation.complete(Refusals.notLeader(0));
     } else if (Intake.isStale(operation.request())) {
+      operation.admitted(operation.arrivedNanos());
       reads.getStale(group, operation);
     } else if (!group.isLedHere()) {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
-    } else if (operation.deadlineNanos() <= loop.nanoTime()) {
+    } else {
+      admitOnLeader(group, operation, mayDelay);
+    }
+  }
+
+  private void admitOnLeader(OpenGroup group, PendingOperation operation, boolean mayDelay) {
+    long now = loop.nanoTime();
+    if (operation.deadlineNanos() <= now) {
       operation.complete(
           operation.request().getRemainingNanos() > 0
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
     } else if (gate.pass(group, operation)) {
       if (Intake.isRead(operation.request())) {
+        operation.admitted(now);
         reads.readOnLeader(group, operation);
       } else {
         writes.write(group, operation, mayDelay);

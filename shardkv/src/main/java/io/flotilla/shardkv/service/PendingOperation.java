@@ -1,17 +1,56 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.raft.RoundTiming;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Refusal;
+import java.util.Optional;
 
-/**
- * One call in progress on this node.
- *
- * @param request the operation
- * @param deadlineNanos on this node's clock; after it the call is no longer proposed
- * @param caller receives the outcome once, on the loop
- */
-record PendingOperation(Operation request, long deadlineNanos, Caller caller) {
+/** One call in progress on this node. Owned by the loop. */
+final class PendingOperation {
+  private final Operation request;
+  private final long arrivedNanos;
+  private final long deadlineNanos;
+  private final Caller caller;
+  private final OperationStats stats;
+  private long admittedNanos = RoundTiming.NEVER;
+  private Optional<? extends RoundTiming> round = Optional.empty();
+  private Refusal.Code refusal = Refusal.Code.CODE_UNSPECIFIED;
+
+  /**
+   * @param deadlineNanos on this node's clock; after it the call is no longer proposed
+   * @param caller receives the outcome once, on the loop
+   */
+  PendingOperation(
+      Operation request,
+      long arrivedNanos,
+      long deadlineNanos,
+      Caller caller,
+      OperationStats stats) {
+    this.request = request;
+    this.arrivedNanos = arrivedNanos;
+    this.deadlineNanos = deadlineNanos;
+    this.caller = caller;
+    this.stats = stats;
+  }
+
+  Operation request() {
+    return request;
+  }
+
+  long arrivedNanos() {
+    return arrivedNanos;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
   void complete(Outcome outcome) {
+    if (outcome.hasRefusal()) {
+      refusal = outcome.getRefusal().getCode();
+    }
+    stats.finished(this);
     caller.answer(outcome.toBuilder().setCall(request.getCall()).build());
   }
 
@@ -22,5 +61,37 @@ record PendingOperation(Operation request, long deadlineNanos, Caller caller) {
 
   int sizeBytes() {
     return request.getSerializedSize();
+  }
+
+  /** A read has left the queue. It may be answered without a round. */
+  void admitted(long nowNanos) {
+    admittedNanos = nowNanos;
+  }
+
+  /** Names the Raft round that carries the call. Earlier rounds count as time in the queue. */
+  void joined(Optional<? extends RoundTiming> next) {
+    round = next;
+  }
+
+  boolean isRefused() {
+    return refusal != Refusal.Code.CODE_UNSPECIFIED;
+  }
+
+  Refusal.Code refusal() {
+    return refusal;
+  }
+
+  SlowOperation.Stages stages(long answeredNanos) {
+    if (round.isEmpty()) {
+      return SlowOperation.Stages.of(
+          arrivedNanos, admittedNanos, admittedNanos, admittedNanos, answeredNanos);
+    }
+    RoundTiming times = round.get();
+    return SlowOperation.Stages.of(
+        arrivedNanos,
+        times.startedNanos(),
+        times.durableNanos(),
+        times.confirmedNanos(),
+        answeredNanos);
   }
 }

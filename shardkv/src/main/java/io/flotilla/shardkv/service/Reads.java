@@ -71,6 +71,7 @@ final class Reads {
 
   private void readByIndex(OpenGroup group, PendingOperation operation) {
     group.raft().readIndex(result -> confirmed(group, operation, result));
+    operation.joined(group.raft().readRound());
   }
 
   private void confirmed(OpenGroup group, PendingOperation operation, ReadResult result) {

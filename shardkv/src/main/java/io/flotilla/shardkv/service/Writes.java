@@ -5,6 +5,7 @@ import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
+import java.util.Optional;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
 final class Writes {
@@ -49,6 +50,7 @@ final class Writes {
         .propose(
             KvCommandCodec.encode(Intake.command(operation.request())),
             result -> proposed(operation, result));
+    operation.joined(group.raft().proposalRound());
   }
 
   private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {
@@ -72,6 +74,7 @@ final class Writes {
       operation.complete(Refusals.refused(refused.reason()));
     } else {
       // It was applied after the freeze and had no effect, so it waits like later calls.
+      operation.joined(Optional.empty());
       admission.admit(operation, true);
     }
   }

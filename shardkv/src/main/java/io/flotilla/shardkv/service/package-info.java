@@ -11,6 +11,7 @@
  *   ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
  *   ├ Reads, Scans               serve gets and pages
  *   ├ Writes, WriteBrake         propose; slow writes during an export
+ *   ├ OperationStats             measures calls; reports each SlowOperation
  *   └ Answers, Refusals          build outcomes
  * TaskLimiter, Pace              limit concurrent tasks; limit a byte rate
  * </pre>

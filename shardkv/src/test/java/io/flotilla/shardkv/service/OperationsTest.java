@@ -7,8 +7,10 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.RoundTiming;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.sim.SimEventLoop;
+import io.flotilla.sim.SimMeter;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
@@ -19,6 +21,7 @@ import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +35,8 @@ class OperationsTest {
 
   private final Simulation simulation = new Simulation(3);
   private final SimEventLoop loop = simulation.node("node").loop("main");
-  private final Operations operations = new Operations(loop);
+  private final SimMeter meter = new SimMeter();
+  private final Operations operations = new Operations(loop, meter);
   private final SoloGroup group = new SoloGroup(1, loop);
   private final ShardMap empty = ShardMap.empty(SHARDS);
   private final int shard = empty.shardOf(KEY);
@@ -251,6 +255,62 @@ class OperationsTest {
     assertThat(Intake.deadline(5, Long.MIN_VALUE)).isEqualTo(5);
     assertThat(Intake.deadline(-5, Long.MIN_VALUE)).isEqualTo(-5);
     assertThat(Intake.deadline(5, Long.MAX_VALUE)).isEqualTo(5 + hour);
+  }
+
+  @Test
+  void successesAreTimedByKindAndRefusalsAreCounted() {
+    map(1, 1);
+    execute(put("a"));
+    execute(put("b"));
+    execute(get());
+    group.commit();
+    group.grantReads();
+    group.isBusy = true;
+    execute(put("c"));
+    operations.stats().flush();
+
+    assertThat(meter.counters())
+        .isEqualTo(
+            Map.of(
+                "flotilla_shard_write_seconds",
+                2L,
+                "flotilla_shard_read_seconds",
+                1L,
+                "flotilla_shard_errors_total",
+                1L));
+  }
+
+  @Test
+  void slowCallsAreAllCountedButOnlySomeAreReported() {
+    List<SlowOperation> slow = new ArrayList<>();
+    operations.stats().reportSlow(100_000_000, slow::add);
+    map(1, 1);
+    freeze();
+    for (int i = 0; i < 30; i++) {
+      execute(put("parked"));
+    }
+    simulation.runFor(200_000_000);
+    execute(put("late"));
+    map(9, 2);
+    operations.stats().flush();
+
+    assertThat(outcomes).hasSize(31);
+    assertThat(meter.counted("flotilla_shard_slow_operations_total")).isEqualTo(30);
+    assertThat(slow).hasSize(OperationStats.SLOW_REPORTS_PER_SECOND);
+    assertThat(slow.get(0).result()).isEqualTo("WRONG_OWNER");
+    assertThat(slow.get(0).stages()).isEqualTo(new SlowOperation.Stages(200_000_000, 0, 0, 0));
+  }
+
+  @Test
+  void theStagesOfASlowCallAddUpInAnyOrderOfDiskAndQuorum() {
+    long never = RoundTiming.NEVER;
+
+    assertThat(SlowOperation.Stages.of(0, 1, 3, 6, 10))
+        .isEqualTo(new SlowOperation.Stages(1, 2, 3, 4));
+    assertThat(SlowOperation.Stages.of(0, 1, never, 6, 10))
+        .isEqualTo(new SlowOperation.Stages(1, 5, 0, 4));
+    assertThat(SlowOperation.Stages.of(0, 1, 3, never, 10))
+        .isEqualTo(new SlowOperation.Stages(1, 2, 7, 0));
   }
 
   private void freeze() {
