@@ -61,6 +61,7 @@ public final class ConfigReference {
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
       case WAITING_READS -> raft.maxWaitingReads();
       case DISK_RESERVE -> size(config.diskReserveBytes());
+      case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
       case FEATURE_LEVEL -> config.featureLevel();
       case INSECURE ->
           !Stream.of(listen.client(), listen.peer(), listen.admin()).allMatch(HostPort::isLoopback);

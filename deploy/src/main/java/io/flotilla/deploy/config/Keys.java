@@ -100,6 +100,11 @@ enum Keys {
       Kind.SIZE,
       "64MiB",
       "The space that the node leaves free on its volume."),
+  SLOW_OPERATION(
+      "log.slow-operation",
+      Kind.DURATION,
+      "100ms",
+      "Operations that take longer are written to `logs/slow.log`."),
   FEATURE_LEVEL(
       "upgrade.feature-level",
       Kind.NUMBER,

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param controllers client addresses of the nodes that hold the controller, by node id
  * @param raft how its groups behave
  * @param diskReserveBytes space that it leaves free on the volume
+ * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
  */
 public record ServerConfig(
@@ -33,6 +34,7 @@ public record ServerConfig(
     Map<Integer, HostPort> controllers,
     RaftConfig raft,
     long diskReserveBytes,
+    long slowOperationNanos,
     int featureLevel) {
   /** A role of a node. */
   public enum Role {

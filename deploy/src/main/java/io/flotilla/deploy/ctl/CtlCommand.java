@@ -39,6 +39,7 @@ public final class CtlCommand extends FlotillaCommand {
             new ReplaceCommand(shell),
             new DrainCommand(shell),
             new VerifyCommand(shell),
+            new BundleCommand(shell),
             new BackupCommand(shell),
             new RestoreCommand(shell),
             new RecoverCommand(shell),

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -44,7 +45,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private final String endpoint;
   private final Executor threads;
-  private final ResponseCache answers = new ResponseCache();
+  private final Map<ApiQuery, ResponseCache<byte[]>> answers = new ConcurrentHashMap<>();
   private Optional<FlotillaClient> client = Optional.empty();
   private boolean isClosed;
 
@@ -104,7 +105,8 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
       return;
     }
     answers
-        .to(query, asking.get().admin(), System.nanoTime())
+        .computeIfAbsent(query, any -> new ResponseCache<>())
+        .get(() -> query.ask(asking.get().admin()))
         .whenComplete(
             (json, failure) -> threads.execute(() -> answer(exchange, Optional.ofNullable(json))));
   }

@@ -1,35 +1,26 @@
 package io.flotilla.deploy.page;
 
-import io.flotilla.client.AdminClient;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
- * Caches the controller's responses for a second. Each query has at most one call in flight,
- * however many browsers poll. Any thread.
+ * Shares one request among all callers while it runs, and for a second from its start. Any thread.
  */
-final class ResponseCache {
-  /** Slightly less than the page's polling interval. */
+final class ResponseCache<T> {
+  /** A little less than the page waits between two refreshes. */
   private static final long FRESH_NANOS = 900_000_000L;
 
-  private final Map<ApiQuery, Asked> asked = new ConcurrentHashMap<>();
+  private Optional<CompletableFuture<T>> last = Optional.empty();
+  private long askedNanos;
 
-  private record Asked(long atNanos, CompletableFuture<byte[]> answer) {
-    boolean isGood(long nowNanos) {
-      return !answer.isDone() || nowNanos - atNanos < FRESH_NANOS;
+  synchronized CompletionStage<T> get(Supplier<CompletionStage<T>> request) {
+    long now = System.nanoTime();
+    if (last.isEmpty() || (last.get().isDone() && now - askedNanos >= FRESH_NANOS)) {
+      askedNanos = now;
+      last = Optional.of(request.get().toCompletableFuture());
     }
-  }
-
-  CompletionStage<byte[]> to(ApiQuery query, AdminClient admin, long nowNanos) {
-    return asked
-        .compute(
-            query,
-            (any, last) ->
-                last != null && last.isGood(nowNanos)
-                    ? last
-                    : new Asked(nowNanos, query.ask(admin)))
-        .answer();
+    return last.get();
   }
 }

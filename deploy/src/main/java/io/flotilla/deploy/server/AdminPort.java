@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.page.ClusterPage;
+import io.flotilla.deploy.page.HealthRoutes;
 import io.flotilla.deploy.page.HostCheck;
 import io.flotilla.deploy.page.Responses;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
@@ -11,10 +12,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The admin port: metrics, health and the page of the cluster over HTTP. Any thread. */
@@ -32,16 +31,18 @@ final class AdminPort implements AutoCloseable {
 
   private static final String REQUEST_SECONDS_MAX = "5";
   private static final String RESPONSE_SECONDS_MAX = "30";
-  private static final long IDLE_SECONDS = 30;
 
   private final HttpServer server;
   private final ExecutorService threads;
   private final ClusterPage page;
+  private final HealthRoutes routes;
 
-  private AdminPort(HttpServer server, ExecutorService threads, ClusterPage page) {
+  private AdminPort(
+      HttpServer server, ExecutorService threads, ClusterPage page, HealthRoutes routes) {
     this.server = server;
     this.threads = threads;
     this.page = page;
+    this.routes = routes;
   }
 
   /**
@@ -76,14 +77,19 @@ final class AdminPort implements AutoCloseable {
     ClusterPage page = new ClusterPage(endpoint, threads);
     // Probes and Prometheus may come by any name.
     server.createContext("/", page).getFilters().add(new HostCheck(hosts));
+    HealthRoutes routes = new HealthRoutes(endpoint, threads);
+    for (String path : HealthRoutes.PATHS) {
+      server.createContext(path, routes).getFilters().add(new HostCheck(hosts));
+    }
     server.start();
-    return new AdminPort(server, threads, page);
+    return new AdminPort(server, threads, page, routes);
   }
 
   @Override
   public void close() {
     server.stop(0);
     page.close();
+    routes.close();
     threads.shutdownNow();
   }
 
@@ -98,23 +104,9 @@ final class AdminPort implements AutoCloseable {
   }
 
   private static ExecutorService threads() {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            THREADS_MAX,
-            THREADS_MAX,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(BACKLOG),
-            AdminPort::daemon,
-            new ThreadPoolExecutor.DiscardOldestPolicy());
-    threads.allowCoreThreadTimeOut(true);
+    ThreadPoolExecutor threads = Workers.bounded("flotilla-admin", THREADS_MAX, BACKLOG);
+    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
     return threads;
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "flotilla-admin");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Each supplier returns the current problem, or an empty string if there is none. */

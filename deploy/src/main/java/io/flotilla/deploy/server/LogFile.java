@@ -1,6 +1,5 @@
 package io.flotilla.deploy.server;
 
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +11,7 @@ import java.util.Optional;
  * A log file that is reopened after it was moved or deleted, as by log rotation. Lines written to a
  * deleted file would be lost. Any thread.
  */
-final class LogFile extends RollingFileAppender<ILoggingEvent> {
+final class LogFile<E> extends RollingFileAppender<E> {
   /** The file that is written to; empty if the system has no identity for files. */
   private Optional<Object> open = Optional.empty();
 
@@ -28,7 +27,7 @@ final class LogFile extends RollingFileAppender<ILoggingEvent> {
   }
 
   @Override
-  protected void subAppend(ILoggingEvent event) {
+  protected void subAppend(E event) {
     streamWriteLock.lock();
     try {
       if (!open.equals(identity(getFile()))) {

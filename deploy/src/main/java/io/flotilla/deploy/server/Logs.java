@@ -6,6 +6,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.Context;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
@@ -24,29 +26,10 @@ public final class Logs {
   public static void to(Path directory) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    LogFile file = new LogFile();
-    file.setContext(context);
-    file.setFile(directory.resolve("node.log").toString());
-    file.setEncoder(started(context));
-    FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
-    names.setContext(context);
-    names.setParent(file);
-    names.setFileNamePattern(directory.resolve("node.%i.log").toString());
-    names.setMinIndex(1);
-    names.setMaxIndex(FILES_MAX);
-    names.start();
-    SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
-    size.setContext(context);
-    size.setMaxFileSize(FileSize.valueOf("16MB"));
-    // The default checks once a minute, in which a failing node can write several times the limit.
-    size.setCheckIncrement(new Duration(0));
-    size.start();
-    file.setRollingPolicy(names);
-    file.setTriggeringPolicy(size);
-    file.start();
+
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.INFO);
-    root.addAppender(file);
+    root.addAppender(rolling(directory, "node", started(context), "16MB", FILES_MAX));
     JavaLogging.forward();
   }
 
@@ -64,6 +47,33 @@ public final class Logs {
   /** Keeps the logging of the JDK's own framework off standard error. */
   public static void silence() {
     JavaLogging.silence();
+  }
+
+  /** Opens {@code NAME.log}; a full file becomes {@code NAME.1.log}, and so on. */
+  static <E> LogFile<E> rolling(
+      Path directory, String name, Encoder<E> encoder, String fileSize, int olderFiles) {
+    Context context = encoder.getContext();
+    LogFile<E> file = new LogFile<>();
+    file.setContext(context);
+    file.setFile(directory.resolve(name + ".log").toString());
+    file.setEncoder(encoder);
+    FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
+    names.setContext(context);
+    names.setParent(file);
+    names.setFileNamePattern(directory.resolve(name + ".%i.log").toString());
+    names.setMinIndex(1);
+    names.setMaxIndex(olderFiles);
+    names.start();
+    SizeBasedTriggeringPolicy<E> size = new SizeBasedTriggeringPolicy<>();
+    size.setContext(context);
+    size.setMaxFileSize(FileSize.valueOf(fileSize));
+    // The default checks once a minute, in which a failing node can write several times the limit.
+    size.setCheckIncrement(new Duration(0));
+    size.start();
+    file.setRollingPolicy(names);
+    file.setTriggeringPolicy(size);
+    file.start();
+    return file;
   }
 
   private static PatternLayoutEncoder started(LoggerContext context) {

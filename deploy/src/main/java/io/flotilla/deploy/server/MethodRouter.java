@@ -16,6 +16,7 @@ import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
+import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.RebuildOuterClass;
@@ -45,6 +46,7 @@ final class MethodRouter implements RpcServer {
           Move.getDescriptor(),
           Ctrl.getDescriptor(),
           AuditOuterClass.getDescriptor(),
+          MonitorOuterClass.getDescriptor(),
           BackupOuterClass.getDescriptor(),
           RebuildOuterClass.getDescriptor());
 

@@ -7,6 +7,7 @@ import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.DataRole;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The roles of a node. Every node gets the controller role, because seats can move to it. */
 final class NodeAssembly {
@@ -15,12 +16,16 @@ final class NodeAssembly {
 
   private NodeAssembly() {}
 
-  static List<NodeRole> roles(ServerConfig config) {
+  static List<NodeRole> roles(ServerConfig config, Monitoring monitoring) {
     List<NodeRole> roles = new ArrayList<>();
-    roles.add(new ControllerRole(ControllerConfig.DEFAULT));
-    if (config.holdsData()) {
-      roles.add(new DataRole(Runtime.getRuntime().maxMemory() / TABLE_SHARE));
-    }
+    ControllerRole controller = new ControllerRole(ControllerConfig.DEFAULT);
+    roles.add(controller);
+    Optional<DataRole> data =
+        config.holdsData()
+            ? Optional.of(new DataRole(Runtime.getRuntime().maxMemory() / TABLE_SHARE))
+            : Optional.empty();
+    data.ifPresent(roles::add);
+    roles.add(monitoring.watching(controller, data));
     return roles;
   }
 }

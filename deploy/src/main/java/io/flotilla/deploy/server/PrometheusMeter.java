@@ -1,72 +1,114 @@
 package io.flotilla.deploy.server;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.check.Check;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.DoubleConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * A meter for Prometheus. A metric appears when it is first used. Any thread.
+ * Exports the metrics that {@code metrics.txt} declares, and ignores other names. Any thread.
  *
- * <p>Exemplars are off: there are no traces to link to, and sampling them wakes a thread ten times
- * a second for each active metric.
+ * <p>All exist from the start: Prometheus misses the first increase of a series that appears with
+ * it. None has exemplars: there are no traces, and sampling them wakes a thread ten times a second
+ * for each metric.
  */
 final class PrometheusMeter implements Meter {
-  private final PrometheusRegistry registry;
-  private final Map<String, Counter> counters = new ConcurrentHashMap<>();
-  private final Map<String, Gauge> gauges = new ConcurrentHashMap<>();
-  private final Map<String, Histogram> histograms = new ConcurrentHashMap<>();
+  private static final Pattern DECLARATION =
+      Pattern.compile(
+          "(?<type>counter|gauge|histogram) (?<name>\\w+)"
+              + "(\\{(?<label>\\w+)=(?<values>\\S+)})? (?<help>.+)");
+
+  /** Classic buckets double from 16 us to 8 s. Every version of Prometheus reads them. */
+  private static final double FIRST_BUCKET_SECONDS = 16e-6;
+
+  private static final int BUCKETS = 20;
+
+  private final Map<String, Counter> counters = new HashMap<>();
+  private final Map<String, Gauge> gauges = new HashMap<>();
+  private final Map<String, DoubleConsumer> histograms = new HashMap<>();
 
   PrometheusMeter(PrometheusRegistry registry) {
-    this.registry = registry;
+    Resources.text("metrics.txt")
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .forEach(line -> declare(line, registry));
   }
 
   @Override
   public void count(String name, long increment) {
-    Counter known = counters.get(name);
-    if (known == null) {
-      known = counters.computeIfAbsent(name, this::counter);
+    Counter counter = counters.get(name);
+    if (counter != null) {
+      counter.inc(increment);
     }
-    known.inc(increment);
+  }
+
+  @Override
+  public void count(String name, String labelValue, long increment) {
+    Counter counter = counters.get(name);
+    if (counter != null) {
+      counter.labelValues(labelValue).inc(increment);
+    }
   }
 
   @Override
   public void gauge(String name, double value) {
-    Gauge known = gauges.get(name);
-    if (known == null) {
-      known = gauges.computeIfAbsent(name, this::gauge);
+    Gauge gauge = gauges.get(name);
+    if (gauge != null) {
+      gauge.set(value);
     }
-    known.set(value);
   }
 
   @Override
   public void observe(String name, double value) {
-    Histogram known = histograms.get(name);
-    if (known == null) {
-      known = histograms.computeIfAbsent(name, this::histogram);
+    histogram(name).accept(value);
+  }
+
+  @Override
+  public DoubleConsumer histogram(String name) {
+    return histograms.getOrDefault(name, value -> {});
+  }
+
+  private void declare(String line, PrometheusRegistry registry) {
+    Matcher metric = DECLARATION.matcher(line);
+    Check.that(metric.matches(), "malformed declaration of a metric: %s", line);
+    String name = metric.group("name");
+    String help = metric.group("help");
+    switch (metric.group("type")) {
+      case "counter" -> counters.put(name, counter(metric, registry));
+      case "gauge" ->
+          gauges.put(
+              name, Gauge.builder().name(name).help(help).withoutExemplars().register(registry));
+      default -> {
+        Histogram histogram =
+            Histogram.builder()
+                .name(name)
+                .help(help)
+                .withoutExemplars()
+                .classicOnly()
+                .classicExponentialUpperBounds(FIRST_BUCKET_SECONDS, 2, BUCKETS)
+                .register(registry);
+        histograms.put(name, histogram::observe);
+      }
     }
-    known.observe(value);
   }
 
-  private Counter counter(String name) {
-    return Counter.builder().name(name).withoutExemplars().register(registry);
-  }
-
-  private Gauge gauge(String name) {
-    return Gauge.builder().name(name).withoutExemplars().register(registry);
-  }
-
-  /** Classic buckets from 16 us or 16 bytes up; Prometheus servers of any age read them. */
-  private Histogram histogram(String name) {
-    boolean isTime = name.endsWith("_seconds");
-    return Histogram.builder()
-        .name(name)
-        .withoutExemplars()
-        .classicOnly()
-        .classicExponentialUpperBounds(isTime ? 16e-6 : 16, 2, 20)
-        .register(registry);
+  private static Counter counter(Matcher metric, PrometheusRegistry registry) {
+    Counter.Builder builder =
+        Counter.builder().name(metric.group("name")).help(metric.group("help")).withoutExemplars();
+    if (metric.group("label") == null) {
+      return builder.register(registry);
+    }
+    Counter counter = builder.labelNames(metric.group("label")).register(registry);
+    for (String value : metric.group("values").split("\\|", -1)) {
+      counter.initLabelValues(value);
+    }
+    return counter;
   }
 }

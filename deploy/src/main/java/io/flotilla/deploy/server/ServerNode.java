@@ -8,7 +8,8 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.raft.host.CatchUp;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
@@ -45,13 +46,15 @@ public final class ServerNode implements AutoCloseable {
   private final MethodRouter router = new MethodRouter();
   private final CompletableFuture<String> accepted = new CompletableFuture<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
+  private final Monitoring monitoring;
+  private final EventLog events;
   private final NetworkLoop loop;
   private final GrpcServerHost clientPort;
   private final LateWire wire;
   private Optional<Node> running = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
-  private volatile boolean isCurrent;
+
   private volatile String defect = "";
 
   /**
@@ -62,6 +65,8 @@ public final class ServerNode implements AutoCloseable {
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
     this.config = config;
     this.onDeath = onDeath;
+    this.monitoring = open(new Monitoring(config));
+    this.events = monitoring.events();
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
     this.clientPort =
         new GrpcServerHost(
@@ -109,6 +114,10 @@ public final class ServerNode implements AutoCloseable {
       return;
     }
     isClosed = true;
+    monitoring.notServing("stopping");
+    if (isServing) {
+      events.info(Kind.NODE, "node %d is stopping", config.node());
+    }
     isServing = false;
     clientPort.serving(false);
     running.ifPresent(this::stop);
@@ -136,6 +145,7 @@ public final class ServerNode implements AutoCloseable {
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
             new PrometheusMeter(registry));
+    monitoring.expose(seams, registry);
     NodeConfig told =
         new NodeConfig(
                 config.node(),
@@ -149,7 +159,7 @@ public final class ServerNode implements AutoCloseable {
                 WalConfig.DEFAULT)
             .withClusterName(config.cluster())
             .withFeatureLevel(config.featureLevel());
-    Node node = new Node(seams, told, NodeAssembly.roles(config), new Listener());
+    Node node = new Node(seams, told, NodeAssembly.roles(config, monitoring), new Listener());
     running = Optional.of(node);
     node.start();
   }
@@ -163,7 +173,7 @@ public final class ServerNode implements AutoCloseable {
         AdminPort.open(
             config.listen().admin(),
             registry,
-            new AdminPort.Health(() -> defect, this::unreadiness),
+            new AdminPort.Health(() -> defect, monitoring::notReady),
             config.advertised().client(),
             config.adminHosts()));
     LOG.info(
@@ -172,14 +182,6 @@ public final class ServerNode implements AutoCloseable {
         config.listen().client(),
         config.listen().peer(),
         config.listen().admin());
-  }
-
-  /** Why the node is not ready; empty if it is. */
-  private String unreadiness() {
-    if (!isServing) {
-      return "not serving: recovering or not initialized";
-    }
-    return isCurrent ? defect : "catching up with its groups";
   }
 
   private ThreadEventLoop loop(String name) {
@@ -205,6 +207,8 @@ public final class ServerNode implements AutoCloseable {
     isServing = false;
     clientPort.serving(false);
     defect = reason;
+    monitoring.notServing(reason);
+    events.warn(Kind.NODE, "node %d has failed: %s", config.node(), reason);
     if (!accepted.complete(reason)) {
       onDeath.accept(reason);
     }
@@ -236,6 +240,7 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void waiting() {
+      monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
       accepted.complete("");
     }
@@ -243,12 +248,10 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void started() {
       LOG.info("node {} serves", config.node());
+      events.info(Kind.NODE, "node %d has started, release %s", config.node(), Resources.version());
       isServing = true;
       clientPort.serving(true);
       accepted.complete("");
-      running
-          .flatMap(Node::host)
-          .ifPresent(host -> CatchUp.await(loop, host, () -> isCurrent = true));
     }
 
     @Override
@@ -260,12 +263,17 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void damaged(String what) {
       LOG.error("node {}: {}", config.node(), what);
+      events.warn(Kind.DISK, "node %d: %s", config.node(), what);
     }
 
     @Override
     public void refused(String reason) {
       if (!reason.equals(lastRefusal)) {
         lastRefusal = reason;
+        events.warn(Kind.NODE, "the cluster refuses node %d: %s", config.node(), reason);
+        if (!isServing) {
+          monitoring.notServing("not initialized: the cluster refuses it: " + reason);
+        }
         LOG.warn("the cluster refuses node {}: {}", config.node(), reason);
       }
     }
@@ -273,6 +281,17 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void noticed(String line) {
       LOG.warn("{}", line);
+      events.warn(Kind.NODE, "%s", line);
+    }
+
+    @Override
+    public void linkChanged(boolean isDown, String line) {
+      LOG.warn("{}", line);
+      if (isDown) {
+        events.warn(Kind.LINK, "%s", line);
+      } else {
+        events.info(Kind.LINK, "%s", line);
+      }
     }
 
     @Override

@@ -2,6 +2,8 @@
 
 /** The polling interval. The node caches its responses for about as long. */
 const EVERY_MS = 1000;
+const EVENTS_EVERY_MS = 3000;
+const EVENTS_MAX = 1000;
 const POINTS_MAX = 300;
 
 /** The number of polls that a rate is averaged over. */
@@ -48,27 +50,31 @@ function table(id, names, rows) {
 
 async function ask(what) {
   const response = await fetch(`api/${what}`);
-  if (!response.ok) {
+  // The health report also comes with status 503.
+  if (response.headers.get('Content-Type') !== 'application/json') {
     throw new Error((await response.text()).trim());
   }
   return response.json();
 }
 
-function problems({status, nodes}) {
-  return [
-    ...nodes.filter(node => !node.reachable).map(node => `node ${node.node} does not answer`),
-    ...status.links_down.map(({from, to}) => `the link from node ${from} to node ${to} is down`),
-    ...status.groups.filter(group => !group.leader).map(group => `group ${group.gid} has no leader`),
-    ...status.groups.filter(group => group.diverged.length)
-        .map(group => `replicas of group ${group.gid} differ, on nodes ${group.diverged.join(', ')}`),
-  ];
+function showHealth({status, problems}) {
+  at('health').textContent = status === 'ok' ? 'serving' : status;
+  at('health').className = `pill ${{ok: 'good', degraded: 'open'}[status] ?? 'bad'}`;
+  at('problems').replaceChildren(...problems.map(line => element('li', line)));
 }
 
-function showHealth(found, working) {
-  const health = at('health');
-  health.textContent = found.length ? 'needs attention' : working;
-  health.className = `pill ${found.length ? 'bad' : 'good'}`;
-  at('problems').replaceChildren(...found.map(line => element('li', line)));
+let shownEvents = '';
+
+/** An unchanged table is left alone, so that its text can be selected. */
+function showEvents(all) {
+  const events = all.slice(-EVENTS_MAX).reverse();
+  if (shownEvents === JSON.stringify(events)) {
+    return;
+  }
+  shownEvents = JSON.stringify(events);
+  const body = table('events', ['time (UTC)', 'kind', 'event', 'seen by'], events.map(event =>
+    [event.time.replace('T', ' ').slice(0, -1), event.kind, event.text, event.seen_by.join(', ')]));
+  events.forEach((event, i) => body.rows[i].classList.toggle('warn', event.level === 'WARN'));
 }
 
 function showTiles({status, nodes, map}) {
@@ -180,19 +186,22 @@ async function look() {
   const seen = {status, nodes, moves, map};
   document.title = `${status.cluster} · Flotilla`;
   at('cluster').textContent = status.cluster;
-  showHealth(problems(seen), status.live_moves ? 'serving, shards are moving' : 'serving');
+  document.body.classList.remove('stale');
   [showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(seen));
 }
 
-async function watch() {
+async function repeat(everyMs, refresh, onFailure) {
   if (!document.hidden) {
-    try {
-      await look();
-    } catch (failure) {
-      showHealth([failure instanceof TypeError ? 'this node does not answer' : failure.message], '');
-    }
+    await refresh().catch(onFailure);
   }
-  setTimeout(watch, EVERY_MS);
+  setTimeout(repeat, everyMs, everyMs, refresh, onFailure);
 }
 
-watch();
+function showFailure(failure) {
+  showHealth({status: 'unknown', problems: [failure instanceof TypeError ? 'this node does not answer' : failure.message]});
+}
+
+// Health and events do not need the controller, so they do not wait for it.
+repeat(EVERY_MS, () => ask('health').then(showHealth), showFailure);
+repeat(EVENTS_EVERY_MS, () => ask('events').then(showEvents), showFailure);
+repeat(EVERY_MS, look, () => document.body.classList.add('stale'));

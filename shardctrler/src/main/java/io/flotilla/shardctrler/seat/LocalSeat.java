@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.SealedFile;
+import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.SeatsRecord;
 import io.flotilla.internal.v1.SeatsRequest;
@@ -90,6 +91,11 @@ public final class LocalSeat {
   /** The newest incarnation of the controller that this node knows. */
   public GroupId group() {
     return groupOf(current);
+  }
+
+  /** The controller's replicas, once this node has been told of them. */
+  public Optional<GroupMembers> members() {
+    return known.map(Seats::members);
   }
 
   /** Whether a replica is being opened or deleted. */

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
@@ -68,6 +69,11 @@ public final class ControllerRole implements NodeRole {
   /** The newest incarnation of the controller that this node knows. */
   public GroupId group() {
     return seat.map(LocalSeat::group).orElse(GROUP);
+  }
+
+  /** The controller's replicas as this node knows them, also if it holds none. */
+  public Optional<GroupMembers> members() {
+    return seat.flatMap(LocalSeat::members);
   }
 
   /** The state as applied on this node, while it has an open replica; for tools and invariants. */

@@ -1,0 +1,76 @@
+package io.flotilla.deploy.events;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.deploy.view.JsonText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The events of several nodes in order of time. An event that several nodes saw appears once. */
+public final class Timeline implements JsonText {
+  /** Covers the sampling interval of the nodes and a small difference of their clocks. */
+  private static final Duration SAME_EVENT = Duration.ofSeconds(3);
+
+  private final List<Row> rows = new ArrayList<>();
+
+  private record Row(Event event, SortedSet<Integer> nodes) {
+    boolean isRepeatedBy(Row later) {
+      return !nodes.containsAll(later.nodes)
+          && later.event.time().isBefore(event.time().plus(SAME_EVENT));
+    }
+  }
+
+  /** Merges the lines of event logs, given by node. */
+  public Timeline(Map<Integer, List<String>> logs) {
+    List<Row> all = new ArrayList<>();
+    logs.forEach(
+        (node, lines) ->
+            lines.stream()
+                .flatMap(line -> Event.parse(line).stream())
+                .forEach(event -> all.add(new Row(event, new TreeSet<>(List.of(node))))));
+    all.sort(Comparator.comparing(row -> row.event().time()));
+    Map<String, Row> lastByText = new TreeMap<>();
+    for (Row row : all) {
+      Row last = lastByText.get(row.event().text());
+      if (last != null && last.isRepeatedBy(row)) {
+        last.nodes().addAll(row.nodes());
+      } else {
+        rows.add(row);
+        lastByText.put(row.event().text(), row);
+      }
+    }
+  }
+
+  /** One line for each event, oldest first. */
+  public String text() {
+    return rows.stream()
+        .map(row -> row.event().line() + " (seen by " + row.nodes() + ")\n")
+        .collect(Collectors.joining());
+  }
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartArray();
+    for (Row row : rows) {
+      json.writeStartObject();
+      json.writeStringField("time", Event.timestamp(row.event().time()));
+      json.writeStringField("level", row.event().level().name());
+      json.writeStringField("kind", row.event().kind().label());
+      json.writeStringField("text", row.event().text());
+      json.writeArrayFieldStart("seen_by");
+      for (int node : row.nodes()) {
+        json.writeNumber(node);
+      }
+      json.writeEndArray();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+}

@@ -1,0 +1,201 @@
+package io.flotilla.deploy.health;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.deploy.events.Event;
+import io.flotilla.deploy.view.JsonText;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.GroupId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The verdict on a cluster and its reasons: the body of {@code /api/health}. Pure. */
+public final class ClusterHealth implements JsonText {
+  /** Of each kind; the lists of numbers are complete. */
+  private static final int GROUP_PROBLEMS_MAX = 10;
+
+  private final SortedMap<Integer, NodeHealth> nodes;
+  private final SortedMap<Integer, String> down = new TreeMap<>();
+  private final Set<Integer> outdated = new TreeSet<>();
+  private final List<GroupHealth> groups = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+  private final int shardsWithoutOwner;
+
+  /** The verdict. */
+  public enum Status {
+    OK,
+    /** Everything is served, but something needs attention. */
+    DEGRADED,
+    /** A group or the controller cannot serve, or a shard has no group. */
+    UNAVAILABLE;
+
+    /** The name in JSON and events. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public ClusterHealth(NodeReports reports) {
+    Topology topology = reports.topology();
+    nodes = reports.byNode();
+    shardsWithoutOwner = topology.getShardsWithoutOwner();
+    reports
+        .addresses()
+        .forEach(
+            (node, address) -> {
+              if (reports.outdated().contains(address)) {
+                outdated.add(node);
+              } else if (!nodes.containsKey(node)) {
+                down.put(node, address);
+              }
+            });
+    judgeGroups(topology);
+    down.forEach(
+        (node, address) -> problems.add("node " + node + " (" + address + ") does not answer"));
+    nodes.values().forEach(this::addProblems);
+    addGroupProblems();
+  }
+
+  public Status status() {
+    if (groupsUnavailable() > 0 || shardsWithoutOwner > 0) {
+      return Status.UNAVAILABLE;
+    }
+    return problems.isEmpty() ? Status.OK : Status.DEGRADED;
+  }
+
+  /** One line for each problem: nodes and links first, then their effects on groups. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
+  public int nodesDown() {
+    return down.size();
+  }
+
+  /** Groups without a leader or a majority, the controller included. */
+  public int groupsUnavailable() {
+    return gids(group -> !group.isAvailable()).size();
+  }
+
+  /** Groups that serve with fewer voters than they should have. */
+  public int groupsDegraded() {
+    return gids(ClusterHealth::isDegraded).size();
+  }
+
+  public int shardsUnavailable() {
+    return shardsWithoutOwner
+        + groups.stream().filter(group -> !group.isAvailable()).mapToInt(GroupHealth::shards).sum();
+  }
+
+  @Override
+  public void write(JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("status", status().label());
+    json.writeArrayFieldStart("problems");
+    for (String problem : problems) {
+      json.writeString(problem);
+    }
+    json.writeEndArray();
+    writeNumbers(json, "nodes_down", down.keySet());
+    writeNumbers(json, "nodes_outdated", outdated);
+    writeNumbers(json, "groups_without_leader", gids(group -> !group.hasLeader()));
+    writeNumbers(json, "groups_without_majority", gids(group -> !group.hasMajority()));
+    writeNumbers(json, "groups_degraded", gids(ClusterHealth::isDegraded));
+    json.writeNumberField("shards_unavailable", shardsUnavailable());
+    json.writeEndObject();
+  }
+
+  private void judgeGroups(Topology topology) {
+    Map<GroupId, Map<Integer, ReplicaStatus>> replicas = new TreeMap<>();
+    nodes.forEach(
+        (node, report) -> {
+          for (ReplicaStatus replica : report.getReplicasList()) {
+            replicas
+                .computeIfAbsent(
+                    new GroupId(replica.getGid(), replica.getIncarnation()), any -> new TreeMap<>())
+                .put(node, replica);
+          }
+        });
+    // Every cluster has a controller, even if no node knows of one.
+    List<Topology.Group> expected =
+        topology.getGroupsCount() > 0
+            ? topology.getGroupsList()
+            : List.of(Topology.Group.getDefaultInstance());
+    for (Topology.Group group : expected) {
+      GroupId id = new GroupId(group.getGid(), group.getIncarnation());
+      groups.add(new GroupHealth(group, replicas.getOrDefault(id, Map.of()), nodes, outdated));
+    }
+  }
+
+  private void addProblems(NodeHealth report) {
+    String node = "node " + report.getNode();
+    for (int peer : report.getLinksDownList()) {
+      if (!down.containsKey(peer)) {
+        problems.add("the link from " + node + " to node " + peer + " is down");
+      }
+    }
+    if (!report.getNotReady().isEmpty()) {
+      problems.add(node + " is not ready: " + report.getNotReady());
+    }
+    if (report.getDiskSlow()) {
+      problems.add("the disk of " + node + " is slow");
+    }
+  }
+
+  private void addGroupProblems() {
+    if (nodes.isEmpty()) {
+      problems.add("no node gave a report");
+    }
+    addProblem(group -> !group.hasMajority(), group -> "has no majority" + missing(group));
+    addProblem(group -> group.hasMajority() && !group.hasLeader(), group -> "has no leader");
+    addProblem(
+        group -> !group.diverged().isEmpty(),
+        group -> "has replicas that differ, on nodes " + group.diverged());
+    addProblem(ClusterHealth::isDegraded, group -> "is degraded" + missing(group));
+    if (shardsWithoutOwner > 0) {
+      problems.add(shardsWithoutOwner + " shards belong to no group");
+    }
+  }
+
+  private void addProblem(Predicate<GroupHealth> applies, Function<GroupHealth, String> text) {
+    List<GroupHealth> found = groups.stream().filter(applies).toList();
+    found.stream()
+        .limit(GROUP_PROBLEMS_MAX)
+        .forEach(group -> problems.add(Event.groupName(group.gid()) + " " + text.apply(group)));
+    if (found.size() > GROUP_PROBLEMS_MAX) {
+      problems.add("and " + (found.size() - GROUP_PROBLEMS_MAX) + " more such groups");
+    }
+  }
+
+  private static String missing(GroupHealth group) {
+    return group.missing().isEmpty() ? "" : ": no working replica on nodes " + group.missing();
+  }
+
+  private static boolean isDegraded(GroupHealth group) {
+    return group.isAvailable() && !group.missing().isEmpty();
+  }
+
+  private List<Integer> gids(Predicate<GroupHealth> applies) {
+    return groups.stream().filter(applies).map(GroupHealth::gid).toList();
+  }
+
+  private static void writeNumbers(JsonGenerator json, String name, Collection<Integer> numbers)
+      throws IOException {
+    json.writeArrayFieldStart(name);
+    for (int number : numbers) {
+      json.writeNumber(number);
+    }
+    json.writeEndArray();
+  }
+}

@@ -1,0 +1,117 @@
+package io.flotilla.deploy.health;
+
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.ReplicaNumber;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Judges one group by the reports of its replicas. Pure.
+ *
+ * <p>A leader's own claim is not enough: a quiescent leader does not notice that its followers are
+ * gone. So the voters that work, and that the leader reaches, are counted.
+ */
+final class GroupHealth {
+  private final Topology.Group group;
+  private final Map<Integer, ReplicaStatus> replicas;
+  private final Map<Integer, NodeHealth> nodes;
+  private final Set<Integer> outdated;
+  private final ReplicaStatus newest;
+
+  /**
+   * @param replicas the reports about this group, by node
+   * @param outdated nodes that are up but give no report; their replicas count as working
+   */
+  GroupHealth(
+      Topology.Group group,
+      Map<Integer, ReplicaStatus> replicas,
+      Map<Integer, NodeHealth> nodes,
+      Set<Integer> outdated) {
+    this.group = group;
+    this.replicas = replicas;
+    this.nodes = nodes;
+    this.outdated = outdated;
+    this.newest =
+        replicas.values().stream()
+            .max(
+                Comparator.comparing((ReplicaStatus each) -> isLeading(each.getLeaderNode()))
+                    .thenComparingLong(ReplicaStatus::getTerm)
+                    .thenComparing(ReplicaStatus::getLeader)
+                    .thenComparingLong(ReplicaStatus::getCommitIndex))
+            .orElse(ReplicaStatus.getDefaultInstance());
+  }
+
+  int gid() {
+    return group.getGid();
+  }
+
+  int shards() {
+    return group.getShards();
+  }
+
+  boolean hasLeader() {
+    // Without any report, only outdated nodes can form a majority, and their leader is unknown.
+    return replicas.isEmpty() ? hasMajority() : isLeading(newest.getLeaderNode());
+  }
+
+  boolean hasMajority() {
+    return isMajority(voters())
+        && (newest.getOutgoingCount() == 0 || isMajority(newest.getOutgoingList()));
+  }
+
+  boolean isAvailable() {
+    return hasLeader() && hasMajority();
+  }
+
+  /** The nodes whose voters do not work. */
+  List<Integer> missing() {
+    return Stream.concat(voters().stream(), newest.getOutgoingList().stream())
+        .filter(voter -> !works(voter))
+        .map(ReplicaNumber::node)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  List<Integer> diverged() {
+    return replicas.values().stream()
+        .flatMap(each -> each.getDivergedList().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private List<Integer> voters() {
+    return newest.getVotersCount() > 0 ? newest.getVotersList() : group.getReplicasList();
+  }
+
+  private boolean isLeading(int node) {
+    ReplicaStatus replica = replicas.get(node);
+    return replica == null ? outdated.contains(node) : replica.getLeader();
+  }
+
+  private boolean isMajority(List<Integer> voters) {
+    return voters.stream().filter(this::works).count() > voters.size() / 2;
+  }
+
+  private boolean works(int voter) {
+    int node = ReplicaNumber.node(voter);
+    if (reportOf(newest.getLeaderNode()).getLinksDownList().contains(node)
+        || reportOf(node).getDiskFull()) {
+      return false;
+    }
+    ReplicaStatus replica = replicas.get(node);
+    return replica == null
+        ? outdated.contains(node)
+        : replica.getReplica() == voter && !replica.getDamaged();
+  }
+
+  private NodeHealth reportOf(int node) {
+    return nodes.getOrDefault(node, NodeHealth.getDefaultInstance());
+  }
+}

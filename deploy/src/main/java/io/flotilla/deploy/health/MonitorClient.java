@@ -1,0 +1,127 @@
+package io.flotilla.deploy.health;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.deploy.events.Timeline;
+import io.flotilla.internal.v1.BundleFileRequest;
+import io.flotilla.internal.v1.BundleFileResponse;
+import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.NodeHealth;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Calls the Monitor service of the nodes. Any thread. */
+public final class MonitorClient {
+  public static final String HEALTH = "flotilla.internal.v1.Monitor/Health";
+  public static final String EVENTS = "flotilla.internal.v1.Monitor/Events";
+  public static final String BUNDLE_FILE = "flotilla.internal.v1.Monitor/BundleFile";
+
+  /** How long a node waits for the answer of another. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private final Rpc rpc;
+  private final Duration timeout;
+
+  public MonitorClient(Rpc rpc, Duration timeout) {
+    this.rpc = rpc;
+    this.timeout = timeout;
+  }
+
+  /** Asks the nodes at {@code seeds}, and all nodes that the answers name. Never fails. */
+  public CompletableFuture<NodeReports> reports(List<String> seeds) {
+    Search search = new Search();
+    return search.askAll(seeds).thenApply(done -> search.result());
+  }
+
+  /** The newest events of the nodes that gave a report. Never fails. */
+  public CompletableFuture<Timeline> events(NodeReports reports) {
+    Map<Integer, List<String>> logs = new ConcurrentHashMap<>();
+    return all(reports.byAddress().entrySet().stream()
+            .map(
+                node ->
+                    ask(node.getKey(), EVENTS, ByteString.EMPTY, EventsResponse.parser())
+                        .thenAccept(
+                            answer ->
+                                answer
+                                    .response()
+                                    .ifPresent(
+                                        events ->
+                                            logs.put(
+                                                node.getValue().getNode(),
+                                                events.getLinesList())))))
+        .thenApply(done -> new Timeline(logs));
+  }
+
+  /** One file for a bundle; empty if the node does not deliver it. */
+  public CompletableFuture<Optional<ByteString>> file(String address, String name) {
+    ByteString request = BundleFileRequest.newBuilder().setName(name).build().toByteString();
+    return ask(address, BUNDLE_FILE, request, BundleFileResponse.parser())
+        .thenApply(answer -> answer.response().map(BundleFileResponse::getContent));
+  }
+
+  private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> calls) {
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private <M> CompletableFuture<Replies.Result<M>> ask(
+      String address, String method, ByteString request, Parser<M> parser) {
+    return Replies.future(
+        parser, reply -> rpc.askWhenConnected(address, method, request, timeout.toNanos(), reply));
+  }
+
+  /** Asks each address once, as soon as an answer names it. */
+  private final class Search {
+    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private final Map<String, NodeHealth> reports = new TreeMap<>();
+    private final Set<String> outdated = new TreeSet<>();
+    private String cluster = "";
+
+    CompletableFuture<Void> askAll(Collection<String> addresses) {
+      return all(
+          addresses.stream()
+              .filter(asked::add)
+              .map(
+                  address ->
+                      ask(address, HEALTH, ByteString.EMPTY, NodeHealth.parser())
+                          .thenCompose(answer -> askAll(take(address, answer)))));
+    }
+
+    /** Returns the addresses that the answer names. */
+    private synchronized Collection<String> take(
+        String address, Replies.Result<NodeHealth> answer) {
+      if (answer
+          .failure()
+          .filter(failure -> failure.code() == RpcFailure.Code.UNIMPLEMENTED)
+          .isPresent()) {
+        outdated.add(address);
+      }
+      if (answer.response().isEmpty()) {
+        return List.of();
+      }
+      NodeHealth report = answer.response().get();
+      cluster = cluster.isEmpty() ? report.getCluster() : cluster;
+      // The address of a lost node may belong to another cluster by now.
+      if (!report.getCluster().isEmpty() && !report.getCluster().equals(cluster)) {
+        return List.of();
+      }
+      reports.put(address, report);
+      return report.getTopology().getNodesMap().values();
+    }
+
+    synchronized NodeReports result() {
+      return new NodeReports(reports, outdated);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.flotilla.deploy.health;
+
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.Topology;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the nodes answered.
+ *
+ * @param byAddress the reports of the nodes, by the client address that was asked
+ * @param outdated addresses of nodes that are up, but run a release without health reports
+ */
+public record NodeReports(Map<String, NodeHealth> byAddress, Set<String> outdated) {
+  /** The newest topology that any node knows. Only controller replicas know every node. */
+  Topology topology() {
+    List<Topology> known = byAddress.values().stream().map(NodeHealth::getTopology).toList();
+    Comparator<Topology> age =
+        Comparator.comparingLong(Topology::getMapVersion)
+            .thenComparingLong(Topology::getControllerIndex);
+    Topology newest = known.stream().max(age).orElse(Topology.getDefaultInstance());
+    Topology ofController =
+        known.stream().filter(each -> each.getControllerIndex() > 0).max(age).orElse(newest);
+    return newest.toBuilder()
+        .putAllNodes(ofController.getNodesMap())
+        .putAllNodes(newest.getNodesMap())
+        .build();
+  }
+
+  /** The client address of every known node; of a node that answered, the one that worked. */
+  public SortedMap<Integer, String> addresses() {
+    SortedMap<Integer, String> addresses = new TreeMap<>(topology().getNodesMap());
+    byAddress.forEach((address, report) -> addresses.put(report.getNode(), address));
+    return addresses;
+  }
+
+  /** The reports by node id. */
+  public SortedMap<Integer, NodeHealth> byNode() {
+    SortedMap<Integer, NodeHealth> reports = new TreeMap<>();
+    byAddress.values().forEach(report -> reports.put(report.getNode(), report));
+    return reports;
+  }
+}

@@ -1,0 +1,79 @@
+package io.flotilla.deploy.monitor;
+
+import io.flotilla.base.Meter;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.raft.host.NodeAccess;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * Turns the health of the cluster into gauges and events, on the controller's leader. A group that
+ * has lost all its nodes appears in no other metric. Owned by the loop.
+ */
+final class ClusterWatch {
+  private static final long INTERVAL_NANOS = 10_000_000_000L;
+  private static final int PROBLEMS_LOGGED = 4;
+
+  private final NodeAccess node;
+  private final EventLog log;
+  private ClusterHealth.Status logged = ClusterHealth.Status.OK;
+  private long askedNanos;
+
+  ClusterWatch(NodeAccess node, EventLog log) {
+    this.node = node;
+    this.log = log;
+    this.askedNanos = node.seams().loop().nanoTime();
+  }
+
+  void sample(long nowNanos, boolean leadsController) {
+    if (!leadsController) {
+      export(Optional.empty());
+    } else if (nowNanos - askedNanos >= INTERVAL_NANOS) {
+      askedNanos = nowNanos;
+      CompletionStage<NodeReports> reports =
+          new MonitorClient(node.seams().rpc(), MonitorClient.TIMEOUT)
+              .reports(List.of(node.self().client()));
+      reports.thenAccept(found -> node.seams().loop().execute(() -> judge(found)));
+    }
+  }
+
+  private void judge(NodeReports reports) {
+    if (reports.byAddress().isEmpty()) {
+      return; // This node was stalled or is stopping. That says nothing about the cluster.
+    }
+    ClusterHealth health = new ClusterHealth(reports);
+    export(Optional.of(health));
+    if (health.status() == logged) {
+      return;
+    }
+    logged = health.status();
+    if (logged == ClusterHealth.Status.OK) {
+      log.info(Kind.CLUSTER, "the cluster is healthy");
+    } else {
+      log.warn(
+          Kind.CLUSTER,
+          "the cluster is %s: %s",
+          logged.label(),
+          health.problems().stream().limit(PROBLEMS_LOGGED).collect(Collectors.joining("; ")));
+    }
+  }
+
+  private void export(Optional<ClusterHealth> health) {
+    Meter meter = node.seams().meter();
+    meter.gauge("flotilla_cluster_nodes_down", health.map(ClusterHealth::nodesDown).orElse(0));
+    meter.gauge(
+        "flotilla_cluster_groups_unavailable",
+        health.map(ClusterHealth::groupsUnavailable).orElse(0));
+    meter.gauge(
+        "flotilla_cluster_groups_degraded", health.map(ClusterHealth::groupsDegraded).orElse(0));
+    meter.gauge(
+        "flotilla_cluster_shards_unavailable",
+        health.map(ClusterHealth::shardsUnavailable).orElse(0));
+  }
+}

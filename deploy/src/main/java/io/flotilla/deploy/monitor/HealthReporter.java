@@ -1,0 +1,119 @@
+package io.flotilla.deploy.monitor;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.RaftHost;
+import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardkv.node.DataNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Describes the replicas of a node, and the cluster as this node knows it. On the loop.
+ *
+ * @param configured the client addresses of the controllers in the configuration, by node
+ */
+record HealthReporter(
+    NodeAccess node,
+    ControllerRole controller,
+    Optional<DataNode> data,
+    Map<Integer, HostPort> configured) {
+  NodeHealth.Builder report() {
+    RaftHost host = node.host();
+    NodeHealth.Builder report =
+        NodeHealth.newBuilder()
+            .setCluster(node.identity().cluster())
+            .addAllLinksDown(host.linksDown())
+            .setDiskFull(host.isDiskFull())
+            .setTopology(topology());
+    Set<GroupId> damaged = new TreeSet<>(host.suspects());
+    for (GroupId group : host.groups()) {
+      report.addReplicas(replica(group).setDamaged(damaged.contains(group)));
+    }
+    return report;
+  }
+
+  private ReplicaStatus.Builder replica(GroupId group) {
+    GroupStatus status = node.host().status(group).orElseThrow();
+    return ReplicaStatus.newBuilder()
+        .setGid(group.gid())
+        .setIncarnation(group.incarnation())
+        .setReplica(node.host().replica(group))
+        .setLeader(status.isLeader())
+        .setLeaderNode(status.leader())
+        .setTerm(status.term())
+        .setCommitIndex(status.commitIndex())
+        .setAppliedIndex(status.applied().index())
+        .setLastTerm(status.last().term())
+        .setLastIndex(status.last().index())
+        .addAllVoters(status.membership().voters())
+        .addAllOutgoing(status.membership().outgoing())
+        .addAllDiverged(data.map(running -> running.diverged(group)).orElse(List.of()));
+  }
+
+  private Topology topology() {
+    Topology.Builder topology = Topology.newBuilder();
+    Optional<ControllerState> state = controller.state();
+    Optional<GroupMembers> seats = state.flatMap(known -> known.group(0)).or(controller::members);
+    if (seats.isPresent()) {
+      add(topology, seats.get(), 0);
+    } else {
+      configured.forEach((id, address) -> topology.putNodes(id, address.toString()));
+      topology
+          .addGroupsBuilder()
+          .setIncarnation(controller.group().incarnation())
+          .addAllReplicas(configured.keySet());
+    }
+    Stream.concat(
+            state.map(ControllerState::map).stream(),
+            data.flatMap(running -> running.operations().map()).stream())
+        .max(Comparator.comparingLong(ShardMap::version))
+        .ifPresent(map -> add(topology, map));
+    state.ifPresent(
+        known ->
+            known.nodes().values().stream()
+                // A drained node without replicas may be switched off.
+                .filter(each -> !known.replacements().drained().contains(each.node()))
+                .forEach(each -> add(topology, each)));
+    node.host()
+        .status(controller.group())
+        .ifPresent(status -> topology.setControllerIndex(status.applied().index()));
+    return topology.build();
+  }
+
+  private void add(Topology.Builder topology, ShardMap map) {
+    Map<Integer, Integer> owned = new TreeMap<>();
+    map.shards().forEach(shard -> owned.merge(shard.owner(), 1, Integer::sum));
+    topology.setMapVersion(map.version()).setShardsWithoutOwner(owned.getOrDefault(0, 0));
+    map.groups().forEach((gid, group) -> add(topology, group, owned.getOrDefault(gid, 0)));
+  }
+
+  private void add(Topology.Builder topology, GroupMembers group, int shards) {
+    topology
+        .addGroupsBuilder()
+        .setGid(group.gid())
+        .setIncarnation(group.incarnation())
+        .addAllReplicas(group.replicas())
+        .setShards(shards);
+    group.nodes().forEach(each -> add(topology, each));
+  }
+
+  private void add(Topology.Builder topology, NodeAddress member) {
+    topology.putNodes(member.node(), node.find(member.node()).orElse(member).client());
+  }
+}

@@ -1,0 +1,203 @@
+package io.flotilla.deploy.monitor;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.deploy.events.ControllerEvents;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.events.GroupEvents;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.host.CatchUp;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.RaftHost;
+import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardkv.node.DataNode;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Samples a running node once a second. It changes nothing and wakes no group. Owned by the loop.
+ */
+public final class NodeMonitor {
+  private static final long INTERVAL_NANOS = 1_000_000_000L;
+
+  /** A sample that is this late is logged: peers may have started elections. */
+  private static final long PAUSE_NANOS = 500_000_000L;
+
+  private static final long STALLED_NANOS = 5_000_000_000L;
+
+  private final NodeAccess node;
+  private final EventLoop loop;
+  private final Meter meter;
+  private final ControllerRole controller;
+  private final Optional<DataNode> data;
+  private final EventLog log;
+  private final HealthReporter reporter;
+  private final GroupEvents groupEvents;
+  private final ControllerEvents controllerEvents;
+  private final QuorumWatch quorums;
+  private final DiskWatch disk;
+  private final ClusterWatch cluster;
+  private boolean hasCaughtUp;
+
+  /** The applied index of the controller at its last sample; 0 before the first. */
+  private long controllerIndex;
+
+  private volatile long sampledNanos;
+  private volatile String notReady;
+
+  /**
+   * A monitor of a node whose roles have started.
+   *
+   * @param configured the client addresses of the controllers in the configuration, by node
+   */
+  public NodeMonitor(
+      NodeAccess node,
+      ControllerRole controller,
+      Optional<DataNode> data,
+      Map<Integer, HostPort> configured,
+      EventLog log) {
+    int id = node.identity().node();
+    this.node = node;
+    this.loop = node.seams().loop();
+    this.meter = node.seams().meter();
+    this.controller = controller;
+    this.data = data;
+    this.log = log;
+    this.reporter = new HealthReporter(node, controller, data, configured);
+    this.groupEvents = new GroupEvents(id, log, meter);
+    this.controllerEvents = new ControllerEvents(log);
+    this.quorums = new QuorumWatch(id, log, meter);
+    this.disk = new DiskWatch(id, log);
+    this.cluster = new ClusterWatch(node, log);
+    this.sampledNanos = loop.nanoTime();
+    this.notReady = judgeReadiness();
+  }
+
+  /** Watches until the node's host stops. */
+  public void start() {
+    node.host().observeWith(groupEvents);
+    loop.schedule(INTERVAL_NANOS, this::tick);
+    // In a later task, so that the node logs its start before its readiness.
+    loop.execute(() -> CatchUp.await(loop, node.host(), this::caughtUp));
+  }
+
+  /** Why the node is not ready; empty if it is. Any thread. */
+  public String notReady() {
+    return loop.nanoTime() - sampledNanos > STALLED_NANOS ? "its event loop is stalled" : notReady;
+  }
+
+  /** The node's health report, without its id and readiness. */
+  public NodeHealth.Builder report() {
+    return reporter.report().setDiskSlow(disk.isSlow());
+  }
+
+  private void caughtUp() {
+    hasCaughtUp = true;
+    sample(loop.nanoTime());
+  }
+
+  private void tick() {
+    if (node.host().isLatched()) {
+      return;
+    }
+    long now = loop.nanoTime();
+    long late = Math.max(0, now - sampledNanos - INTERVAL_NANOS);
+    sampledNanos = now;
+    loop.schedule(INTERVAL_NANOS, this::tick);
+    meter.observe("flotilla_node_loop_lag_seconds", late / 1e9);
+    if (late >= PAUSE_NANOS) {
+      log.warn(
+          Kind.NODE,
+          "node %d was paused or overloaded for at least %d ms",
+          node.identity().node(),
+          TimeUnit.NANOSECONDS.toMillis(late));
+    }
+    log.tick();
+    sample(now);
+  }
+
+  private void sample(long now) {
+    RaftHost host = node.host();
+    if (host.isLatched()) {
+      return;
+    }
+    Map<GroupId, GroupStatus> groups = new LinkedHashMap<>();
+    host.groups().forEach(group -> groups.put(group, host.status(group).orElseThrow()));
+    groupEvents.retain(groups.keySet());
+    quorums.sample(now, groups, host.linksDown());
+    disk.sample(host.isDiskFull(), host.writeDelayMillis());
+    cluster.sample(now, controller.leads());
+    sampleController();
+    export(groups.values());
+    updateReadiness();
+  }
+
+  /** A replica that is starting or joining applies old decisions, which are no events. */
+  private void sampleController() {
+    GroupId group = controller.group();
+    Optional<GroupStatus> voter =
+        node.host()
+            .status(group)
+            .filter(status -> status.membership().isVoter(node.host().replica(group)));
+    if (!hasCaughtUp || voter.isEmpty()) {
+      controllerEvents.reset();
+      controllerIndex = 0;
+    } else if (voter.get().applied().index() != controllerIndex) {
+      controllerIndex = voter.get().applied().index();
+      controller.state().ifPresent(controllerEvents::sample);
+    }
+  }
+
+  private void export(Collection<GroupStatus> groups) {
+    meter.gauge("flotilla_raft_replicas", groups.size());
+    meter.gauge(
+        "flotilla_raft_leaders", (double) groups.stream().filter(GroupStatus::isLeader).count());
+    meter.gauge("flotilla_raft_replicas_damaged", node.host().suspects().size());
+    meter.gauge(
+        "flotilla_raft_unapplied_entries",
+        (double)
+            groups.stream().mapToLong(each -> each.commitIndex() - each.applied().index()).sum());
+    meter.gauge("flotilla_wal_write_delay_seconds", node.host().writeDelayMillis() / 1e3);
+    meter.gauge(
+        "flotilla_shard_operations_parked",
+        data.map(running -> running.operations().parkedCalls()).orElse(0));
+    meter.gauge("flotilla_controller_leader", controller.leads() ? 1 : 0);
+    meter.gauge(
+        "flotilla_controller_moves",
+        controller.state().map(state -> state.moves().size()).orElse(0));
+  }
+
+  private void updateReadiness() {
+    String reason = judgeReadiness();
+    if (reason.equals(notReady)) {
+      return;
+    }
+    notReady = reason;
+    if (reason.isEmpty()) {
+      log.info(Kind.NODE, "node %d is ready", node.identity().node());
+    } else {
+      log.warn(Kind.NODE, "node %d is not ready: %s", node.identity().node(), reason);
+    }
+  }
+
+  /**
+   * One lost group does not make a node unready while another works. That would take healthy groups
+   * out of a load balancer, and block every rolling restart.
+   */
+  private String judgeReadiness() {
+    if (node.host().isDiskFull()) {
+      return "its disk is full";
+    }
+    if (!hasCaughtUp) {
+      return "catching up with its groups";
+    }
+    return quorums.isCutOff() ? "none of its groups has a leader and a majority" : "";
+  }
+}

@@ -1,0 +1,95 @@
+package io.flotilla.deploy.monitor;
+
+import io.flotilla.base.Meter;
+import io.flotilla.deploy.events.Event;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.ReplicaNumber;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the replicas of a node that have no leader or reach no majority. Owned by the loop.
+ *
+ * <p>The majority is judged by the node's links, because a quiescent leader keeps its role when its
+ * followers die.
+ */
+final class QuorumWatch {
+  /** A normal election ends sooner, and is no outage. */
+  static final long GRACE_NANOS = 2_000_000_000L;
+
+  private final int node;
+  private final EventLog log;
+  private final Meter meter;
+  private final Map<GroupId, Long> failingSince = new TreeMap<>();
+
+  /** Failing for longer than the grace period, with the reason that was logged last. */
+  private final Map<GroupId, String> unavailable = new TreeMap<>();
+
+  private int replicas;
+
+  QuorumWatch(int node, EventLog log, Meter meter) {
+    this.node = node;
+    this.log = log;
+    this.meter = meter;
+  }
+
+  void sample(long nowNanos, Map<GroupId, GroupStatus> groups, Set<Integer> linksDown) {
+    replicas = groups.size();
+    failingSince.keySet().retainAll(groups.keySet());
+    unavailable.keySet().retainAll(groups.keySet());
+    int withoutLeader = 0;
+    int withoutMajority = 0;
+    for (Map.Entry<GroupId, GroupStatus> group : groups.entrySet()) {
+      GroupStatus status = group.getValue();
+      withoutLeader += status.leader() == 0 ? 1 : 0;
+      if (lacksMajority(status.membership().voters(), linksDown)
+          || lacksMajority(status.membership().outgoing(), linksDown)) {
+        withoutMajority++;
+        failing(group.getKey(), "reaches no majority", nowNanos);
+      } else if (status.leader() == 0) {
+        failing(group.getKey(), "knows no leader", nowNanos);
+      } else {
+        working(group.getKey(), nowNanos);
+      }
+    }
+    meter.gauge("flotilla_raft_groups_without_leader", withoutLeader);
+    meter.gauge("flotilla_raft_groups_without_majority", withoutMajority);
+  }
+
+  /** Whether the node has replicas and none of them can serve. */
+  boolean isCutOff() {
+    return replicas > 0 && unavailable.size() == replicas;
+  }
+
+  private static boolean lacksMajority(List<Integer> voters, Set<Integer> linksDown) {
+    return !linksDown.isEmpty()
+        && !voters.isEmpty()
+        && voters.stream().filter(voter -> !linksDown.contains(ReplicaNumber.node(voter))).count()
+            <= voters.size() / 2;
+  }
+
+  private void failing(GroupId group, String reason, long nowNanos) {
+    long since = failingSince.computeIfAbsent(group, any -> nowNanos);
+    if (nowNanos - since >= GRACE_NANOS && !reason.equals(unavailable.put(group, reason))) {
+      log.warn(Kind.QUORUM, "node %d %s of %s", node, reason, Event.groupName(group.gid()));
+    }
+  }
+
+  private void working(GroupId group, long nowNanos) {
+    Long since = failingSince.remove(group);
+    if (since != null && unavailable.remove(group) != null) {
+      log.info(
+          Kind.QUORUM,
+          "%s is available on node %d after %d s",
+          Event.groupName(group.gid()),
+          node,
+          TimeUnit.NANOSECONDS.toSeconds(nowNanos - since));
+    }
+  }
+}

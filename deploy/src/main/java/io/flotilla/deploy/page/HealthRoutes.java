@@ -1,0 +1,90 @@
+package io.flotilla.deploy.page;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import io.flotilla.base.rpc.GrpcRpc;
+import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.deploy.events.Timeline;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.view.JsonText;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Serves {@code /api/health} and {@code /api/events}. Both ask the nodes directly, so they work
+ * without the controller. No thread waits for the answers. Any thread.
+ */
+public final class HealthRoutes implements HttpHandler, AutoCloseable {
+  private static final String HEALTH = "/api/health";
+
+  /** The paths that this handler serves. */
+  public static final List<String> PATHS = List.of(HEALTH, "/api/events");
+
+  private final String endpoint;
+  private final Executor threads;
+  private final ResponseCache<NodeReports> reports = new ResponseCache<>();
+  private final ResponseCache<Timeline> events = new ResponseCache<>();
+
+  /** Not the node's own client: a stalled loop must not stall the report about it. */
+  private final GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT);
+
+  /**
+   * @param endpoint the client port of this node
+   */
+  public HealthRoutes(String endpoint, Executor threads) {
+    this.endpoint = endpoint;
+    this.threads = threads;
+  }
+
+  @Override
+  public void handle(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    if (!PATHS.contains(path)) {
+      Responses.line(exchange, HttpURLConnection.HTTP_NOT_FOUND, "not found");
+    } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+      Responses.line(exchange, HttpURLConnection.HTTP_BAD_METHOD, "only GET and HEAD");
+    } else {
+      answer(exchange, path);
+    }
+  }
+
+  @Override
+  public void close() {
+    rpc.close();
+  }
+
+  private void answer(HttpExchange exchange, String path) {
+    MonitorClient monitor = new MonitorClient(rpc, MonitorClient.TIMEOUT);
+    CompletionStage<NodeReports> found = reports.get(() -> monitor.reports(List.of(endpoint)));
+    if (path.equals(HEALTH)) {
+      found
+          .thenApplyAsync(ClusterHealth::new, threads)
+          .thenAccept(
+              health ->
+                  send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));
+    } else {
+      events
+          .get(() -> found.thenCompose(monitor::events))
+          .thenAcceptAsync(timeline -> send(exchange, true, timeline), threads);
+    }
+  }
+
+  private static void send(HttpExchange exchange, boolean isOk, JsonText body) {
+    try {
+      exchange.getResponseHeaders().set("Cache-Control", "no-store");
+      Responses.send(
+          exchange,
+          isOk ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
+          "application/json",
+          JsonText.bytes(body));
+    } catch (IOException disconnected) {
+      exchange.close();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.flotilla.deploy.server;
+
+import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.layout.EchoLayout;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A log of plain lines in two files of bounded size. Any thread.
+ *
+ * <p>It has its own thread and drops lines when that falls behind: the line that reports a slow
+ * disk must not make the loop wait for that disk.
+ */
+final class LineLog implements Consumer<String>, AutoCloseable {
+  private static final String FILE_SIZE = "4MB";
+  private static final int WAITING_LINES_MAX = 4_096;
+  private static final long CLOSE_SECONDS_MAX = 1;
+
+  private final Path directory;
+  private final String name;
+  private final ThreadPoolExecutor writer;
+
+  /** Opened by the writer for the first line. */
+  private volatile Optional<LogFile<String>> file = Optional.empty();
+
+  /** Appends to {@code NAME.log}, which becomes {@code NAME.1.log} when it is full. */
+  LineLog(Path directory, String name) {
+    this.directory = directory;
+    this.name = name;
+    writer = Workers.bounded("flotilla-" + name + "-log", 1, WAITING_LINES_MAX);
+    writer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  @Override
+  public void accept(String line) {
+    writer.execute(() -> opened().doAppend(line));
+  }
+
+  private LogFile<String> opened() {
+    // A file that could not be created, for example on a full disk, is tried again.
+    if (file.filter(LogFile::isStarted).isEmpty()) {
+      LayoutWrappingEncoder<String> encoder = new LayoutWrappingEncoder<>();
+      encoder.setContext(new ContextBase());
+      encoder.setLayout(new EchoLayout<>());
+      encoder.setCharset(StandardCharsets.UTF_8);
+      encoder.start();
+      file = Optional.of(Logs.rolling(directory, name, encoder, FILE_SIZE, 1));
+    }
+    return file.orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    writer.shutdown();
+    try {
+      if (writer.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+        file.ifPresent(LogFile::stop);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

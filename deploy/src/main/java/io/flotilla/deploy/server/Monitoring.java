@@ -1,0 +1,135 @@
+package io.flotilla.deploy.server;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.deploy.config.ConfigReference;
+import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.monitor.BundleFiles;
+import io.flotilla.deploy.monitor.NodeMonitor;
+import io.flotilla.deploy.monitor.SlowLog;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.NodeRole;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.node.DataNode;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the monitoring of one server to its files, its metrics and its client port. */
+final class Monitoring implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Monitoring.class);
+
+  /** About a thousand events. Reading more would delay the start. */
+  private static final int HISTORY_BYTES = 96 << 10;
+
+  private final ServerConfig config;
+  private final Path logs;
+  private final LineLog eventFile;
+  private final LineLog slowFile;
+  private final EventLog events;
+  private final MonitorService service = new MonitorService();
+  private volatile Optional<NodeMonitor> monitor = Optional.empty();
+  private volatile String notServing = "recovering its log";
+
+  /** Reads the earlier events. Nothing is written before the first new one. */
+  Monitoring(ServerConfig config) {
+    this.config = config;
+    this.logs = config.dir().resolve("logs");
+    this.eventFile = new LineLog(logs, "events");
+    this.slowFile = new LineLog(logs, "slow");
+    this.events = new EventLog(InstantSource.system(), history(logs), eventFile);
+  }
+
+  EventLog events() {
+    return events;
+  }
+
+  /** Registers the metrics of the process and binds the Monitor service. */
+  void expose(Seams seams, PrometheusRegistry registry) {
+    SystemMetrics.register(
+        registry, config.dir(), config.diskReserveBytes(), () -> notReady().isEmpty());
+    service.bind(
+        seams.server(),
+        seams.loop(),
+        this::report,
+        events,
+        new BundleFiles(logs, ConfigReference.effective(config), registry));
+  }
+
+  /** The role that watches the given ones; it must start after them. */
+  NodeRole watching(ControllerRole controller, Optional<DataRole> dataRole) {
+    return new NodeRole() {
+      @Override
+      public void start(NodeAccess node) {
+        Optional<DataNode> data = dataRole.flatMap(DataRole::node);
+        SlowLog slowLog = new SlowLog(InstantSource.system(), slowFile);
+        data.ifPresent(
+            running ->
+                running.operations().stats().reportSlow(config.slowOperationNanos(), slowLog));
+        NodeMonitor started = new NodeMonitor(node, controller, data, config.controllers(), events);
+        monitor = Optional.of(started);
+        notServing = "";
+        started.start();
+      }
+
+      @Override
+      public void stop() {}
+    };
+  }
+
+  /** The node does not serve, for this reason. Any thread. */
+  void notServing(String reason) {
+    notServing = reason;
+  }
+
+  /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
+  String notReady() {
+    String reason = notServing;
+    return reason.isEmpty() ? monitor.orElseThrow().notReady() : reason;
+  }
+
+  @Override
+  public void close() {
+    service.close();
+    slowFile.close();
+    eventFile.close();
+  }
+
+  private NodeHealth report() {
+    return monitor
+        .map(NodeMonitor::report)
+        .orElseGet(this::reportWithoutRoles)
+        .setNode(config.node())
+        .setNotReady(notReady())
+        .build();
+  }
+
+  /** Names the configured controllers, so that the caller finds the cluster through them. */
+  private NodeHealth.Builder reportWithoutRoles() {
+    NodeHealth.Builder report = NodeHealth.newBuilder();
+    config
+        .controllers()
+        .forEach((node, address) -> report.getTopologyBuilder().putNodes(node, address.toString()));
+    return report;
+  }
+
+  private static List<String> history(Path logs) {
+    try {
+      ByteString newer = BundleFiles.tail(logs.resolve("events.log"), HISTORY_BYTES);
+      ByteString older =
+          BundleFiles.tail(logs.resolve("events.1.log"), HISTORY_BYTES - newer.size());
+      return older.concat(newer).toStringUtf8().lines().toList();
+    } catch (IOException unreadable) {
+      LOG.warn("cannot read earlier events: {}", unreadable.toString());
+      return List.of();
+    }
+  }
+}

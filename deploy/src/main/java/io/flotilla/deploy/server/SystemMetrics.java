@@ -1,0 +1,71 @@
+package io.flotilla.deploy.server;
+
+import com.google.common.base.Suppliers;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Info;
+import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+/** The metrics that are read at each scrape: JVM, process, disk and readiness. Any thread. */
+final class SystemMetrics {
+  private SystemMetrics() {}
+
+  static void register(
+      PrometheusRegistry registry, Path dir, long reserveBytes, BooleanSupplier isReady) {
+    File volume = dir.toFile();
+    gauge(
+        registry,
+        "flotilla_node_ready",
+        "1 if /readyz answers 200.",
+        () -> isReady.getAsBoolean() ? 1 : 0);
+    gauge(
+        registry,
+        "flotilla_disk_size_bytes",
+        "Size of the volume of the data directory.",
+        () -> (double) volume.getTotalSpace());
+    gauge(
+        registry,
+        "flotilla_disk_available_bytes",
+        "Free space of that volume, less limits.disk-reserve.",
+        () -> (double) Math.max(0, volume.getUsableSpace() - reserveBytes));
+    Info.builder()
+        .name("flotilla_build_info")
+        .help("The release that this node runs.")
+        .labelNames("version")
+        .register(registry)
+        .addLabelValues(Resources.version());
+    // The management beans are slow to load, so the first scrape loads them and not the start.
+    Supplier<PrometheusRegistry> jvm = Suppliers.memoize(SystemMetrics::jvm);
+    MultiCollector lazy = () -> jvm.get().scrape();
+    registry.register(lazy);
+  }
+
+  private static PrometheusRegistry jvm() {
+    PrometheusRegistry registry = new PrometheusRegistry();
+    JvmMemoryMetrics.builder().register(registry);
+    JvmBufferPoolMetrics.builder().register(registry);
+    JvmGarbageCollectorMetrics.builder().register(registry);
+    JvmRuntimeInfoMetric.builder().register(registry);
+    ProcessMetrics.builder().register(registry);
+    return registry;
+  }
+
+  private static void gauge(
+      PrometheusRegistry registry, String name, String help, DoubleSupplier value) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .callback(sample -> sample.call(value.getAsDouble()))
+        .register(registry);
+  }
+}

@@ -1,0 +1,30 @@
+package io.flotilla.deploy.server;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Threads for work that must stay off the node's loops. */
+final class Workers {
+  private static final long IDLE_SECONDS = 30;
+
+  private Workers() {}
+
+  /** Daemon threads that exist only while there is work. A full queue rejects tasks. */
+  static ThreadPoolExecutor bounded(String name, int threads, int waitingMax) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(waitingMax),
+            work -> {
+              Thread thread = new Thread(work, name);
+              thread.setDaemon(true);
+              return thread;
+            });
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}

@@ -1,0 +1,121 @@
+package io.flotilla.deploy.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.health.ClusterHealth.Status;
+import io.flotilla.internal.v1.NodeHealth;
+import io.flotilla.internal.v1.ReplicaStatus;
+import io.flotilla.internal.v1.Topology;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Group 1 has eight shards and replicas on nodes 1 to 3. Node 4 has no replica. */
+final class ClusterHealthTest {
+  private static final List<Integer> VOTERS = List.of(1, 2, 3);
+
+  private final Topology.Builder topology =
+      Topology.newBuilder()
+          .putAllNodes(Map.of(1, "n1", 2, "n2", 3, "n3"))
+          .addGroups(Topology.Group.newBuilder().setGid(1).addAllReplicas(VOTERS).setShards(8));
+  private final Set<String> outdated = new TreeSet<>();
+
+  @Test
+  void allVotersWithALeaderAreHealthy() {
+    assertThat(judge(node(1, 1), node(2, 1), node(3, 1)).status()).isEqualTo(Status.OK);
+  }
+
+  @Test
+  void aQuiescentLeaderWithoutFollowersIsUnavailable() {
+    ClusterHealth health = judge(node(1, 1));
+
+    assertThat(health.status()).isEqualTo(Status.UNAVAILABLE);
+    assertThat(health.shardsUnavailable()).isEqualTo(8);
+    assertThat(health.problems())
+        .containsExactly(
+            "node 2 (n2) does not answer",
+            "node 3 (n3) does not answer",
+            "group 1 has no majority: no working replica on nodes [2, 3]");
+  }
+
+  @Test
+  void followersOfADeadLeaderHaveNoLeader() {
+    assertThat(judge(node(2, 1), node(3, 1)).problems()).contains("group 1 has no leader");
+  }
+
+  @Test
+  void aGroupThatLostAllItsNodesIsUnavailable() {
+    assertThat(judge(node(4, 0).clearReplicas()).groupsUnavailable()).isOne();
+  }
+
+  @Test
+  void anIsolatedFormerLeaderDoesNotHideTheNewOne() {
+    NodeHealth.Builder elected = node(2, 2).addLinksDown(1);
+    elected.getReplicasBuilder(0).setTerm(2);
+    ClusterHealth health = judge(node(1, 1).addLinksDown(2).addLinksDown(3), elected, node(3, 2));
+
+    assertThat(health.status()).isEqualTo(Status.DEGRADED);
+    assertThat(health.problems()).contains("group 1 is degraded: no working replica on nodes [1]");
+  }
+
+  @Test
+  void aDeadLinkBetweenFollowersIsNamed() {
+    assertThat(judge(node(1, 1), node(2, 1).addLinksDown(3), node(3, 1)).problems())
+        .containsExactly("the link from node 2 to node 3 is down");
+  }
+
+  @Test
+  void damagedReplicasAndFullDisksDoNotCountForTheMajority() {
+    NodeHealth.Builder damaged = node(2, 1);
+    damaged.getReplicasBuilder(0).setDamaged(true);
+
+    assertThat(judge(node(1, 1), damaged, node(3, 1).setDiskFull(true)).status())
+        .isEqualTo(Status.UNAVAILABLE);
+  }
+
+  @Test
+  void aJointMembershipNeedsBothMajorities() {
+    NodeHealth.Builder leader = node(1, 1);
+    leader.getReplicasBuilder(0).addAllOutgoing(List.of(1, 3, 5));
+
+    assertThat(judge(leader, node(2, 1)).status()).isEqualTo(Status.UNAVAILABLE);
+  }
+
+  @Test
+  void nodesOfTheOlderReleaseAreNoFault() {
+    outdated.addAll(List.of("n1", "n2"));
+
+    assertThat(judge(node(3, 1)).status()).isEqualTo(Status.OK);
+  }
+
+  @Test
+  void noReportOrAShardWithoutOwnerIsUnavailable() {
+    assertThat(judge().status()).isEqualTo(Status.UNAVAILABLE);
+    topology.setShardsWithoutOwner(2);
+    assertThat(judge(node(1, 1), node(2, 1), node(3, 1)).status()).isEqualTo(Status.UNAVAILABLE);
+  }
+
+  private static NodeHealth.Builder node(int id, int leader) {
+    return NodeHealth.newBuilder()
+        .setNode(id)
+        .addReplicas(
+            ReplicaStatus.newBuilder()
+                .setGid(1)
+                .setReplica(id)
+                .setTerm(1)
+                .setLeader(id == leader)
+                .setLeaderNode(leader)
+                .addAllVoters(VOTERS));
+  }
+
+  private ClusterHealth judge(NodeHealth.Builder... nodes) {
+    Map<String, NodeHealth> reports = new TreeMap<>();
+    for (NodeHealth.Builder node : nodes) {
+      reports.put("n" + node.getNode(), node.setTopology(topology).build());
+    }
+    return new ClusterHealth(new NodeReports(reports, outdated));
+  }
+}

@@ -1,0 +1,93 @@
+package io.flotilla.deploy.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Membership;
+import io.flotilla.sim.SimMeter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** How samples of a node become events and readiness. */
+final class WatchesTest {
+  private static final long GRACE = QuorumWatch.GRACE_NANOS;
+  private static final GroupId ONE = new GroupId(1, 1);
+  private static final GroupId TWO = new GroupId(2, 1);
+
+  private final List<String> events = new ArrayList<>();
+  private final EventLog log =
+      new EventLog(() -> Instant.EPOCH, List.of(), line -> events.add(line.split(" ", 4)[3]));
+  private final SimMeter meter = new SimMeter();
+  private final QuorumWatch quorums = new QuorumWatch(1, log, meter);
+
+  @Test
+  void aShortElectionIsNoOutage() {
+    quorums.sample(0, Map.of(ONE, ledBy(0)), Set.of());
+    assertThat(meter.gauged("flotilla_raft_groups_without_leader")).isOne();
+    assertThat(quorums.isCutOff()).isFalse();
+    quorums.sample(GRACE, Map.of(ONE, ledBy(2)), Set.of(3));
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void aLeaderWithoutLinksToItsFollowersIsCutOff() {
+    for (int i = 0; i < 3; i++) {
+      quorums.sample(i * GRACE, Map.of(ONE, ledBy(1)), Set.of(2, 3));
+    }
+    assertThat(quorums.isCutOff()).isTrue();
+    assertThat(meter.gauged("flotilla_raft_groups_without_majority")).isOne();
+
+    quorums.sample(3 * GRACE, Map.of(ONE, ledBy(1)), Set.of(3));
+    assertThat(quorums.isCutOff()).isFalse();
+    assertThat(events)
+        .containsExactly(
+            "node 1 reaches no majority of group 1", "group 1 is available on node 1 after 6 s");
+  }
+
+  @Test
+  void aNodeWithOneWorkingGroupOrWithoutGroupsIsNotCutOff() {
+    quorums.sample(0, Map.of(ONE, ledBy(0), TWO, ledBy(2)), Set.of());
+    quorums.sample(GRACE, Map.of(ONE, ledBy(0), TWO, ledBy(2)), Set.of());
+    assertThat(events).containsExactly("node 1 knows no leader of group 1");
+    assertThat(quorums.isCutOff()).isFalse();
+
+    quorums.sample(2 * GRACE, Map.of(), Set.of());
+    assertThat(quorums.isCutOff()).isFalse();
+  }
+
+  @Test
+  void eachChangeOfTheDiskIsLoggedOnce() {
+    DiskWatch disk = new DiskWatch(1, log);
+    List.of(5, 260, 240, 260, 50).forEach(millis -> disk.sample(false, millis));
+    disk.sample(true, 900);
+    disk.sample(true, 5_000);
+    disk.sample(false, 5);
+
+    assertThat(events)
+        .containsExactly(
+            "the disk of node 1 is slow: log writes wait 260 ms",
+            "the disk of node 1 is no longer slow",
+            "the disk of node 1 is full: the node takes no writes",
+            "the disk of node 1 has free space again");
+  }
+
+  private static GroupStatus ledBy(int leader) {
+    LogPosition last = new LogPosition(1, 1);
+    return new GroupStatus(
+        leader == 1 ? GroupStatus.Role.LEADER : GroupStatus.Role.FOLLOWER,
+        1,
+        leader,
+        1,
+        last,
+        last,
+        Membership.of(List.of(1, 2, 3)));
+  }
+}
