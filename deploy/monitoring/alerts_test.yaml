@@ -9,7 +9,7 @@ tests:
       - series: 'flotilla_cluster_groups_unavailable{job="flotilla",instance="a"}'
         values: 0x19 1x30
       - series: 'flotilla_cluster_groups_unavailable{job="flotilla",instance="b"}'
-        values: 0x50
+        values: NaN+0x50
     alert_rule_test:
       - {alertname: FlotillaGroupsUnavailable, eval_time: 20m, exp_alerts: []}
       - alertname: FlotillaGroupsUnavailable
@@ -141,7 +141,7 @@ tests:
       - series: 'flotilla_cluster_groups_degraded{job="flotilla",instance="a"}'
         values: 0x19 1x30
       - series: 'flotilla_cluster_groups_degraded{job="flotilla",instance="b"}'
-        values: 0x50
+        values: NaN+0x50
     alert_rule_test:
       - {alertname: FlotillaGroupsDegraded, eval_time: 24m, exp_alerts: []}
       - alertname: FlotillaGroupsDegraded

@@ -86,7 +86,12 @@ public final class ControllerEvents {
               if (known != null && known.store() != node.store()) {
                 log.warn(Kind.NODE, "node %d is back with an empty disk", id);
               } else if (!node.equals(known)) {
-                log.info(Kind.NODE, "node %d has registered at %s", id, node.client());
+                log.info(
+                    Kind.NODE,
+                    "node %d has registered at %s and %s",
+                    id,
+                    node.client(),
+                    node.peer());
               }
             });
     for (int node : Sets.difference(before.nodes().keySet(), now.nodes().keySet())) {

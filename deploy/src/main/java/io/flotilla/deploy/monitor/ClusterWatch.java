@@ -10,6 +10,7 @@ import io.flotilla.raft.host.NodeAccess;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +34,7 @@ final class ClusterWatch {
 
   void sample(long nowNanos, boolean leadsController) {
     if (!leadsController) {
+      askedNanos = nowNanos;
       export(Optional.empty());
     } else if (nowNanos - askedNanos >= INTERVAL_NANOS) {
       askedNanos = nowNanos;
@@ -64,16 +66,18 @@ final class ClusterWatch {
     }
   }
 
+  /** Zero would claim a healthy cluster on a node that does not know. */
+  private static double value(Optional<ClusterHealth> health, ToIntFunction<ClusterHealth> count) {
+    return health.isPresent() ? count.applyAsInt(health.get()) : Double.NaN;
+  }
+
   private void export(Optional<ClusterHealth> health) {
     Meter meter = node.seams().meter();
-    meter.gauge("flotilla_cluster_nodes_down", health.map(ClusterHealth::nodesDown).orElse(0));
+    meter.gauge("flotilla_cluster_nodes_down", value(health, ClusterHealth::nodesDown));
     meter.gauge(
-        "flotilla_cluster_groups_unavailable",
-        health.map(ClusterHealth::groupsUnavailable).orElse(0));
+        "flotilla_cluster_groups_unavailable", value(health, ClusterHealth::groupsUnavailable));
+    meter.gauge("flotilla_cluster_groups_degraded", value(health, ClusterHealth::groupsDegraded));
     meter.gauge(
-        "flotilla_cluster_groups_degraded", health.map(ClusterHealth::groupsDegraded).orElse(0));
-    meter.gauge(
-        "flotilla_cluster_shards_unavailable",
-        health.map(ClusterHealth::shardsUnavailable).orElse(0));
+        "flotilla_cluster_shards_unavailable", value(health, ClusterHealth::shardsUnavailable));
   }
 }

@@ -31,6 +31,7 @@ public final class NodeMonitor {
   private static final long PAUSE_NANOS = 500_000_000L;
 
   private static final long STALLED_NANOS = 5_000_000_000L;
+  private static final String CATCHING_UP = "catching up with its groups";
 
   private final NodeAccess node;
   private final EventLoop loop;
@@ -50,7 +51,7 @@ public final class NodeMonitor {
   private long controllerIndex;
 
   private volatile long sampledNanos;
-  private volatile String notReady;
+  private volatile String notReady = CATCHING_UP;
 
   /**
    * A monitor of a node whose roles have started.
@@ -77,7 +78,6 @@ public final class NodeMonitor {
     this.disk = new DiskWatch(id, log);
     this.cluster = new ClusterWatch(node, log);
     this.sampledNanos = loop.nanoTime();
-    this.notReady = judgeReadiness();
   }
 
   /** Watches until the node's host stops. */
@@ -149,10 +149,14 @@ public final class NodeMonitor {
     if (!hasCaughtUp || voter.isEmpty()) {
       controllerEvents.reset();
       controllerIndex = 0;
-    } else if (voter.get().applied().index() != controllerIndex) {
+    } else if (voter.get().applied().index() != controllerIndex && isCurrent(voter.get())) {
       controllerIndex = voter.get().applied().index();
       controller.state().ifPresent(controllerEvents::sample);
     }
+  }
+
+  private static boolean isCurrent(GroupStatus status) {
+    return status.leader() != 0 && status.applied().term() == status.term();
   }
 
   private void export(Collection<GroupStatus> groups) {
@@ -196,8 +200,10 @@ public final class NodeMonitor {
       return "its disk is full";
     }
     if (!hasCaughtUp) {
-      return "catching up with its groups";
+      return CATCHING_UP;
     }
-    return quorums.isCutOff() ? "none of its groups has a leader and a majority" : "";
+    // The grace period keeps a node ready during an election, but never makes one ready.
+    boolean isCutOff = notReady.isEmpty() ? quorums.isCutOff() : quorums.hasNoWorkingGroup();
+    return isCutOff ? "none of its groups has a leader and a majority" : "";
   }
 }

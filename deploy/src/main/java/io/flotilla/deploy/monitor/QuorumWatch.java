@@ -62,7 +62,12 @@ final class QuorumWatch {
     meter.gauge("flotilla_raft_groups_without_majority", withoutMajority);
   }
 
-  /** Whether the node has replicas and none of them can serve. */
+  /** Whether the node has replicas and none of them can serve now. */
+  boolean hasNoWorkingGroup() {
+    return replicas > 0 && failingSince.size() == replicas;
+  }
+
+  /** The same for longer than the grace period. */
   boolean isCutOff() {
     return replicas > 0 && unavailable.size() == replicas;
   }

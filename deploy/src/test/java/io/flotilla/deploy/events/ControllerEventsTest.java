@@ -63,7 +63,7 @@ final class ControllerEventsTest {
     apply(register(3), new CtrlCommand.Replace(1, 1, 3), new CtrlCommand.Drain(2, true));
     assertThat(sample())
         .containsExactly(
-            "INFO node node 3 has registered at n3:1",
+            "INFO node node 3 has registered at n3:1 and n3:2",
             "INFO drain node 2 is being drained",
             "INFO members replacing node 1 by node 3 in group 1 has started");
 

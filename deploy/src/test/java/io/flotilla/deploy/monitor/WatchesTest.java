@@ -31,6 +31,7 @@ final class WatchesTest {
   void aShortElectionIsNoOutage() {
     quorums.sample(0, Map.of(ONE, ledBy(0)), Set.of());
     assertThat(meter.gauged("flotilla_raft_groups_without_leader")).isOne();
+    assertThat(quorums.hasNoWorkingGroup()).isTrue();
     assertThat(quorums.isCutOff()).isFalse();
     quorums.sample(GRACE, Map.of(ONE, ledBy(2)), Set.of(3));
 
