@@ -16,6 +16,9 @@ final class DiskWatch {
   private boolean isFull;
   private boolean isSlow;
 
+  /** The delay is an average, and stays high for a while after the log has waited for space. */
+  private boolean isDelayFromFullDisk;
+
   DiskWatch(int node, EventLog log) {
     this.node = node;
     this.log = log;
@@ -28,7 +31,8 @@ final class DiskWatch {
       log.info(Kind.DISK, "the disk of node %d has free space again", node);
     }
     isFull = isFullNow;
-    if (!isSlow && !isFull && writeDelayMillis >= SLOW_MILLIS) {
+    isDelayFromFullDisk = isFull || (isDelayFromFullDisk && writeDelayMillis >= RECOVERED_MILLIS);
+    if (!isSlow && !isDelayFromFullDisk && writeDelayMillis >= SLOW_MILLIS) {
       isSlow = true;
       log.warn(
           Kind.DISK, "the disk of node %d is slow: log writes wait %d ms", node, writeDelayMillis);

@@ -70,6 +70,7 @@ final class WatchesTest {
     List.of(5, 260, 240, 260, 50).forEach(millis -> disk.sample(false, millis));
     disk.sample(true, 900);
     disk.sample(true, 5_000);
+    disk.sample(false, 4_000);
     disk.sample(false, 5);
 
     assertThat(events)
