@@ -6,6 +6,7 @@ import io.flotilla.deploy.config.ServerConfig.Advertised;
 import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.raft.ReplicaNumber;
+import io.flotilla.shardctrler.policy.PlacementConfig;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** Validates settings and builds the configuration. */
 final class ConfigCheck {
@@ -50,6 +52,7 @@ final class ConfigCheck {
             advertised(Keys.ADVERTISE_PEER, listen.peer()),
             adminHosts()),
         controllers,
+        placement(),
         new RaftSettings(settings).config(),
         settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
@@ -65,6 +68,26 @@ final class ConfigCheck {
               "this release supports feature levels up to %d, not %d", FeatureLevel.LATEST, level);
     }
     return level;
+  }
+
+  private PlacementConfig placement() throws ConfigException {
+    String host = settings.text(Keys.NODE_HOST, "");
+    if (!host.matches("[\\w.-]{0,255}")) {
+      throw settings
+          .need(Keys.NODE_HOST)
+          .wrong("'node.host' must be a machine's name without a port, not '%s'", host);
+    }
+    long replaceAfter =
+        settings.nanos(Keys.REPLACE_AFTER, PlacementConfig.DEFAULT.replaceAfterNanos());
+    if (replaceAfter < TimeUnit.SECONDS.toNanos(1)) {
+      throw settings
+          .need(Keys.REPLACE_AFTER)
+          .wrong(
+              "'placement.replace-after' must be at least 1s; 'placement.auto: false' turns it off");
+    }
+    boolean isAuto =
+        settings.find(Keys.PLACEMENT_AUTO).isEmpty() || settings.flag(Keys.PLACEMENT_AUTO);
+    return new PlacementConfig(isAuto, replaceAfter, host);
   }
 
   private int nodeId() throws ConfigException {

@@ -44,6 +44,7 @@ public final class ConfigReference {
       case NODE_ID -> config.node();
       case NODE_DIR -> config.dir();
       case NODE_ZONE -> config.zone();
+      case NODE_HOST -> config.placement().host();
       case NODE_ROLES -> config.roles().toString().toLowerCase(Locale.ROOT);
       case LISTEN_CLIENT -> listen.client();
       case LISTEN_PEER -> listen.peer();
@@ -62,6 +63,8 @@ public final class ConfigReference {
       case WAITING_READS -> raft.maxWaitingReads();
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
+      case PLACEMENT_AUTO -> config.placement().isAuto();
+      case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());
       case FEATURE_LEVEL -> config.featureLevel();
       case INSECURE ->
           !Stream.of(listen.client(), listen.peer(), listen.admin()).allMatch(HostPort::isLoopback);

@@ -25,6 +25,11 @@ enum Keys {
       "(required)",
       "The absolute path of the data directory. Logs go to `logs` in it."),
   NODE_ZONE("node.zone", Kind.TEXT, "(none)", "The rack or availability zone of the node."),
+  NODE_HOST(
+      "node.host",
+      Kind.TEXT,
+      "(host of advertise.peer)",
+      "The machine of the node. Set it if nodes on one machine have different addresses."),
   NODE_ROLES(
       "node.roles",
       Kind.LIST,
@@ -105,6 +110,16 @@ enum Keys {
       Kind.DURATION,
       "100ms",
       "Operations that take longer are written to `logs/slow.log`."),
+  PLACEMENT_AUTO(
+      "placement.auto",
+      Kind.FLAG,
+      "true",
+      "`false` on any node pauses automatic placement in the whole cluster."),
+  REPLACE_AFTER(
+      "placement.replace-after",
+      Kind.DURATION,
+      "30m",
+      "How long a node may be silent before other nodes take its replicas. At least 1s."),
   FEATURE_LEVEL(
       "upgrade.feature-level",
       Kind.NUMBER,

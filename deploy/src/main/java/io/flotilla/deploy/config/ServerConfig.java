@@ -2,6 +2,7 @@ package io.flotilla.deploy.config;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.raft.RaftConfig;
+import io.flotilla.shardctrler.policy.PlacementConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param listen where it listens
  * @param advertised where others reach it
  * @param controllers client addresses of the nodes that hold the controller, by node id
+ * @param placement its settings for automatic placement
  * @param raft how its groups behave
  * @param diskReserveBytes space that it leaves free on the volume
  * @param slowOperationNanos the threshold of the slow log
@@ -32,6 +34,7 @@ public record ServerConfig(
     Listen listen,
     Advertised advertised,
     Map<Integer, HostPort> controllers,
+    PlacementConfig placement,
     RaftConfig raft,
     long diskReserveBytes,
     long slowOperationNanos,

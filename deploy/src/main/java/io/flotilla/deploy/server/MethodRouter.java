@@ -120,9 +120,11 @@ final class MethodRouter implements RpcServer {
     return handlers.keySet().stream().anyMatch(method -> method.startsWith(service + "/"));
   }
 
-  private static RpcFailure notServed(String method) {
+  private RpcFailure notServed(String method) {
+    // Every initialized node serves the controller's calls.
+    String hint = serves("flotilla.v1.Controller") ? "" : "; a new cluster needs 'flotilla init'";
     return new RpcFailure(
-        RpcFailure.Code.UNAVAILABLE, "this node does not serve " + method + " now");
+        RpcFailure.Code.UNAVAILABLE, "this node does not serve " + method + " now" + hint);
   }
 
   private void handle(Call call, RpcReply reply) {

@@ -18,7 +18,8 @@ final class NodeAssembly {
 
   static List<NodeRole> roles(ServerConfig config, Monitoring monitoring) {
     List<NodeRole> roles = new ArrayList<>();
-    ControllerRole controller = new ControllerRole(ControllerConfig.DEFAULT);
+    ControllerRole controller =
+        new ControllerRole(ControllerConfig.DEFAULT.with(config.placement()));
     roles.add(controller);
     Optional<DataRole> data =
         config.holdsData()
