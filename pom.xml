@@ -40,6 +40,7 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.7</assertj.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -198,6 +199,21 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcutil-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -502,6 +518,7 @@
               <!-- The rooms that touch the real world: nothing here runs in the simulator. -->
               <excludes>
                 io/flotilla/base/runtime/**,
+                io/flotilla/base/tls/**,
                 io/flotilla/base/rpc/**,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,

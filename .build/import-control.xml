@@ -22,6 +22,10 @@
     <disallow pkg="io.flotilla.shardctrler"/>
     <disallow pkg="io.flotilla.shardkv"/>
     <disallow pkg="io.flotilla.bench"/>
+    <subpackage name="tls">
+      <allow pkg="io.grpc"/>
+      <allow pkg="java.nio.file"/>
+    </subpackage>
     <subpackage name="runtime">
       <allow pkg="java.nio.file"/>
       <allow pkg="java.nio.channels"/>
@@ -34,6 +38,7 @@
   </subpackage>
 
   <subpackage name="client">
+    <allow class="java.nio.file.Path"/>
     <disallow pkg="io.flotilla.raft"/>
     <disallow pkg="io.flotilla.shardctrler"/>
     <disallow pkg="io.flotilla.shardkv"/>

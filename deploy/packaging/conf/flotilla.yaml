@@ -10,7 +10,11 @@ node:
 # Only the id, the zone and `advertise` differ between hosts.
 
 #cluster: prod # Keeps an empty node from joining another cluster.
-#insecure: true # There is no TLS or authentication. Use a trusted network.
+#tls: # flotilla certs makes these files; see docs/security.md.
+#  ca: /etc/flotilla/ca.crt
+#  cert: /etc/flotilla/node1.crt
+#  key: /etc/flotilla/node1.key
+#insecure: true # Instead of tls, on a trusted network.
 #listen:
 #  client: 0.0.0.0:7101
 #  peer: 0.0.0.0:7301

@@ -1,7 +1,7 @@
 # Settings of all pods. The StatefulSet's variables add ids, addresses, hosts and zones.
 node:
   dir: /var/lib/flotilla/data
-insecure: true # There is no TLS or authentication. The production overlay has a NetworkPolicy.
+insecure: true # TLS is off; see docs/security.md. The production overlay has a NetworkPolicy.
 listen:
   client: 0.0.0.0:7101
   peer: 0.0.0.0:7301

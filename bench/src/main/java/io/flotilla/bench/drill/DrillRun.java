@@ -95,7 +95,7 @@ public final class DrillRun {
    * @throws IOException if a process or file operation fails; there is no verdict then
    */
   public DrillReport run(Consumer<String> progress) throws IOException {
-    ClientConfig config = ClientConfig.of(site.endpoints());
+    ClientConfig config = ClientConfig.of(site.endpoints()).withTls(site.tls());
     String prefix = "drill-" + Long.toHexString(plan.seed()) + "-" + drill.word() + "/";
     SortedMap<String, String> keys = keys(prefix);
     SplittableRandom random = new SplittableRandom(plan.seed());
@@ -204,7 +204,7 @@ public final class DrillRun {
    * Checks ownership in the map and at the groups. It retries, because a group may be in an
    * election.
    */
-  private static void requireOwned(Stage stage) {
+  private void requireOwned(Stage stage) {
     List<String> addresses =
         stage.ask(() -> stage.admin().nodes()).getNodesList().stream()
             .map(node -> node.getNode().getClient())
@@ -213,7 +213,7 @@ public final class DrillRun {
         "every shard is owned once",
         () -> {
           ShardMap map = stage.map();
-          return isOwned(map) && Owners.isEachServedOnce(addresses, map.shardCount());
+          return isOwned(map) && Owners.isEachServedOnce(addresses, map.shardCount(), site.tls());
         });
   }
 

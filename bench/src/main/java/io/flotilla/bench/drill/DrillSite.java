@@ -1,5 +1,6 @@
 package io.flotilla.bench.drill;
 
+import io.flotilla.base.tls.Tls;
 import io.flotilla.v1.JoinGroup;
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +9,11 @@ import java.util.List;
 public interface DrillSite {
   /** Client addresses. */
   List<String> endpoints();
+
+  /** How clients secure their connections. */
+  default Tls tls() {
+    return Tls.NONE;
+  }
 
   /** Ids of the nodes that the drill may stop and start; empty for an external cluster. */
   List<Integer> nodes();

@@ -3,6 +3,7 @@ package io.flotilla.bench.drill;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;
 import io.flotilla.internal.v1.ReplicasResponse;
@@ -21,9 +22,9 @@ final class Owners {
   private Owners() {}
 
   /** Whether each shard is served by just one of the nodes at {@code addresses}. */
-  static boolean isEachServedOnce(List<String> addresses, int shardCount) {
+  static boolean isEachServedOnce(List<String> addresses, int shardCount, Tls tls) {
     TreeMap<Integer, Integer> servers = new TreeMap<>();
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       List<CompletableFuture<Optional<ReplicasResponse>>> answers = new ArrayList<>();
       addresses.forEach(address -> answers.add(ask(rpc, address)));
       for (CompletableFuture<Optional<ReplicasResponse>> answer : answers) {

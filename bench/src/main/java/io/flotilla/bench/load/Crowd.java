@@ -24,7 +24,7 @@ public final class Crowd implements AutoCloseable {
   /** Connects {@code size} clients to the servers that {@code config} names. */
   public Crowd(int size, Protocol protocol, ClientConfig config) {
     for (int i = 0; i < size; i++) {
-      GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop);
+      GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
       connections.add(rpc);
       targets.add(target(protocol, rpc, config));
     }

@@ -1,6 +1,10 @@
 package io.flotilla.client;
 
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFileException;
+import io.flotilla.base.tls.TlsFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,8 +14,9 @@ import java.util.List;
  * @param endpoints client addresses, {@code host:port}, of any nodes of the cluster
  * @param deadline the total time a call may take, including retries: above 0, at most 1 h
  * @param maxPending the maximum number of calls in flight; further calls fail immediately with BUSY
+ * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}
  */
-public record ClientConfig(List<String> endpoints, Duration deadline, int maxPending) {
+public record ClientConfig(List<String> endpoints, Duration deadline, int maxPending, Tls tls) {
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
@@ -29,6 +34,11 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     }
   }
 
+  /** Settings without TLS. */
+  public ClientConfig(List<String> endpoints, Duration deadline, int maxPending) {
+    this(endpoints, deadline, maxPending, Tls.NONE);
+  }
+
   /** The default settings: a deadline of 10 s and 65,536 pending calls. */
   public static ClientConfig of(List<String> endpoints) {
     return new ClientConfig(endpoints, DEADLINE_DEFAULT, PENDING_DEFAULT);
@@ -36,7 +46,28 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
 
   /** A copy with a different deadline. */
   public ClientConfig withDeadline(Duration changed) {
-    return new ClientConfig(endpoints, changed, maxPending);
+    return new ClientConfig(endpoints, changed, maxPending, tls);
+  }
+
+  /**
+   * A copy that connects by TLS only. The PEM files are read now, and again when they change.
+   *
+   * @param ca the cluster's certificate authorities
+   * @param cert this client's certificate
+   * @param key its private key
+   * @throws FlotillaException with INVALID_ARGUMENT if a file cannot be used
+   */
+  public ClientConfig withTls(Path ca, Path cert, Path key) {
+    try {
+      return withTls(Tls.forClient(new TlsFiles(ca, cert, key)));
+    } catch (TlsFileException unusable) {
+      throw invalid(String.valueOf(unusable.getMessage()));
+    }
+  }
+
+  /** A copy that shares the {@link #tls} of another configuration. */
+  public ClientConfig withTls(Tls shared) {
+    return new ClientConfig(endpoints, deadline, maxPending, shared);
   }
 
   private static String address(String text) {

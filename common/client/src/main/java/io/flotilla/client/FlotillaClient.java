@@ -89,7 +89,7 @@ public final class FlotillaClient implements AutoCloseable {
               broken(failure);
               Optional.ofNullable(onBroken.get()).ifPresent(Runnable::run);
             });
-    GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop);
+    GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
     WatchedLoop watched =
         new WatchedLoop(loop, config.deadline().toNanos(), FlotillaClient::blocked);
     ClientSeams seams = new ClientSeams(watched, rpc, new SplittableRandom());

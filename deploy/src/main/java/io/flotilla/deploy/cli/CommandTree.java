@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.config.ConfigCommand;
 import io.flotilla.deploy.ctl.CtlCommand;
 import io.flotilla.deploy.data.AppendCommand;
@@ -58,6 +59,7 @@ public final class CommandTree {
     add("server", ServerCommand::new);
     add("init", InitCommand::new);
     commands.put("config", ConfigCommand::line);
+    commands.put("certs", CertsCommand::line);
     add("get", GetCommand::new);
     add("put", PutCommand::new);
     add("append", AppendCommand::new);

@@ -11,8 +11,8 @@ import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.TlsCommand;
 import io.flotilla.shardctrler.state.PlacementState;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     description =
         "Initialize a new cluster on its first controllers and create its groups."
             + " If it is interrupted, run the same command again.")
-final class InitCommand extends FlotillaCommand {
+final class InitCommand extends TlsCommand {
   /** The first groups need two elections, on servers that have only just started. */
   private static final Duration GROUPS_WAIT_MIN = Duration.ofSeconds(30);
 
@@ -90,7 +90,7 @@ final class InitCommand extends FlotillaCommand {
     if (name.isPresent() && !name.get().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
       throw CommandFailure.usage("--name takes letters, digits, dots and dashes, at most 64");
     }
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       ClusterBootstrap bootstrap = new ClusterBootstrap(rpc, new SecureRandom(), timeout.toNanos());
       shell()
           .out()
@@ -112,7 +112,7 @@ final class InitCommand extends FlotillaCommand {
   private void createGroups() {
     Duration wait = timeout.compareTo(GROUPS_WAIT_MIN) > 0 ? timeout : GROUPS_WAIT_MIN;
     ClientConfig config =
-        ClientConfig.of(List.copyOf(named().values())).withDeadline(GROUPS_WAIT_MIN);
+        ClientConfig.of(List.copyOf(named().values())).withTls(tls()).withDeadline(GROUPS_WAIT_MIN);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
       new FirstGroups(client.admin(), wait)
           .create(replicas)

@@ -62,10 +62,11 @@ final class ServerCommand extends FlotillaCommand {
       node.start();
       shell()
           .say(
-              "node %d: clients %s, peers %s, admin http://%s, log in %s",
+              "node %d: clients %s, peers %s, admin %s://%s, log in %s",
               config.node(),
               config.listen().client(),
               config.listen().peer(),
+              config.requiresTls() ? "https" : "http",
               config.listen().admin(),
               config.dir().resolve("logs"));
       String reason = end.join();

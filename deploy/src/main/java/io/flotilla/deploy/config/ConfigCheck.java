@@ -33,13 +33,14 @@ final class ConfigCheck {
   }
 
   ServerConfig config() throws ConfigException {
-    refuseTls();
+
     int node = nodeId();
     Path dir = dir(settings.need(Keys.NODE_DIR));
     Map<Integer, HostPort> controllers = controllers();
     List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
     requireMatch(node, roles, controllers);
-    Listen listen = listen();
+    Optional<TlsConfig> tls = TlsConfig.read(settings, node);
+    Listen listen = listen(tls.filter(TlsConfig::isRequired).isPresent());
     return new ServerConfig(
         settings.text(Keys.CLUSTER, ""),
         node,
@@ -47,6 +48,7 @@ final class ConfigCheck {
         settings.text(Keys.NODE_ZONE, ""),
         roles,
         listen,
+        tls,
         new Advertised(
             advertised(Keys.ADVERTISE_CLIENT, listen.client()),
             advertised(Keys.ADVERTISE_PEER, listen.peer()),
@@ -97,18 +99,6 @@ final class ConfigCheck {
       throw found.wrong("'%s' must be at most %d", Keys.NODE_ID.path(), ReplicaNumber.NODE_MAX);
     }
     return node;
-  }
-
-  private void refuseTls() throws ConfigException {
-    for (Keys key : List.of(Keys.TLS_CERT, Keys.TLS_KEY, Keys.TLS_CA)) {
-      Optional<Setting> found = settings.find(key);
-      if (found.isPresent()) {
-        throw found
-            .get()
-            .wrong(
-                "'%s': TLS is not available in this version; remove the tls section", key.path());
-      }
-    }
   }
 
   private static Path dir(Setting found) throws ConfigException {
@@ -172,21 +162,21 @@ final class ConfigCheck {
     return roles;
   }
 
-  private Listen listen() throws ConfigException {
+  private Listen listen(boolean requiresTls) throws ConfigException {
     Listen listen =
         new Listen(
             settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT),
             settings.address(Keys.LISTEN_PEER, PEER_DEFAULT),
             settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT));
-    boolean insecure = settings.flag(Keys.INSECURE);
+    boolean mayBePublic = settings.flag(Keys.INSECURE) || requiresTls;
     Map<Integer, Keys> taken = new TreeMap<>();
-    claim(taken, Keys.LISTEN_CLIENT, listen.client(), insecure);
-    claim(taken, Keys.LISTEN_PEER, listen.peer(), insecure);
-    claim(taken, Keys.LISTEN_ADMIN, listen.admin(), insecure);
+    claim(taken, Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
+    claim(taken, Keys.LISTEN_PEER, listen.peer(), mayBePublic);
+    claim(taken, Keys.LISTEN_ADMIN, listen.admin(), mayBePublic);
     return listen;
   }
 
-  private void claim(Map<Integer, Keys> taken, Keys key, HostPort address, boolean insecure)
+  private void claim(Map<Integer, Keys> taken, Keys key, HostPort address, boolean mayBePublic)
       throws ConfigException {
     String where = settings.find(key).map(Setting::where).orElse("default");
     Keys other = taken.putIfAbsent(address.port(), key);
@@ -194,15 +184,15 @@ final class ConfigCheck {
       throw new ConfigException(
           where + ": '" + key.path() + "' and '" + other.path() + "' share port " + address.port());
     }
-    if (!address.isLoopback() && !insecure) {
+    if (!address.isLoopback() && !mayBePublic) {
       throw new ConfigException(
           where
               + ": '"
               + key.path()
               + "' "
               + address
-              + " can be reached from outside without TLS; write 'insecure: true' if that is"
-              + " wanted");
+              + " can be reached from outside without TLS; require TLS in the tls section,"
+              + " or write 'insecure: true' if that is wanted");
     }
   }
 

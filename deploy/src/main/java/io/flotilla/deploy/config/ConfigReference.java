@@ -66,10 +66,16 @@ public final class ConfigReference {
       case PLACEMENT_AUTO -> config.placement().isAuto();
       case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());
       case FEATURE_LEVEL -> config.featureLevel();
+      case TLS_CERT -> config.tls().map(tls -> tls.files().cert().toString()).orElse("");
+      case TLS_KEY -> config.tls().map(tls -> tls.files().key().toString()).orElse("");
+      case TLS_CA -> config.tls().map(tls -> tls.files().ca().toString()).orElse("");
+      case TLS_MODE -> config.tls().map(TlsConfig::mode).orElse("");
       case INSECURE ->
-          !Stream.of(listen.client(), listen.peer(), listen.admin()).allMatch(HostPort::isLoopback);
+          !config.requiresTls()
+              && !Stream.of(listen.client(), listen.peer(), listen.admin())
+                  .allMatch(HostPort::isLoopback);
       // The profile shows in heartbeat and election.
-      case PROFILE, TLS_CERT, TLS_KEY, TLS_CA -> "";
+      case PROFILE -> "";
     };
   }
 

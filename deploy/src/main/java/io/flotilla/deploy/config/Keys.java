@@ -127,14 +127,23 @@ enum Keys {
       "The highest feature level that the node announces. The previous release's level keeps"
           + " a downgrade possible."),
   TLS_CERT(
-      "tls.cert", Kind.TEXT, "(none)", "Reserved. This release has no TLS and refuses the key."),
-  TLS_KEY("tls.key", Kind.TEXT, "(none)", "Reserved."),
-  TLS_CA("tls.ca", Kind.TEXT, "(none)", "Reserved."),
+      "tls.cert",
+      Kind.TEXT,
+      "(none)",
+      "The absolute path of the node's certificate. The three files turn TLS on, and are reloaded"
+          + " when they change."),
+  TLS_KEY("tls.key", Kind.TEXT, "(none)", "The path of its private key."),
+  TLS_CA("tls.ca", Kind.TEXT, "(none)", "The path of the trusted CA certificates."),
+  TLS_MODE(
+      "tls.mode",
+      Kind.TEXT,
+      "(required with tls.cert)",
+      "`required` refuses plaintext. `both` also accepts it, while a running cluster changes to TLS."),
   INSECURE(
       "insecure",
       Kind.FLAG,
       "false",
-      "Allows listening beyond loopback. Every host that reaches a port then has full access.");
+      "Allows plaintext beyond loopback. Every host that reaches a port then has full access.");
 
   static final String VARIABLE_PREFIX = "FLOTILLA_";
 

@@ -6,6 +6,7 @@ import io.flotilla.shardctrler.policy.PlacementConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param zone its rack or availability zone; may be empty
  * @param roles controller, data or both
  * @param listen where it listens
+ * @param tls its certificates; empty without TLS
  * @param advertised where others reach it
  * @param controllers client addresses of the nodes that hold the controller, by node id
  * @param placement its settings for automatic placement
@@ -32,6 +34,7 @@ public record ServerConfig(
     String zone,
     List<Role> roles,
     Listen listen,
+    Optional<TlsConfig> tls,
     Advertised advertised,
     Map<Integer, HostPort> controllers,
     PlacementConfig placement,
@@ -50,6 +53,11 @@ public record ServerConfig(
 
   /** The two addresses others use, and more host names under which the admin port is opened. */
   public record Advertised(String client, String peer, List<String> adminHosts) {}
+
+  /** Whether all ports refuse plaintext. */
+  public boolean requiresTls() {
+    return tls.isPresent() && tls.get().isRequired();
+  }
 
   /** Whether it holds the controller. */
   public boolean isController() {

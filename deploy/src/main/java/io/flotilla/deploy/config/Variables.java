@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import io.flotilla.deploy.shell.EndpointsCommand;
+import io.flotilla.deploy.shell.TlsCommand;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -41,6 +42,7 @@ final class Variables {
   private static boolean isForeign(String name, String value) {
     return !name.startsWith(Keys.VARIABLE_PREFIX)
         || name.equals(EndpointsCommand.ENDPOINTS_VARIABLE)
+        || TlsCommand.TLS_VARIABLES.contains(name)
         || SERVICE_LINK.matcher(name + "=" + value).lookingAt();
   }
 

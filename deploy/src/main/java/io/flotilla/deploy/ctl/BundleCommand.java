@@ -52,7 +52,7 @@ final class BundleCommand extends ClientCommand {
     List<String> missing;
     try (out;
         ZipOutputStream zip = new ZipOutputStream(new BufferedOutputStream(out));
-        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       missing =
           new Bundle(zip, new MonitorClient(rpc, timeout())).collect(endpoints(), client.admin());
     } catch (IOException | RuntimeException failure) {

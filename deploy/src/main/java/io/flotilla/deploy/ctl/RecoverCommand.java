@@ -76,7 +76,7 @@ final class RecoverCommand extends ListingCommand {
     Thread command = Thread.currentThread();
     try (NetworkLoop loop =
             new NetworkLoop("flotilla-recovery", failure -> abort(command, failure));
-        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop)) {
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, tls())) {
       RecoverySeams seams =
           new RecoverySeams(
               client,

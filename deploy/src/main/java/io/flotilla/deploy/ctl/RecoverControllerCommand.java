@@ -93,7 +93,7 @@ final class RecoverControllerCommand extends EndpointsCommand {
     CompletableFuture<Optional<RebuildPlan>> defect = new CompletableFuture<>();
     try (ThreadEventLoop loop =
             new ThreadEventLoop("flotilla-rebuild", defect::completeExceptionally);
-        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls())) {
       ControllerRebuild rebuild =
           new ControllerRebuild(new ClientSeams(loop, rpc, new SecureRandom()), config, holders);
       shell().err().println("asking every node; a silent one takes as long as --timeout");
@@ -107,7 +107,7 @@ final class RecoverControllerCommand extends EndpointsCommand {
 
   private void awaitLeader(List<String> addresses) {
     try (FlotillaClient client =
-        FlotillaClient.connect(ClientConfig.of(addresses).withDeadline(timeout()))) {
+        FlotillaClient.connect(ClientConfig.of(addresses).withTls(tls()).withDeadline(timeout()))) {
       Await.end(client.admin().query(-1));
     } catch (FlotillaException silent) {
       throw CommandFailure.of(

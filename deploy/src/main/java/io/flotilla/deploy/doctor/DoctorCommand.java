@@ -9,8 +9,8 @@ import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.TlsCommand;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.raft.RaftConfig;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     description =
         "Check ports, clock, file limits, fsync and round-trip times, and whether"
             + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
-public final class DoctorCommand extends FlotillaCommand {
+public final class DoctorCommand extends TlsCommand {
   private static final long FILES_MIN = 4_096;
   private static final long NANOS_A_MILLI = 1_000_000;
 
@@ -168,9 +168,12 @@ public final class DoctorCommand extends FlotillaCommand {
     Samples slowest = Measure.loopback();
     good("round trip, loopback", print(slowest.median()) + " (median), " + print(slowest.p99()));
     for (String endpoint : named()) {
-      Optional<Samples> found = Measure.roundTrip(endpoint);
+      StringBuilder advice = new StringBuilder("start it, or check firewalls");
+      Optional<Samples> found =
+          Measure.roundTrip(
+              endpoint, tls(), failure -> advice.append(": ").append(failure.message()));
       if (found.isEmpty()) {
-        verdict(false, "round trip to " + endpoint, "no answer", "start it, or check firewalls");
+        verdict(false, "round trip to " + endpoint, "no answer", advice.toString());
         continue;
       }
       Samples trip = found.get();

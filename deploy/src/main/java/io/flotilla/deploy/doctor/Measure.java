@@ -5,7 +5,9 @@ import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.GrpcServerHost;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The measurements. Each blocks for about a second. */
 final class Measure {
@@ -59,13 +62,16 @@ final class Measure {
     return new Samples(nanos);
   }
 
-  /** Round-trip times to a node; empty if it does not respond. */
-  static Optional<Samples> roundTrip(String address) {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+  /**
+   * Round-trip times to a node; empty if it does not respond, and {@code onFailure} receives the
+   * reason.
+   */
+  static Optional<Samples> roundTrip(String address, Tls tls, Consumer<RpcFailure> onFailure) {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       long[] nanos = new long[QUESTIONS];
       for (int i = -WARM_UPS; i < QUESTIONS; i++) {
         long start = System.nanoTime();
-        if (!ask(rpc, address)) {
+        if (!ask(rpc, address, onFailure)) {
           return Optional.empty();
         }
         if (i >= 0) {
@@ -81,18 +87,23 @@ final class Measure {
     try (GrpcServerHost echo = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT)) {
       echo.bind(HELLO, (call, reply) -> reply.answer(call.request()));
       echo.open();
-      return roundTrip(echo.address()).orElseThrow();
+      return roundTrip(echo.address(), Tls.NONE, failure -> {}).orElseThrow();
     }
   }
 
-  private static boolean ask(Rpc rpc, String address) {
+  private static boolean ask(Rpc rpc, String address, Consumer<RpcFailure> onFailure) {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
     rpc.askWhenConnected(
         address,
         HELLO,
         ByteString.EMPTY,
         ASK_NANOS,
-        Replies.of(response -> answered.complete(true), failure -> answered.complete(false)));
+        Replies.of(
+            response -> answered.complete(true),
+            failure -> {
+              onFailure.accept(failure);
+              answered.complete(false);
+            }));
     return answered.join();
   }
 }

@@ -15,9 +15,9 @@ import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.SignalStop;
+import io.flotilla.deploy.shell.TlsCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
             + " DIR; manual, for your own steps on the cluster at --endpoints. Exit code"
             + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
-public final class DrillCommand extends FlotillaCommand {
+public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
   private static final int PORTS_TRIED_MAX = 100;
   private static final double SECONDS_MAX = 86_400;
@@ -250,7 +250,8 @@ public final class DrillCommand extends FlotillaCommand {
 
   private DrillReport onGiven(DrillScript drill, DrillRun.Plan plan) throws IOException {
     ShardMap map;
-    try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(endpoints))) {
+    try (FlotillaClient client =
+        FlotillaClient.connect(ClientConfig.of(endpoints).withTls(tls()))) {
       Optional<String> unfit = DrillRun.unfit(client);
       if (unfit.isPresent()) {
         throw CommandFailure.of(
@@ -260,7 +261,8 @@ public final class DrillCommand extends FlotillaCommand {
     } catch (CompletionException failure) {
       throw failure.getCause() instanceof FlotillaException known ? known : failure;
     }
-    return hold(drill, new GivenCluster(endpoints, map.groups().values().iterator().next()), plan);
+    return hold(
+        drill, new GivenCluster(endpoints, tls(), map.groups().values().iterator().next()), plan);
   }
 
   private DrillReport hold(DrillScript drill, DrillSite site, DrillRun.Plan plan)

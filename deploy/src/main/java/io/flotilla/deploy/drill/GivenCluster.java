@@ -2,6 +2,7 @@ package io.flotilla.deploy.drill;
 
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.v1.JoinGroup;
 import java.util.List;
@@ -10,9 +11,10 @@ import java.util.List;
  * An existing cluster. A drill may change its configuration but cannot control its processes.
  *
  * @param endpoints client addresses
+ * @param tls how clients secure their connections
  * @param model a group of the cluster; groups that join have the same nodes
  */
-record GivenCluster(List<String> endpoints, GroupMembers model) implements DrillSite {
+record GivenCluster(List<String> endpoints, Tls tls, GroupMembers model) implements DrillSite {
   GivenCluster {
     endpoints = List.copyOf(endpoints);
   }

@@ -2,6 +2,7 @@ package io.flotilla.deploy.page;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
@@ -44,6 +45,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
           "/page.js", new StaticFile("page.js", "text/javascript; charset=utf-8"));
 
   private final String endpoint;
+  private final Tls tls;
   private final Executor threads;
   private final Map<ApiQuery, ResponseCache<byte[]>> answers = new ConcurrentHashMap<>();
   private Optional<FlotillaClient> client = Optional.empty();
@@ -53,7 +55,8 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
    * @param endpoint the client port to query, {@code host:port}
    * @param threads write the HTTP responses
    */
-  public ClusterPage(String endpoint, Executor threads) {
+  public ClusterPage(String endpoint, Tls tls, Executor threads) {
+    this.tls = tls;
     this.endpoint = endpoint;
     this.threads = threads;
   }
@@ -125,7 +128,7 @@ public final class ClusterPage implements HttpHandler, AutoCloseable {
 
   private synchronized Optional<FlotillaClient> client() {
     if (client.isEmpty() && !isClosed) {
-      ClientConfig config = ClientConfig.of(List.of(endpoint)).withDeadline(DEADLINE);
+      ClientConfig config = ClientConfig.of(List.of(endpoint)).withTls(tls).withDeadline(DEADLINE);
       client = Optional.of(FlotillaClient.connect(config));
     }
     return client;

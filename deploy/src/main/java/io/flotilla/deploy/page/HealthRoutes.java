@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.events.Timeline;
 import io.flotilla.deploy.health.ClusterHealth;
 import io.flotilla.deploy.health.MonitorClient;
@@ -31,12 +32,13 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
   private final ResponseCache<Timeline> events = new ResponseCache<>();
 
   /** Not the node's own client: a stalled loop must not stall the report about it. */
-  private final GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT);
+  private final GrpcRpc rpc;
 
   /**
    * @param endpoint the client port of this node
    */
-  public HealthRoutes(String endpoint, Executor threads) {
+  public HealthRoutes(String endpoint, Tls tls, Executor threads) {
+    this.rpc = new GrpcRpc(RpcLimits.DEFAULT, tls);
     this.endpoint = endpoint;
     this.threads = threads;
   }

@@ -30,6 +30,9 @@ final class ClusterFile {
       json.writeStartObject();
       texts(json, "endpoints", layout.endpoints());
       texts(json, "admin", layout.admins());
+      if (layout.isSecure()) {
+        json.writeBooleanField("secure", true);
+      }
       json.writeArrayFieldStart("pids");
       for (long pid : pids) {
         json.writeNumber(pid);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.GrpcRpc;
 import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
@@ -26,9 +27,11 @@ final class ClusterSetup {
   private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
   private final Layout layout;
+  private final Tls tls;
   private final StartWait wait;
 
-  ClusterSetup(Layout layout, StartWait wait) {
+  ClusterSetup(Layout layout, Tls tls, StartWait wait) {
+    this.tls = tls;
     this.layout = layout;
     this.wait = wait;
   }
@@ -36,7 +39,7 @@ final class ClusterSetup {
   /** Returns when every shard is served. */
   void run() {
     wait.until("the controllers are initialized", this::initialized);
-    ClientConfig config = ClientConfig.of(layout.endpoints()).withDeadline(ANSWER_MAX);
+    ClientConfig config = ClientConfig.of(layout.endpoints()).withTls(tls).withDeadline(ANSWER_MAX);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
       AdminClient admin = client.admin();
       wait.until(
@@ -48,7 +51,7 @@ final class ClusterSetup {
   }
 
   private boolean initialized() {
-    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       ClusterBootstrap bootstrap =
           new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
       return bootstrap.isInitialized(layout.controllers())

@@ -73,7 +73,8 @@ final class Demo {
   }
 
   private int play() throws IOException {
-    ClientConfig config = ClientConfig.of(playground.layout().endpoints());
+    ClientConfig config =
+        ClientConfig.of(playground.layout().endpoints()).withTls(playground.tls());
     SortedMap<String, String> names = UnicodeNames.all();
     try (FlotillaClient client = FlotillaClient.connect(config.withDeadline(LOAD_MAX));
         FlotillaClient loadClient = FlotillaClient.connect(config);
@@ -171,7 +172,8 @@ final class Demo {
   }
 
   private void awaitStart(int node) {
-    Readiness readiness = new Readiness(playground.layout().admins().get(node - 1));
+    Readiness readiness =
+        new Readiness(playground.layout().admins().get(node - 1), playground.tls());
     try {
       new StartWait(playground.servers(), List.of(node), line -> shell.say("playground: %s", line))
           .until("node " + node + " has caught up", readiness::isReady);

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
@@ -21,8 +22,10 @@ import java.util.stream.IntStream;
  * @param shards a power of two
  * @param dir the root directory, absolute
  * @param basePort node i: clients at base + i, admin at base + 100 + i, peers at base + 200 + i
+ * @param isSecure whether the nodes require TLS
  */
-record Layout(int nodes, int groups, int replicas, int shards, Path dir, int basePort) {
+record Layout(
+    int nodes, int groups, int replicas, int shards, Path dir, int basePort, boolean isSecure) {
   private static final String HOST = "127.0.0.1:";
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;
@@ -50,9 +53,14 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
     }
   }
 
+  /** A playground without TLS. */
+  Layout(int nodes, int groups, int replicas, int shards, Path dir, int basePort) {
+    this(nodes, groups, replicas, shards, dir, basePort, false);
+  }
+
   /** The same in another directory. */
   Layout in(Path home) {
-    return new Layout(nodes, groups, replicas, shards, home, basePort);
+    return new Layout(nodes, groups, replicas, shards, home, basePort, isSecure);
   }
 
   /** Ids of all nodes. */
@@ -68,6 +76,11 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
   /** Admin addresses in node order. */
   List<String> admins() {
     return nodeIds().stream().map(node -> HOST + (basePort + ADMIN_OFFSET + node)).toList();
+  }
+
+  /** The URL of a node's admin page. */
+  String adminUrl(int node) {
+    return (isSecure ? "https://" : "http://") + admins().get(node - 1);
   }
 
   /** Every port a server will open. */
@@ -138,15 +151,30 @@ record Layout(int nodes, int groups, int replicas, int shards, Path dir, int bas
           peer: %s
           admin: %s
         controllers:
-        %s\
+        %s%s\
         """,
         node,
-        nodeDir(node).toString().replace("\\", "\\\\").replace("\"", "\\\""),
+        escaped(nodeDir(node)),
         controllers().containsKey(node) ? "controller, data" : "data",
         client(node),
         HOST + peerPort(node),
         HOST + (basePort + ADMIN_OFFSET + node),
-        controllers);
+        controllers,
+        isSecure ? tlsSection(node) : "");
+  }
+
+  private String tlsSection(int node) {
+    TlsFiles files = new PlaygroundCertificates(dir).ofNode(node);
+    return String.format(
+        Locale.ROOT,
+        "tls:%n  ca: \"%s\"%n  cert: \"%s\"%n  key: \"%s\"%n",
+        escaped(files.ca()),
+        escaped(files.cert()),
+        escaped(files.key()));
+  }
+
+  private static String escaped(Path path) {
+    return path.toString().replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
   private String client(int node) {

@@ -3,6 +3,8 @@ package io.flotilla.deploy.playground;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
@@ -26,6 +28,7 @@ final class Playground implements AutoCloseable {
   private final ClusterFile file;
   private final boolean isTemporary;
   private Optional<Disk.Lock> lock = Optional.empty();
+  private Tls tls = Tls.NONE;
   private boolean isClosed;
 
   Playground(Layout layout, Servers servers, boolean isTemporary) {
@@ -45,6 +48,9 @@ final class Playground implements AutoCloseable {
     file.remove();
     requireSameNodes();
     requireFreePorts();
+    if (layout.isSecure()) {
+      prepareCertificates();
+    }
     for (int node : layout.nodeIds()) {
       Files.createDirectories(layout.nodeDir(node));
       Files.writeString(layout.configFile(node), layout.config(node));
@@ -56,7 +62,7 @@ final class Playground implements AutoCloseable {
     } catch (IOException refused) {
       throw CommandFailure.usage("%s", CommandFailure.reasonOf(refused));
     }
-    new ClusterSetup(layout, new StartWait(servers, layout.nodeIds(), progress)).run();
+    new ClusterSetup(layout, tls, new StartWait(servers, layout.nodeIds(), progress)).run();
     announce();
   }
 
@@ -67,6 +73,11 @@ final class Playground implements AutoCloseable {
 
   Layout layout() {
     return layout;
+  }
+
+  /** How clients connect, once it has started. */
+  Tls tls() {
+    return tls;
   }
 
   Servers servers() {
@@ -91,17 +102,29 @@ final class Playground implements AutoCloseable {
           .out()
           .printf(
               Locale.ROOT,
-              "  node %d: clients %s, admin http://%s%n",
+              "  node %d: clients %s, admin %s%n",
               node,
               layout.endpoints().get(at),
-              layout.admins().get(at));
+              layout.adminUrl(node));
     }
     String first = layout.endpoints().get(0);
     shell.out().println("try:");
+    if (layout.isSecure()) {
+      shell.out().println("  " + new PlaygroundCertificates(layout.dir()).exportLine());
+    }
     shell.out().printf(Locale.ROOT, "  %s put greeting hello --endpoints %s%n", command, first);
     shell.out().printf(Locale.ROOT, "  %s get greeting --endpoints %s%n", command, first);
     shell.out().printf(Locale.ROOT, "  %s ctl status --endpoints %s%n", command, first);
-    shell.out().printf(Locale.ROOT, "or look at http://%s in a browser%n", layout.admins().get(0));
+    if (layout.isSecure()) {
+      shell
+          .out()
+          .println(
+              "  curl --cacert \"$FLOTILLA_CA\" --cert \"$FLOTILLA_CERT\" --key \"$FLOTILLA_KEY\" "
+                  + layout.adminUrl(1)
+                  + "/api/status");
+    } else {
+      shell.out().printf(Locale.ROOT, "or look at %s in a browser%n", layout.adminUrl(1));
+    }
     shell.out().flush();
   }
 
@@ -120,6 +143,16 @@ final class Playground implements AutoCloseable {
         // Leave the rest to the system's cleanup of temporary files.
         return;
       }
+    }
+  }
+
+  private void prepareCertificates() {
+    PlaygroundCertificates certificates = new PlaygroundCertificates(layout.dir());
+    try {
+      certificates.createMissing(layout.nodeIds());
+      tls = Tls.forClient(certificates.ofAdmin());
+    } catch (IOException | TlsFileException unusable) {
+      throw CommandFailure.usage("%s", CommandFailure.reasonOf(unusable));
     }
   }
 

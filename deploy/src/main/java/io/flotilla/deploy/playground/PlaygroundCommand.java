@@ -53,6 +53,9 @@ public final class PlaygroundCommand extends FlotillaCommand {
   @Option(names = "--in-process", description = "All nodes in this process.")
   private boolean inProcess;
 
+  @Option(names = "--secure", description = "Require TLS, with certificates made in DIR/certs.")
+  private boolean secure;
+
   @Option(
       names = "--demo",
       description =
@@ -79,7 +82,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
     if (dir.isPresent() && !ByteText.path(named.toString()).equals(named)) {
       throw CommandFailure.usage("--dir must be a path in UTF-8: configuration files name it");
     }
-    Layout checked = new Layout(nodes, groups, replicas, shards, named, basePort);
+    Layout checked = new Layout(nodes, groups, replicas, shards, named, basePort, secure);
     // Made only now: wrong usage must not leave directories behind.
     Path home =
         dir.isPresent() ? named : Files.createTempDirectory("flotilla-playground-").toRealPath();

@@ -3,6 +3,7 @@ package io.flotilla.deploy.server;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.page.ClusterPage;
 import io.flotilla.deploy.page.HealthRoutes;
 import io.flotilla.deploy.page.HostCheck;
@@ -51,6 +52,7 @@ final class AdminPort implements AutoCloseable {
    * @param health evaluated for each probe
    * @param endpoint the client port that the page queries
    * @param hosts names of this node, for {@link HostCheck}
+   * @param tls if required, every route but the probes needs a client certificate
    * @throws IOException with one line for the operator
    */
   static AdminPort open(
@@ -58,28 +60,30 @@ final class AdminPort implements AutoCloseable {
       PrometheusRegistry registry,
       Health health,
       String endpoint,
-      List<String> hosts)
+      List<String> hosts,
+      Tls tls)
       throws IOException {
     // The JDK reads these once, for its first HTTP server. By default it waits forever.
     System.setProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX);
     System.setProperty("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS_MAX);
+    AdminTls guard = new AdminTls(tls);
     HttpServer server;
     try {
-      server = HttpServer.create(new InetSocketAddress(address.host(), address.port()), BACKLOG);
+      server = guard.listen(new InetSocketAddress(address.host(), address.port()), BACKLOG);
     } catch (IOException taken) {
       throw new IOException("cannot listen on " + address + ": " + taken.getMessage(), taken);
     }
     ExecutorService threads = threads();
     server.setExecutor(threads);
-    server.createContext("/metrics", new MetricsHandler(registry));
+    server.createContext("/metrics", new MetricsHandler(registry)).getFilters().add(guard);
     server.createContext("/livez", exchange -> answer(exchange, "/livez", health.alive()));
     server.createContext("/readyz", exchange -> answer(exchange, "/readyz", health.ready()));
-    ClusterPage page = new ClusterPage(endpoint, threads);
+    ClusterPage page = new ClusterPage(endpoint, tls, threads);
     // Probes and Prometheus may come by any name.
-    server.createContext("/", page).getFilters().add(new HostCheck(hosts));
-    HealthRoutes routes = new HealthRoutes(endpoint, threads);
+    server.createContext("/", page).getFilters().addAll(List.of(guard, new HostCheck(hosts)));
+    HealthRoutes routes = new HealthRoutes(endpoint, tls, threads);
     for (String path : HealthRoutes.PATHS) {
-      server.createContext(path, routes).getFilters().add(new HostCheck(hosts));
+      server.createContext(path, routes).getFilters().addAll(List.of(guard, new HostCheck(hosts)));
     }
     server.start();
     return new AdminPort(server, threads, page, routes);

@@ -6,6 +6,8 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.NetworkLoop;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.rpc.WireLimits;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.raft.transport.Frame;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,9 +30,10 @@ final class LateWire implements Wire, AutoCloseable {
   }
 
   /** Opens the port; one line for the operator if that fails. */
-  synchronized void open() throws IOException {
+  synchronized void open(Tls tls) throws IOException {
     GrpcWire wire =
-        GrpcWire.open(address.host(), address.port(), WireLimits.DEFAULT, loop, onFatal);
+        GrpcWire.open(
+            address.host(), address.port(), WireLimits.DEFAULT, loop, onFatal, tls, Frame::isFrom);
     listener.ifPresent(wire::listen);
     opened = Optional.of(wire);
   }

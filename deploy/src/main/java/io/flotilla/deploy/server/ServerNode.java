@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -41,6 +42,7 @@ public final class ServerNode implements AutoCloseable {
   private static final long STOP_SECONDS_MAX = 5;
 
   private final ServerConfig config;
+  private final Tls tls;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final MethodRouter router = new MethodRouter();
@@ -64,6 +66,11 @@ public final class ServerNode implements AutoCloseable {
    */
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
     this.config = config;
+    this.tls =
+        config
+            .tls()
+            .map(set -> Tls.forNode(set.files(), config.node(), set.isRequired()))
+            .orElse(Tls.NONE);
     this.onDeath = onDeath;
     this.monitoring = open(new Monitoring(config));
     this.events = monitoring.events();
@@ -140,7 +147,7 @@ public final class ServerNode implements AutoCloseable {
             loop("files"),
             loop("reads"),
             disk,
-            open(new GrpcRpc(RpcLimits.DEFAULT, loop)),
+            open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)),
             router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
@@ -165,7 +172,8 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void openPorts() throws IOException {
-    wire.open();
+    wire.open(tls);
+    clientPort.secure(tls, NodeCalls.reserved());
     router.connect(clientPort);
     clientPort.open();
     clientPort.serving(isServing);
@@ -175,7 +183,8 @@ public final class ServerNode implements AutoCloseable {
             registry,
             new AdminPort.Health(() -> defect, monitoring::notReady),
             config.advertised().client(),
-            config.adminHosts()));
+            config.adminHosts(),
+            tls));
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),

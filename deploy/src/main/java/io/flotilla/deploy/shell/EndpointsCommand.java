@@ -7,7 +7,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** A command with the options --endpoints and --timeout. */
-public abstract class EndpointsCommand extends FlotillaCommand {
+public abstract class EndpointsCommand extends TlsCommand {
   /** The endpoint used if none is given. */
   public static final String ENDPOINT_DEFAULT = "127.0.0.1:7101";
 
@@ -42,7 +42,7 @@ public abstract class EndpointsCommand extends FlotillaCommand {
 
   /** The client configuration from the options and the environment. */
   protected final ClientConfig config() {
-    return ClientConfig.of(endpoints()).withDeadline(timeout);
+    return ClientConfig.of(endpoints()).withTls(tls()).withDeadline(timeout);
   }
 
   /** The nodes to ask. */

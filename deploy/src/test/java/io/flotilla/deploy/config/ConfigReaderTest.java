@@ -234,8 +234,11 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void tlsIsRefusedBecauseItIsNotThereYet() {
-    refused(good() + "tls: {cert: x}\n", "not available in this version");
+  void anIncompleteTlsSectionIsRefused() {
+    refused(good() + "tls: {cert: x}\n", "'tls.ca' is missing");
+    refused(good() + "tls: {mode: both}\n", "'tls.ca' is missing");
+    refused(good() + "tls: {mode: maybe}\n", "required or both");
+    refused(good() + "tls: {ca: x, cert: x, key: x}\n", "absolute path");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.flotilla.deploy.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +37,7 @@ final class ClusterPageTest {
   @BeforeEach
   void open() throws IOException {
     silent = new ServerSocket(0, 8, HERE);
-    page = new ClusterPage("127.0.0.1:" + silent.getLocalPort(), thread);
+    page = new ClusterPage("127.0.0.1:" + silent.getLocalPort(), Tls.NONE, thread);
     server = HttpServer.create(new InetSocketAddress(HERE, 0), 8);
     server.setExecutor(thread);
     server.createContext("/", page);

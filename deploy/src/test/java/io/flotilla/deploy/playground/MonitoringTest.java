@@ -2,6 +2,7 @@ package io.flotilla.deploy.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.server.ServerNode;
@@ -60,6 +61,7 @@ final class MonitoringTest {
     start(3);
     new ClusterSetup(
             layout,
+            Tls.NONE,
             new StartWait(new InProcessServers(layout, Shell.real()), List.of(), line -> {}))
         .run();
     await(1, "/api/health", "200", "\"status\":\"ok\"");

@@ -3,6 +3,7 @@ package io.flotilla.deploy.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.Tls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +36,8 @@ final class AdminPortTest {
             new PrometheusRegistry(),
             new AdminPort.Health(() -> "", () -> "catching up"),
             address.toString(),
-            List.of("kv1.example.com:7101", "proxy.example.com"));
+            List.of("kv1.example.com:7101", "proxy.example.com"),
+            Tls.NONE);
   }
 
   @AfterEach

@@ -35,6 +35,21 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
    */
   public record Item(GroupId group, int from, int to, Message message) {}
 
+  /** Whether {@code bytes} start like a frame that names {@code node} as its sender. */
+  public static boolean isFrom(ByteString bytes, int node) {
+    try {
+      CodedInputStream in = bytes.newCodedInput();
+      if (in.readFixed32() != MAGIC) {
+        return false;
+      }
+      int clusterBytes = in.readRawVarint32();
+      in.skipRawBytes(clusterBytes);
+      return in.readInt32() == node;
+    } catch (IOException malformed) {
+      return false;
+    }
+  }
+
   /**
    * Parses a frame; empty if it is malformed. Entry data is copied: it stays in logs and tables,
    * where a slice would keep the whole frame in memory.

@@ -1,5 +1,8 @@
 package io.flotilla.base.rpc;
 
+import io.flotilla.base.tls.GrpcTls;
+import io.flotilla.base.tls.HandshakeFailure;
+import io.flotilla.base.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -32,9 +35,11 @@ final class Connections {
   private final RpcLimits limits;
   private final Optional<NetworkLoop> loop;
   private final ConnectTimeouts timeouts;
+  private final Tls tls;
   private volatile boolean closed;
 
-  Connections(RpcLimits limits, Optional<NetworkLoop> loop, ConnectTimeouts timeouts) {
+  Connections(RpcLimits limits, Optional<NetworkLoop> loop, ConnectTimeouts timeouts, Tls tls) {
+    this.tls = tls;
     this.limits = limits;
     this.loop = loop;
     this.timeouts = timeouts;
@@ -57,7 +62,7 @@ final class Connections {
   void failed(String address, Connection connection, Status status) {
     Slot slot = slots.get(address);
     if (slot != null) {
-      slot.drop(connection, status);
+      slot.drop(address, connection, status);
     }
   }
 
@@ -97,12 +102,16 @@ final class Connections {
 
   /** The alternative to the deprecated factory is a registry shared with the application. */
   @SuppressWarnings("deprecation")
-  private ManagedChannel connect(NameLookup lookup) {
+  private ManagedChannel connect(NameLookup lookup, boolean isEncrypted) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(NameLookup.TARGET).nameResolverFactory(lookup);
     loop.ifPresent(given -> given.carry(builder));
+    if (isEncrypted) {
+      GrpcTls.secure(builder, tls);
+    } else {
+      builder.usePlaintext();
+    }
     return builder
-        .usePlaintext()
         .directExecutor()
         .disableRetry()
         .disableServiceConfigLookUp()
@@ -119,6 +128,7 @@ final class Connections {
   private final class Slot {
     private Optional<Long> failedNanos = Optional.empty();
     private ConnectTimeouts given = timeouts;
+    private boolean isEncrypted = tls.isEnabled();
     private Optional<NameLookup> lookup = Optional.empty();
     private volatile String failure = CLOSED;
     private volatile Optional<Connection> connection = Optional.empty();
@@ -140,7 +150,8 @@ final class Connections {
       if (connection.isEmpty() && !paused && !closed) {
         try {
           lookup = lookup.or(() -> Optional.of(new NameLookup(HostPort.parse(address))));
-          connection = Optional.of(new Connection(connect(lookup.orElseThrow()), given));
+          connection =
+              Optional.of(new Connection(connect(lookup.orElseThrow(), isEncrypted), given));
         } catch (IllegalArgumentException e) {
           failure = String.valueOf(e.getMessage());
           return Optional.empty();
@@ -161,7 +172,7 @@ final class Connections {
       stalled.shutdownNow();
     }
 
-    void drop(Connection failed, Status status) {
+    void drop(String address, Connection failed, Status status) {
       synchronized (this) {
         if (connection.isEmpty() || connection.get() != failed) {
           return;
@@ -171,10 +182,29 @@ final class Connections {
         failure =
             lookup.orElseThrow().isUnresolved()
                 ? "the host name does not resolve"
-                : FailureStatus.connectFailure(status);
+                : diagnose(address, status);
         connection = Optional.empty();
       }
       failed.shutdown();
+    }
+
+    /**
+     * Explains a failure and chooses the next attempt's protocol. If TLS is optional, plaintext
+     * follows when the other side seems to have no TLS, and TLS follows every other failure.
+     */
+    private String diagnose(String address, Status status) {
+      Optional<HandshakeFailure> handshake =
+          isEncrypted ? HandshakeFailure.of(status) : Optional.empty();
+      if (handshake.isEmpty()) {
+        isEncrypted = tls.isEnabled();
+        return FailureStatus.connectFailure(status);
+      }
+      isEncrypted = tls.isRequired() || !handshake.get().mayBePlaintext();
+      String reason = handshake.get().reason();
+      if (!reason.equals(failure)) {
+        GrpcTls.logFailure(tls, address, reason);
+      }
+      return reason;
     }
 
     /** Removes the connection. The caller shuts it down outside this lock. */

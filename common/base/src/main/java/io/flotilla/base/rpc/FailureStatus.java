@@ -44,7 +44,7 @@ final class FailureStatus {
   static String connectFailure(Status status) {
     Throwable cause = status.getCause();
     if (cause == null || !(Throwables.getRootCause(cause) instanceof SocketException refused)) {
-      return "the other side closed the connection or does not speak plaintext gRPC";
+      return "the other side closed the connection or does not speak plaintext gRPC; it may require TLS";
     }
     // Netty puts the system call before the reason, and the address after it.
     return String.valueOf(refused.getMessage())

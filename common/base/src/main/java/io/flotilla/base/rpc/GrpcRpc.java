@@ -2,6 +2,7 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -22,16 +23,26 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
 
   /** A client with no connection yet. */
   public GrpcRpc(RpcLimits limits) {
-    this(limits, Optional.empty());
+    this(limits, Tls.NONE);
+  }
+
+  /** A client whose connections are secured by {@code tls}. */
+  public GrpcRpc(RpcLimits limits, Tls tls) {
+    this(limits, Optional.empty(), tls);
   }
 
   /** A client whose connections and callbacks run on the thread of {@code loop}. */
   public GrpcRpc(RpcLimits limits, NetworkLoop loop) {
-    this(limits, Optional.of(loop));
+    this(limits, loop, Tls.NONE);
   }
 
-  private GrpcRpc(RpcLimits limits, Optional<NetworkLoop> loop) {
-    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT));
+  /** The same, secured by {@code tls}. */
+  public GrpcRpc(RpcLimits limits, NetworkLoop loop, Tls tls) {
+    this(limits, Optional.of(loop), tls);
+  }
+
+  private GrpcRpc(RpcLimits limits, Optional<NetworkLoop> loop, Tls tls) {
+    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT, tls));
   }
 
   GrpcRpc(RpcLimits limits, Connections connections) {

@@ -2,6 +2,8 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.tls.GrpcTls;
+import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Server;
@@ -48,6 +50,8 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private List<String> services = List.of();
   private boolean isServing;
   private boolean reflecting;
+  private Tls tls = Tls.NONE;
+  private Map<String, SenderCheck> nodeMethods = Map.of();
   private Optional<Server> server = Optional.empty();
 
   /** A host that will listen on {@code host:port}; port 0 takes any free one. */
@@ -89,6 +93,13 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   /** Lets clients ask for the {@link #describe described} services by gRPC reflection. */
   public void reflect() {
     reflecting = true;
+  }
+
+  /** Sets the port's TLS. Over TLS, only nodes may call the methods in {@code reserved}. */
+  public void secure(Tls ofNode, Map<String, SenderCheck> reserved) {
+    Check.that(server.isEmpty(), "TLS is set before the port opens");
+    tls = ofNode;
+    nodeMethods = reserved;
   }
 
   /** Says by full name which services can be healthy here; by default all that are bound. */
@@ -188,7 +199,11 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   }
 
   private NettyServerBuilder builder() {
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port));
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    NettyServerBuilder builder =
+        tls.isEnabled()
+            ? GrpcTls.server(address, tls).intercept(new NodeGuard(nodeMethods))
+            : NettyServerBuilder.forAddress(address);
     loop.ifPresent(given -> given.carry(builder));
     return builder
         .directExecutor()

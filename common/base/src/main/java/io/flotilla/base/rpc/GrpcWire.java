@@ -2,6 +2,7 @@ package io.flotilla.base.rpc;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,11 +43,16 @@ public final class GrpcWire implements Wire, AutoCloseable {
   private volatile Listener listener = DISCARD;
 
   private GrpcWire(
-      String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal) {
+      String host,
+      int port,
+      WireLimits limits,
+      NetworkLoop loop,
+      Consumer<Throwable> onFatal,
+      Tls tls) {
     RpcLimits rpcLimits = RpcLimits.DEFAULT.withMessageBytesMax(limits.frameBytesMax());
     this.limits = limits;
     this.host = new GrpcServerHost(host, port, withSenderTimeouts(rpcLimits), loop);
-    this.clients = () -> new GrpcRpc(rpcLimits, loop);
+    this.clients = () -> new GrpcRpc(rpcLimits, loop, tls);
     this.connector = new ThreadEventLoop("flotilla-wire-" + port, onFatal);
   }
 
@@ -60,7 +66,21 @@ public final class GrpcWire implements Wire, AutoCloseable {
   public static GrpcWire open(
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal)
       throws IOException {
-    GrpcWire wire = new GrpcWire(host, port, limits, loop, onFatal);
+    return open(host, port, limits, loop, onFatal, Tls.NONE, SenderCheck.ANY_NODE);
+  }
+
+  /** The same with TLS. A stream ends at its first frame that {@code sender} rejects. */
+  public static GrpcWire open(
+      String host,
+      int port,
+      WireLimits limits,
+      NetworkLoop loop,
+      Consumer<Throwable> onFatal,
+      Tls tls,
+      SenderCheck sender)
+      throws IOException {
+    GrpcWire wire = new GrpcWire(host, port, limits, loop, onFatal, tls);
+    wire.host.secure(tls, Map.of(FRAMES, sender));
     wire.host.bindStream(FRAMES, stream -> wire.new Inbound());
     try {
       wire.host.open();

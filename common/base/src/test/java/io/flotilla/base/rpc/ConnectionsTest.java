@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -129,7 +130,8 @@ final class ConnectionsTest {
   private static GrpcRpc rpc(int waits) {
     ConnectTimeouts timeouts = new ConnectTimeouts(WAIT_NANOS, waits);
     return new GrpcRpc(
-        RpcLimits.DEFAULT, new Connections(RpcLimits.DEFAULT, Optional.empty(), timeouts));
+        RpcLimits.DEFAULT,
+        new Connections(RpcLimits.DEFAULT, Optional.empty(), timeouts, Tls.NONE));
   }
 
   /** What was answered, or the code of the failure. */

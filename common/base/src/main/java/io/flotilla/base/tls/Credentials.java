@@ -1,0 +1,79 @@
+package io.flotilla.base.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.OptionalInt;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/** The content of the three files at one time. */
+record Credentials(
+    TlsFiles files,
+    List<X509Certificate> authorities,
+    List<X509Certificate> chain,
+    PrivateKey key) {
+  /** The key exchange that the JDK expects for TLS 1.3, where cipher suites name none. */
+  private static final String AUTH_TYPE = "UNKNOWN";
+
+  static Credentials read(TlsFiles files) {
+    return new Credentials(
+        files, Pem.certificates(files.ca()), Pem.certificates(files.cert()), Pem.key(files.key()));
+  }
+
+  /** Throws {@link TlsFileException} unless they suit this node, or a client if it is empty. */
+  void check(OptionalInt node) {
+    Pem.requireCurrent(files.cert(), chain.get(0));
+    Pem.requirePair(files.key(), key, chain.get(0));
+    node.ifPresent(this::checkNode);
+  }
+
+  /** Throws unless a client with this chain is trusted now. */
+  void checkClient(X509Certificate[] presented) throws GeneralSecurityException, IOException {
+    validator().checkClientTrusted(presented, AUTH_TYPE);
+  }
+
+  /** Leaves the key out. */
+  @Override
+  public String toString() {
+    return chain.get(0).getSubjectX500Principal()
+        + ", valid until "
+        + chain.get(0).getNotAfter().toInstant()
+        + ", trusted authorities: "
+        + authorities.size();
+  }
+
+  private void checkNode(int node) {
+    if (!CertificateNames.nodeOf(chain.get(0)).equals(OptionalInt.of(node))) {
+      throw new TlsFileException(
+          files.cert(),
+          "is issued to "
+              + chain.get(0).getSubjectX500Principal()
+              + ", but this node needs CN="
+              + CertificateNames.node(node));
+    }
+    X509Certificate[] own = chain.toArray(X509Certificate[]::new);
+    try {
+      checkClient(own);
+      validator().checkServerTrusted(own, AUTH_TYPE);
+    } catch (GeneralSecurityException | IOException untrusted) {
+      throw new TlsFileException(
+          files.cert(),
+          "is not signed by a CA in " + files.ca() + " for both server and client use");
+    }
+  }
+
+  private X509TrustManager validator() throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (X509Certificate authority : authorities) {
+      store.setCertificateEntry(Integer.toString(store.size()), authority);
+    }
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(store);
+    return (X509TrustManager) factory.getTrustManagers()[0];
+  }
+}

@@ -1,0 +1,66 @@
+package io.flotilla.base.tls;
+
+import com.google.common.base.Throwables;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import java.net.SocketException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/**
+ * Why a TLS connection failed after TCP had connected.
+ *
+ * @param reason one line for the user
+ * @param mayBePlaintext whether the other side may have no TLS
+ */
+public record HandshakeFailure(String reason, boolean mayBePlaintext) {
+  /** Classifies a failed connection attempt; empty if it never reached the other side. */
+  public static Optional<HandshakeFailure> of(Status status) {
+    List<Throwable> causes = Throwables.getCausalChain(status.asException());
+    String detail = String.valueOf(causes.get(causes.size() - 1).getMessage());
+    if (has(causes, CertificateException.class)) {
+      return Optional.of(
+          new HandshakeFailure("the node's certificate " + defect(causes, detail), false));
+    }
+    if (has(causes, NotSslRecordException.class) || detail.contains("WRONG_VERSION_NUMBER")) {
+      return Optional.of(new HandshakeFailure("the other side does not speak TLS", true));
+    }
+    if (has(causes, SSLException.class)
+        && detail.matches("(?is).*alert.*(certificate|unknown_ca).*")) {
+      return Optional.of(
+          new HandshakeFailure(
+              "the node refuses this certificate: it is from another CA, or not valid now", false));
+    }
+    if (has(causes, SocketException.class) && !detail.matches(".*(reset|Broken pipe).*")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HandshakeFailure(
+            "the TLS handshake did not finish: the node refuses this certificate, or has no TLS 1.3",
+            true));
+  }
+
+  private static String defect(List<Throwable> causes, String detail) {
+    if (has(causes, CertificateExpiredException.class)) {
+      return "has expired";
+    }
+    if (has(causes, CertificateNotYetValidException.class)) {
+      return "is not valid yet";
+    }
+    if (detail.startsWith("No subject alternative") || detail.startsWith("No name matching")) {
+      return "is not for this host name";
+    }
+    if (detail.contains("certification path") || detail.contains("trust anchors")) {
+      return "is not signed by a trusted CA";
+    }
+    return "is refused: " + detail.lines().findFirst().orElse("");
+  }
+
+  private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {
+    return causes.stream().anyMatch(type::isInstance);
+  }
+}

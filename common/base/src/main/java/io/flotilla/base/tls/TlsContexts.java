@@ -1,0 +1,208 @@
+package io.flotilla.base.tls;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.AdvancedTlsX509TrustManager;
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS contexts of one client or node. Any thread.
+ *
+ * <p>The key and trust managers are gRPC's reloading ones, but this class polls the files. Their
+ * own polling runs once a minute at most, and would install a key that does not match its
+ * certificate.
+ */
+final class TlsContexts {
+  /** Verifies certificates and reads files, so that no event loop does. */
+  static final ScheduledExecutorService THREADS =
+      Executors.newScheduledThreadPool(
+          2, new ThreadFactoryBuilder().setDaemon(true).setNameFormat("flotilla-tls-%d").build());
+
+  private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
+  private static final long POLL_SECONDS = 1;
+
+  /** A resumed session skips certificate checks. A new server context invalidates all tickets. */
+  private static final long TICKET_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+  private final OptionalInt node;
+  private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+  private final AdvancedTlsX509TrustManager clientTrust;
+  private final AdvancedTlsX509TrustManager serverTrust;
+  private final SslContext client;
+  private volatile Optional<SslContext> server = Optional.empty();
+  private volatile Credentials current;
+  private long installedNanos;
+  private String lastProblem = "";
+
+  private TlsContexts(Credentials first, OptionalInt node)
+      throws GeneralSecurityException, IOException {
+    this.node = node;
+    this.current = first;
+    this.clientTrust = AdvancedTlsX509TrustManager.newBuilder().build();
+    this.serverTrust =
+        AdvancedTlsX509TrustManager.newBuilder()
+            .setVerification(
+                AdvancedTlsX509TrustManager.Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION)
+            .setSslSocketAndEnginePeerVerifier(new ServerIsNode())
+            .build();
+    install(first);
+    this.client =
+        GrpcSslContexts.forClient()
+            .protocols(Tls.PROTOCOL)
+            .keyManager(keys)
+            .trustManager(serverTrust)
+            .build();
+    if (client.sessionContext() instanceof OpenSslSessionContext sessions) {
+      sessions.setSessionCacheEnabled(false);
+    }
+  }
+
+  /** Reads the files now, and again every second until the result is garbage. */
+  static TlsContexts watch(TlsFiles files, OptionalInt node) {
+    try {
+      TlsContexts contexts = new TlsContexts(Credentials.read(files), node);
+      pollLater(new WeakReference<>(contexts));
+      return contexts;
+    } catch (GeneralSecurityException | IOException refused) {
+      throw new TlsFileException(files.cert(), "cannot be used: " + refused.getMessage());
+    }
+  }
+
+  boolean isOfNode() {
+    return node.isPresent();
+  }
+
+  SslContext client() {
+    return client;
+  }
+
+  SslContext server() {
+    return server.orElseThrow();
+  }
+
+  SSLContext https() {
+    try {
+      SSLContext context = SSLContext.getInstance(Tls.PROTOCOL);
+      context.init(
+          new KeyManager[] {keys},
+          new TrustManager[] {isOfNode() ? clientTrust : serverTrust},
+          null);
+      return context;
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this Java runtime has no TLS 1.3", missing);
+    }
+  }
+
+  boolean trustsClient(SSLSession session) {
+    try {
+      Certificate[] chain = session.getPeerCertificates();
+      current.checkClient(Arrays.copyOf(chain, chain.length, X509Certificate[].class));
+      return true;
+    } catch (GeneralSecurityException | IOException untrusted) {
+      return false;
+    }
+  }
+
+  private static void pollLater(WeakReference<TlsContexts> watched) {
+    Runnable poll =
+        () -> {
+          TlsContexts contexts = watched.get();
+          if (contexts != null) {
+            contexts.reload();
+            pollLater(watched);
+          }
+        };
+    var unused = THREADS.schedule(poll, POLL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void reload() {
+    try {
+      if (System.nanoTime() - installedNanos > TICKET_NANOS_MAX) {
+        renewServer();
+      }
+      Credentials found = Credentials.read(current.files());
+      if (!found.equals(current)) {
+        install(found);
+        LOG.info("reloaded the TLS files: {}", found);
+      }
+      Pem.requireCurrent(found.files().cert(), found.chain().get(0));
+      lastProblem = "";
+    } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
+      String problem = String.valueOf(unusable.getMessage());
+      if (!problem.equals(lastProblem)) {
+        lastProblem = problem;
+        LOG.warn("{}; the loaded certificates stay in use", problem);
+      }
+    }
+  }
+
+  private void install(Credentials next) throws GeneralSecurityException, IOException {
+    next.check(node);
+    X509Certificate[] authorities = next.authorities().toArray(X509Certificate[]::new);
+    clientTrust.updateTrustCredentials(authorities);
+    serverTrust.updateTrustCredentials(authorities);
+    keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
+    renewServer();
+    current = next;
+  }
+
+  private void renewServer() throws SSLException {
+    installedNanos = System.nanoTime();
+    if (isOfNode()) {
+      server =
+          Optional.of(
+              GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
+                  .protocols(Tls.PROTOCOL)
+                  .trustManager(clientTrust)
+                  .clientAuth(ClientAuth.REQUIRE)
+                  .build());
+    }
+  }
+
+  /** A CA may also have certified other services on a node's host. */
+  private static final class ServerIsNode
+      implements AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier {
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)
+        throws CertificateException {
+      verify(chain[0]);
+    }
+
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] chain, String authType, SSLEngine engine)
+        throws CertificateException {
+      verify(chain[0]);
+    }
+
+    private static void verify(X509Certificate presented) throws CertificateException {
+      if (CertificateNames.nodeOf(presented).isEmpty()) {
+        throw new CertificateException("it is not a node certificate");
+      }
+    }
+  }
+}

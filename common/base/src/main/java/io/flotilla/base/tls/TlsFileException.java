@@ -1,0 +1,12 @@
+package io.flotilla.base.tls;
+
+import java.nio.file.Path;
+
+/** A certificate or key file cannot be used. The message is one line and contains no secret. */
+public final class TlsFileException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  TlsFileException(Path file, String problem) {
+    super(file + " " + problem);
+  }
+}

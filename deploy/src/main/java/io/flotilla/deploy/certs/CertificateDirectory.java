@@ -1,0 +1,110 @@
+package io.flotilla.deploy.certs;
+
+import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.base.tls.Pem;
+import io.flotilla.base.tls.TlsFileException;
+import io.flotilla.base.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** A directory with a CA and its certificates, each as NAME.crt and NAME.key. One thread. */
+public final class CertificateDirectory {
+  /** The name of the CA's files. */
+  public static final String CA = "ca";
+
+  /** A new certificate must also be valid on a host whose clock is behind. */
+  private static final Duration BACKDATING = Duration.ofHours(1);
+
+  private final Path dir;
+  private final Issuer issuer;
+
+  /** New certificates are valid from now, for {@code lifetime}. */
+  public CertificateDirectory(Path dir, Duration lifetime) {
+    this(dir, Instant.now().minus(BACKDATING), Instant.now().plus(lifetime));
+  }
+
+  CertificateDirectory(Path dir, Instant from, Instant until) {
+    this.dir = dir;
+    this.issuer = new Issuer(from, until);
+  }
+
+  /** The files of a node or user in {@code dir}. */
+  public static TlsFiles files(Path dir, String name) {
+    return new TlsFiles(
+        dir.resolve(CA + ".crt"), dir.resolve(name + ".crt"), dir.resolve(name + ".key"));
+  }
+
+  /** The name of a node's files. */
+  public static String nameOf(int node) {
+    return "node" + node;
+  }
+
+  /** Whether a certificate or key of this name exists. */
+  public boolean has(String name) {
+    return Files.exists(files(dir, name).cert()) || Files.exists(files(dir, name).key());
+  }
+
+  /** Creates the directory and the CA. */
+  public void createAuthority() throws IOException {
+    Files.createDirectories(dir);
+    try {
+      store(CA, issuer.authority());
+    } catch (GeneralSecurityException failure) {
+      throw new IOException("cannot create a CA: " + failure.getMessage(), failure);
+    }
+  }
+
+  /** Creates or replaces the certificate of a node that is reached at {@code hosts}. */
+  public void issueNode(int node, List<String> hosts) throws IOException {
+    issue(nameOf(node), CertificateNames.node(node), hosts);
+  }
+
+  /** Creates or replaces the certificate of a user. */
+  public void issueUser(String name) throws IOException {
+    issue(name, CertificateNames.user(name), List.of());
+  }
+
+  private void issue(String name, String commonName, List<String> hosts) throws IOException {
+    TlsFiles own = files(dir, CA);
+    try {
+      Issuer.Issued ca = new Issuer.Issued(Pem.certificates(own.cert()).get(0), Pem.key(own.key()));
+      Pem.requireCurrent(own.cert(), ca.certificate());
+      Pem.requirePair(own.key(), ca.key(), ca.certificate());
+      store(name, issuer.leaf(ca, commonName, hosts));
+    } catch (GeneralSecurityException | TlsFileException failure) {
+      throw new IOException("cannot sign: " + failure.getMessage(), failure);
+    }
+  }
+
+  private void store(String name, Issuer.Issued issued)
+      throws GeneralSecurityException, IOException {
+    TlsFiles target = files(dir, name);
+    replace(target.key(), Issuer.pem("PRIVATE KEY", issued.key().getEncoded()), "rw-------");
+    replace(
+        target.cert(), Issuer.pem("CERTIFICATE", issued.certificate().getEncoded()), "rw-r--r--");
+  }
+
+  /** A running node never reads half a file, and a key is private from its first byte. */
+  private void replace(Path file, String text, String permissions) throws IOException {
+    Path part =
+        Files.createTempFile(
+            dir,
+            ".",
+            ".part",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+    try {
+      Files.writeString(part, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.flotilla.deploy.shell;
+
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFileException;
+import io.flotilla.base.tls.TlsFiles;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** A command with the options --ca, --cert and --key. */
+public abstract class TlsCommand extends FlotillaCommand {
+  private static final String CA = "FLOTILLA_CA";
+  private static final String CERT = "FLOTILLA_CERT";
+  private static final String KEY = "FLOTILLA_KEY";
+
+  /** The variables that stand in for the options. */
+  public static final List<String> TLS_VARIABLES = List.of(CA, CERT, KEY);
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description = "For TLS: the cluster's CA; else " + CA + ".")
+  private Optional<Path> caFile = Optional.empty();
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "For TLS: your certificate; else " + CERT + ".")
+  private Optional<Path> certFile = Optional.empty();
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description = "For TLS: your private key; else " + KEY + ".")
+  private Optional<Path> keyFile = Optional.empty();
+
+  private Tls loaded = Tls.NONE;
+
+  protected TlsCommand(Shell shell) {
+    super(shell);
+  }
+
+  /** TLS as the options and the environment set it. */
+  protected final Tls tls() {
+    boolean isWanted = isGiven(caFile, CA) || isGiven(certFile, CERT) || isGiven(keyFile, KEY);
+    if (isWanted && !loaded.isEnabled()) {
+      try {
+        loaded =
+            Tls.forClient(
+                new TlsFiles(
+                    file(caFile, "--ca", CA),
+                    file(certFile, "--cert", CERT),
+                    file(keyFile, "--key", KEY)));
+      } catch (TlsFileException unusable) {
+        throw CommandFailure.usage("%s", CommandFailure.reasonOf(unusable));
+      }
+    }
+    return loaded;
+  }
+
+  private boolean isGiven(Optional<Path> option, String variable) {
+    return option.isPresent() || !shell().env().getOrDefault(variable, "").isBlank();
+  }
+
+  private Path file(Optional<Path> option, String name, String variable) {
+    if (!isGiven(option, variable)) {
+      throw CommandFailure.usage("TLS needs --ca, --cert and --key; give %s or %s", name, variable);
+    }
+    Path file =
+        option.orElseGet(() -> ByteText.path(shell().env().getOrDefault(variable, "").strip()));
+    // Later messages quote the path, which must not be a pasted key.
+    if (file.toString().isEmpty() || file.toString().contains("-----BEGIN")) {
+      throw CommandFailure.usage("%s and %s take the path of a file", name, variable);
+    }
+    return file;
+  }
+}
