@@ -1,4 +1,4 @@
-# Flotilla has no authentication. Only namespaces with these labels may reach it.
+# The pods run without TLS. Only namespaces with these labels may reach it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
