@@ -138,21 +138,21 @@ final class NodeFaults {
   /** Picks a group's leader, the controller's leader, or a random node. */
   private static int victim(Stage stage) {
     List<Integer> nodes = stage.site().nodes();
-    int anybody = nodes.get(stage.random().nextInt(nodes.size()));
+    int anyNode = nodes.get(stage.random().nextInt(nodes.size()));
     int kind = stage.random().nextInt(4);
     StatusResponse status = stage.status();
     if (kind == 0) {
-      return anybody;
+      return anyNode;
     }
     if (kind == 1) {
-      return status.getControllerLeader() == 0 ? anybody : status.getControllerLeader();
+      return status.getControllerLeader() == 0 ? anyNode : status.getControllerLeader();
     }
     List<Integer> leaders =
         status.getGroupsList().stream()
             .map(GroupStatusMessage::getLeader)
             .filter(leader -> leader != 0)
             .toList();
-    return leaders.isEmpty() ? anybody : leaders.get(stage.random().nextInt(leaders.size()));
+    return leaders.isEmpty() ? anyNode : leaders.get(stage.random().nextInt(leaders.size()));
   }
 
   /** Describes which groups the node leads. */

@@ -27,7 +27,7 @@ final class CopyPlan {
   /** The allowed pause doubles after this many refusals. */
   private static final int REFUSALS_PER_DOUBLING = 8;
 
-  /** The allowed pause grows up to half an hour. */
+  /** Half an hour. With a low limit, a shard with many sessions would never be frozen. */
   private static final int DOUBLINGS_MAX = 15;
 
   /** So many pieces of changes may follow the first after the freeze. */
