@@ -517,9 +517,10 @@
               <cacheFile>${project.build.directory}/checkstyle-determinism-cache</cacheFile>
               <!-- The rooms that touch the real world: nothing here runs in the simulator. -->
               <excludes>
-                io/flotilla/base/runtime/**,
+                io/flotilla/base/runtime/ThreadEventLoop.java,
+                io/flotilla/base/runtime/WatchedLoop.java,
                 io/flotilla/base/tls/**,
-                io/flotilla/base/rpc/**,
+                io/flotilla/base/grpc/**,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,
                 io/flotilla/bench/drill/**,

@@ -32,6 +32,9 @@
       <allow pkg="java.util.concurrent.locks"/>
     </subpackage>
     <subpackage name="rpc">
+      <disallow pkg="io.flotilla.base.grpc"/>
+    </subpackage>
+    <subpackage name="grpc">
       <allow pkg="io.grpc"/>
       <allow pkg="java.util.concurrent.locks"/>
     </subpackage>

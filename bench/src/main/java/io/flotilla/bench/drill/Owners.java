@@ -1,8 +1,8 @@
 package io.flotilla.bench.drill;
 
-import io.flotilla.base.rpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.ReplicasRequest;

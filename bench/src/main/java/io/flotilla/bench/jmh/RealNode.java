@@ -2,12 +2,12 @@ package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.GrpcServerHost;
-import io.flotilla.base.rpc.GrpcWire;
-import io.flotilla.base.rpc.NetworkLoop;
-import io.flotilla.base.rpc.RpcLimits;
-import io.flotilla.base.rpc.WireLimits;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.raft.RaftConfig;

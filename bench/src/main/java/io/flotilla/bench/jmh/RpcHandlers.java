@@ -1,8 +1,8 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.rpc.Call;
-import io.flotilla.base.rpc.GrpcServerHost;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;

@@ -1,10 +1,10 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcWire;
-import io.flotilla.base.rpc.NetworkLoop;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.rpc.Wire;
-import io.flotilla.base.rpc.WireLimits;
 import java.util.concurrent.Semaphore;
 
 /** Sends requests to a {@link WiredServer}, one at a time. */

@@ -1,10 +1,10 @@
 package io.flotilla.bench.jmh;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcWire;
-import io.flotilla.base.rpc.NetworkLoop;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.rpc.Wire;
-import io.flotilla.base.rpc.WireLimits;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;

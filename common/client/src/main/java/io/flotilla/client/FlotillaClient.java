@@ -1,9 +1,9 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.NetworkLoop;
-import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.WatchedLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.GetResponse;

@@ -1,6 +1,6 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.base.rpc.NameCache;
+import io.flotilla.base.grpc.NameCache;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.shell.Shell;
 

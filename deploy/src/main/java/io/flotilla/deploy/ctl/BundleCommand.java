@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.shell.ClientCommand;

@@ -1,7 +1,7 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;

@@ -1,12 +1,12 @@
 package io.flotilla.deploy.doctor;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.GrpcServerHost;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcWire;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.rpc.HostPort;
-import io.flotilla.base.rpc.NetworkLoop;
 import io.flotilla.base.rpc.Wire;
-import io.flotilla.base.rpc.WireLimits;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.raft.transport.Frame;
 import java.io.IOException;

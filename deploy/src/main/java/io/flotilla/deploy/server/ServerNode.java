@@ -1,9 +1,9 @@
 package io.flotilla.deploy.server;
 
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.GrpcServerHost;
-import io.flotilla.base.rpc.NetworkLoop;
-import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.GrpcServerHost;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;

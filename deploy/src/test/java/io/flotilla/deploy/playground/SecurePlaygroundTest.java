@@ -3,9 +3,9 @@ package io.flotilla.deploy.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFiles;
 import io.flotilla.client.ClientConfig;

@@ -3,8 +3,8 @@ package io.flotilla.deploy.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flotilla.base.rpc.GrpcServerHost;
-import io.flotilla.base.rpc.RpcLimits;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import io.grpc.CallOptions;

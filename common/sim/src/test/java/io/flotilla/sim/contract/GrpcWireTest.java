@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcWire;
-import io.flotilla.base.rpc.NetworkLoop;
+import io.flotilla.base.grpc.GrpcWire;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.WireLimits;
 import io.flotilla.base.rpc.Wire;
-import io.flotilla.base.rpc.WireLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -3,11 +3,11 @@ package io.flotilla.sim.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.GrpcRpc;
-import io.flotilla.base.rpc.GrpcServerHost;
-import io.flotilla.base.rpc.NetworkLoop;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcLimits;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
+import io.flotilla.base.rpc.HostPort;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;

@@ -1,6 +1,7 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;

@@ -1,5 +1,6 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.HandshakeFailure;
 import io.flotilla.base.tls.Tls;

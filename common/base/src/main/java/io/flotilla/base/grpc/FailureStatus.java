@@ -1,6 +1,7 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.common.base.Throwables;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.grpc.Metadata;
 import io.grpc.Status;

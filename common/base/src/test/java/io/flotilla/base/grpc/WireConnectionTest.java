@@ -1,9 +1,10 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Wire;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;

@@ -1,8 +1,9 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcStream;
 
 /** A stream that failed to open. Any thread. */
 final class ClosedStream implements RpcStream {

@@ -1,4 +1,4 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import io.flotilla.base.check.Check;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,12 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.tls.Tls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;

@@ -1,7 +1,11 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.SenderCheck;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;

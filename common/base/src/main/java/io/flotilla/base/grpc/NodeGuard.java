@@ -1,6 +1,8 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.SenderCheck;
 import io.flotilla.base.tls.CertificateNames;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Grpc;

@@ -1,7 +1,9 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,4 +1,4 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.ProxyDetector;

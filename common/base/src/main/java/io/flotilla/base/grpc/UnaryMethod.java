@@ -1,8 +1,12 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcReply;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;

@@ -1,6 +1,10 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.rpc.SenderCheck;
+import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
 import java.io.IOException;

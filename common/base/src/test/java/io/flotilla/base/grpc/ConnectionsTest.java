@@ -1,10 +1,12 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,8 @@
-package io.flotilla.base.rpc;
+package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import java.util.concurrent.CompletableFuture;
 
 /** The text of an answer, or the message of a failure. */
