@@ -56,7 +56,7 @@ public final class Rehearsal {
       play("put", "key", "value", "--endpoints", client);
       play("get", "key", "--endpoints", client);
       // Only a checkpoint loads the classes that read and write sorted files.
-      play("backup", stage.resolve("backup").toString(), "--endpoints", client);
+      play("ctl", "backup", stage.resolve("backup").toString(), "--endpoints", client);
       play("ctl", "status", "--endpoints", client);
     }
     server.join();
