@@ -294,6 +294,12 @@ public final class ServerNode implements AutoCloseable {
     }
 
     @Override
+    public void decided(String line) {
+      LOG.info("{}", line);
+      events.info(Kind.CLUSTER, "%s", line);
+    }
+
+    @Override
     public void linkChanged(boolean isDown, String line) {
       LOG.warn("{}", line);
       if (isDown) {

@@ -23,6 +23,11 @@ public interface NodeListener {
   /** A one-line notice for the operator; the node keeps running. */
   default void noticed(String line) {}
 
+  /** This node has started a routine change of the cluster, such as moving a replica. */
+  default void decided(String line) {
+    noticed(line);
+  }
+
   /** The link to a peer has gone down or is up again; the line names the peer. */
   default void linkChanged(boolean isDown, String line) {
     noticed(line);

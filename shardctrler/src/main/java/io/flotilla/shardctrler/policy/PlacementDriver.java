@@ -150,7 +150,7 @@ public final class PlacementDriver {
   }
 
   private void begin(List<PlacementStep> steps) {
-    steps.forEach(step -> node.listener().noticed(step.text()));
+    steps.forEach(step -> node.listener().decided(step.text()));
     if (steps.get(0).action() == Action.CREATE_GROUP) {
       pendingSteps = 1;
       propose(
