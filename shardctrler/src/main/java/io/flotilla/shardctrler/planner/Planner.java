@@ -20,6 +20,17 @@ public final class Planner {
       new ReplicaBalance(facts, layout).plan();
       new LeaderBalance(facts, layout).plan();
     }
+    return paced(facts, layout);
+  }
+
+  /** The plan while placement is paused. A drain is an operator's order, so it continues. */
+  public static Plan planDrains(ClusterFacts facts) {
+    Layout layout = new Layout(facts);
+    new Repairs(facts, layout).planDrains();
+    return paced(facts, layout);
+  }
+
+  private static Plan paced(ClusterFacts facts, Layout layout) {
     return new Plan(layout.steps(), Pacing.next(facts, layout.steps()), Pacing.waiting(facts));
   }
 }

@@ -16,14 +16,22 @@ final class Repairs {
     this.layout = layout;
   }
 
+  void planDrains() {
+    serving().forEach(this::drain);
+  }
+
   void plan() {
-    // A change of a group without a majority would never end, and would hinder its recovery.
-    List<GroupFacts> serving = facts.groups().stream().filter(GroupFacts::isServing).toList();
+    List<GroupFacts> serving = serving();
     if (!facts.isMassOutage()) {
       serving.forEach(this::replaceLost);
     }
     serving.forEach(this::drain);
     serving.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+  }
+
+  /** A change of a group without a majority would never end, and would hinder its recovery. */
+  private List<GroupFacts> serving() {
+    return facts.groups().stream().filter(GroupFacts::isServing).toList();
   }
 
   private void replaceLost(GroupFacts group) {

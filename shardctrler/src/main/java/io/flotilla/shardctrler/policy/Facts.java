@@ -117,11 +117,7 @@ final class Facts {
     SortedMap<Integer, ReplicaStatus> replicas = reports.replicasOf(group);
     int leader = gid == Seats.GID ? self : leader(replicas);
     Optional<Replacement> change = Optional.ofNullable(state.replacements().live().get(gid));
-    int leaving =
-        change
-            .filter(live -> !live.isOfLostDisk())
-            .map(live -> live.isGivenUp() ? live.to() : live.from())
-            .orElse(0);
+    int leaving = change.map(Replacement::freedNode).orElse(0);
     return new GroupFacts(
         gid,
         group.nodeIds().stream().filter(node -> node != leaving).toList(),

@@ -115,7 +115,8 @@ public final class PlacementDriver {
       return;
     }
     record(reports);
-    Plan plan = Planner.plan(facts(reports));
+    ClusterFacts facts = facts(reports);
+    Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
     List<PlacementStep> next = plan.next().stream().filter(this::isAllowed).toList();
     if (!next.isEmpty()) {
       begin(next);
@@ -142,10 +143,7 @@ public final class PlacementDriver {
   }
 
   private boolean isAllowed(PlacementStep step) {
-    if (!pausing().isEmpty()) {
-      // A drain is an operator's order.
-      return step.cause() == PlacementStep.Cause.DRAIN;
-    }
+
     return step.action() != Action.MOVE_LEADER || leaders.allows(step, loop.nanoTime());
   }
 

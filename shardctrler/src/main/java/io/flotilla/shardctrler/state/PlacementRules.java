@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.state.CtrlCommand.Join;
 import io.flotilla.shardctrler.state.CtrlCommand.NewGroup;
@@ -35,9 +36,15 @@ public final class PlacementRules {
     return state.placement().replicas > 0
         ? state.placement().replicas
         : state.map().groups().values().stream()
-            .mapToInt(group -> group.nodeIds().size())
+            .mapToInt(group -> settledSize(state, group))
             .min()
             .orElse(REPLICAS_DEFAULT);
+  }
+
+  /** During a replacement the map lists both the old and the new node. */
+  private static int settledSize(ControllerState state, GroupMembers group) {
+    Replacement live = state.replacements.live.get(group.gid());
+    return group.nodeIds().size() - (live != null && live.freedNode() != 0 ? 1 : 0);
   }
 
   /** The first gid from which on enough are unused for all groups that a cluster can have. */

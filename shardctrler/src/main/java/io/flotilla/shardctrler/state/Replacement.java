@@ -30,6 +30,14 @@ public record Replacement(
     return from() == to();
   }
 
+  /** The node that will no longer hold a replica of the group; 0 for none. */
+  public int freedNode() {
+    if (isOfLostDisk()) {
+      return 0;
+    }
+    return isGivenUp ? to() : from();
+  }
+
   Replacement givenUp(String why) {
     return new Replacement(id, gid, leaving, coming, true, why);
   }

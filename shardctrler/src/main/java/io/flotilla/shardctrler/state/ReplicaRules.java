@@ -116,7 +116,7 @@ final class ReplicaRules {
       return shards.changed();
     }
     for (GroupMembers group : state.groups()) {
-      if (isOn(group, node) && target(group, node).isEmpty()) {
+      if (isOn(group, node) && target(group, node).isEmpty() && !willFreeANode(group, node)) {
         return new Refused(
             String.format(
                 Locale.ROOT,
@@ -128,6 +128,17 @@ final class ReplicaRules {
     state.replacements.drained.add(node);
     tend();
     return shards.changed();
+  }
+
+  /** Whether a replacement in progress frees {@code drained}, or a node that can take its place. */
+  private boolean willFreeANode(GroupMembers group, int drained) {
+    Replacement live = state.replacements.live.get(group.gid());
+    // Replicas of release 0.1.0 refuse such a drain.
+    if (live == null || state.featureLevel() < PlacementState.FEATURE_LEVEL) {
+      return false;
+    }
+    int freed = live.freedNode();
+    return freed == drained || (freed != 0 && !state.replacements.drained.contains(freed));
   }
 
   /** Handles a group's report of its committed voters. */

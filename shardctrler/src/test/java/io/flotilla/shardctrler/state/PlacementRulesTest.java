@@ -77,6 +77,28 @@ final class PlacementRulesTest {
   }
 
   @Test
+  void drainCountsOnTheNodeThatACopyFrees() {
+    enable(1, 2, 3);
+    List.copyOf(controller.state().nodes().keySet()).stream()
+        .filter(node -> node > 4)
+        .forEach(node -> change(new PlacementCommand.ForgetNode(node)));
+    change(new PlacementCommand.PlaceReplica(GID, 2, 4));
+    controller.changed(new CtrlCommand.Drain(1, true));
+    controller.changed(new CtrlCommand.Drain(1, false));
+    controller.changed(new CtrlCommand.Drain(2, true));
+    assertThat(controller.refused(new CtrlCommand.Drain(1, true))).contains("add a node first");
+  }
+
+  @Test
+  void enablingDuringACopyKeepsTheReplicationFactor() {
+    raiseLevel();
+    controller.join(9);
+    controller.changed(new CtrlCommand.Drain(1, true));
+    change(new PlacementCommand.Enable(0, false));
+    assertThat(PlacementRules.replicasWanted(controller.state())).isEqualTo(3);
+  }
+
+  @Test
   void onlyAKnownNodeWithoutReplicasIsForgotten() {
     enable(1, 2, 3);
     assertThat(controller.refused(new PlacementCommand.ForgetNode(1).entry()))

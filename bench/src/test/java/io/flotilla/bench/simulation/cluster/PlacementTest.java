@@ -188,6 +188,19 @@ final class PlacementTest {
   }
 
   @Test
+  void pausedPlacementDrainsBesideALostNode() {
+    PlacedCluster cluster = new PlacedCluster(1, false);
+    cluster.join(1, 1, 2, 3);
+    cluster.enable(3);
+    cluster.start(4);
+    cluster.scene.node(3).crash(true);
+    cluster.requireNoMoveFor(2 * REPLACE_AFTER);
+    cluster.scene.await(cluster.admin.drain(1));
+    cluster.scene.until("node 1 is empty", () -> cluster.replicasOn(1) == 0);
+    assertThat(cluster.state().group(1).orElseThrow().nodeIds()).containsExactly(2, 3, 4);
+  }
+
+  @Test
   void pausedPlacementOnlyDrains() {
     PlacedCluster cluster = new PlacedCluster(1, false);
     cluster.join(1, 1, 2, 3);
