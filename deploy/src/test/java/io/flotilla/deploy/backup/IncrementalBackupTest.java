@@ -96,6 +96,20 @@ final class IncrementalBackupTest {
   }
 
   @Test
+  void framingOfTinyRowsCountsTowardsAPage() {
+    String rows =
+        IntStream.range(0, 60_000)
+            .mapToObj(i -> "{b}" + Integer.toString(i, 36) + "\t\n")
+            .collect(Collectors.joining());
+    node.run(rows.getBytes(StandardCharsets.UTF_8), "import", "--format", "tsv", "-").succeeded();
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      assertThat(firstShard(client, 0).hasMore()).isTrue();
+    }
+    next("saved 60500 records");
+    next("saved 0 changes");
+  }
+
+  @Test
   void wrongOptionsAndConcurrentBackupsAreRefused() throws IOException {
     String target = temp.resolve("new").toString();
     node.run("ctl", "backup").refused("DIR or --into");

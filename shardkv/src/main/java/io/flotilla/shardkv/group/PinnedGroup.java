@@ -32,6 +32,9 @@ import java.util.stream.IntStream;
  * everything else on any thread.
  */
 public final class PinnedGroup implements AutoCloseable {
+  /** Framing and a fingerprint. Without them, a page of tiny rows would exceed one message. */
+  private static final int ROW_OVERHEAD_BYTES = 16;
+
   private final PinnedRows pinned;
   private final ReplayedRows rows;
   private final ShardStates states;
@@ -123,7 +126,7 @@ public final class PinnedGroup implements AutoCloseable {
     while (cursor.next()) {
       if (!cursor.key().equals(after) && !cursor.row().isTombstone()) {
         page.add(new PageRow(cursor.key(), cursor.row(), 0));
-        bytes += cursor.key().size() + cursor.row().value().size();
+        bytes += ROW_OVERHEAD_BYTES + cursor.key().size() + cursor.row().value().size();
         if (bytes >= Limits.SCAN_BYTES_MAX) {
           return new ScanPage(page, true, List.of(shard));
         }
