@@ -10,11 +10,7 @@ node:
 # Only the id, the zone and `advertise` differ between hosts.
 
 #cluster: prod # Keeps an empty node from joining another cluster.
-#tls: # flotilla certs makes these files; see docs/security.md.
-#  ca: /etc/flotilla/ca.crt
-#  cert: /etc/flotilla/node1.crt
-#  key: /etc/flotilla/node1.key
-#insecure: true # Instead of tls, on a trusted network.
+#insecure: true # Only on a trusted network. Otherwise add the tls section of docs/security.md.
 #listen:
 #  client: 0.0.0.0:7101
 #  peer: 0.0.0.0:7301

@@ -137,7 +137,7 @@ enum Keys {
   TLS_MODE(
       "tls.mode",
       Kind.TEXT,
-      "(required with tls.cert)",
+      "(`required` once TLS is on)",
       "`required` refuses plaintext. `both` also accepts it, while a running cluster changes to TLS."),
   INSECURE(
       "insecure",

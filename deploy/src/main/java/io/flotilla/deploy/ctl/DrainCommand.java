@@ -14,9 +14,7 @@ import picocli.CommandLine.Parameters;
         "Move every replica from NODE to other nodes, that of the controller too, and give it no"
             + " new ones.")
 final class DrainCommand extends WaitingCommand {
-  @Option(
-      names = "--undo",
-      description = "Allow replicas on NODE again; none moves back automatically.")
+  @Option(names = "--undo", description = "Allow replicas on NODE again.")
   private boolean undo;
 
   @Parameters(paramLabel = "NODE")
