@@ -1,0 +1,24 @@
+/**
+ * Implements the seams of {@code io.flotilla.base.rpc} over gRPC. Only this package and {@code
+ * base.tls} may import {@code io.grpc}.
+ *
+ * <pre>
+ * GrpcRpc                       the calling side
+ * ├ Connections, Connection     one channel per address
+ * ├ ConnectTimeouts             how long connecting may take
+ * ├ NameLookup, NameCache       resolve host names
+ * ├ RelayProxy                  connects directly, or through a drill's relay
+ * ├ SentMark                    whether a call may have left the process
+ * └ ClientStream, ClosedStream  an opened stream; one that failed to open
+ * GrpcServerHost, ByteServices  a listening port and its services
+ * ├ NodeGuard                   reserves methods for node certificates
+ * └ UnaryMethod, ServerStream   serve one method or stream
+ * GrpcWire, WireLink            the peer port; the queue for one peer
+ * NetworkLoop                   an event loop that also serves sockets
+ * BoundedStream                 bounds the unsent bytes of a stream
+ * ByteMethods, ByteMarshaller   methods whose messages are bytes
+ * FailureStatus                 failures to gRPC statuses and back
+ * RpcLimits, WireLimits         size and count limits
+ * </pre>
+ */
+package io.flotilla.base.grpc;
