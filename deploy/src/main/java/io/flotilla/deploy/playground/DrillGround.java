@@ -170,7 +170,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
 
   @Override
   public void freeze(int node) throws IOException {
-    servers.signal(node, "STOP");
+    servers.freeze(node);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +117,26 @@ final class ProcessServers implements Servers {
     if (!await(kill, EXIT_SECONDS_MAX) || kill.exitValue() != 0) {
       throw new IOException("node " + node + " cannot be sent SIG" + name);
     }
+  }
+
+  /**
+   * Returns when the server has stopped. SIGSTOP takes effect only once the thread that receives it
+   * is scheduled. On a busy machine, the other threads can acknowledge writes until then.
+   */
+  void freeze(int node) throws IOException {
+    signal(node, "STOP");
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
+    while (!isStopped(process(node))) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("node " + node + " does not stop on SIGSTOP");
+      }
+    }
+  }
+
+  private static boolean isStopped(Process server) throws IOException {
+    Process ps =
+        new ProcessBuilder("ps", "-o", "state=", "-p", Long.toString(server.pid())).start();
+    return new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8).contains("T");
   }
 
   @Override
