@@ -1,2 +1,16 @@
-/** Commands that inspect and administer the cluster through the controller. */
+/**
+ * Commands that inspect and administer the cluster. Each subcommand has a class of its name.
+ *
+ * <pre>
+ * CtlCommand                                  lists the subcommands
+ * ├ ListingCommand                            base of those that print a table
+ * ├ WaitingCommand, StallReporter             base of changes with --wait; reports a stalled one
+ * ├ NestedCommand                             base of nodes forget, placement enable and disable
+ * ├ RebalanceCommand, LoadShift               spread the shards; the effect on the load
+ * ├ VerifyCommand, Comparison                 compare the replicas
+ * ├ BundleCommand, Bundle                     collect diagnostics
+ * └ RecoverCommand, RecoverControllerCommand  after a lost majority
+ * ShardNumber                                 a shard as an argument
+ * </pre>
+ */
 package io.flotilla.deploy.ctl;

@@ -166,7 +166,7 @@ public final class ServerNode implements AutoCloseable {
                 WalConfig.DEFAULT)
             .withClusterName(config.cluster())
             .withFeatureLevel(config.featureLevel());
-    Node node = new Node(seams, told, NodeAssembly.roles(config, monitoring), new Listener());
+    Node node = new Node(seams, told, ServerRoles.roles(config, monitoring), new Listener());
     running = Optional.of(node);
     node.start();
   }

@@ -1,5 +1,20 @@
 /**
- * What the controller replicates: nodes, groups, the shard map with its history, moves and session
- * blocks, and the deterministic rules that change them.
+ * The state that the controller replicates, and the deterministic rules that change it.
+ *
+ * <pre>
+ * ControllerMachine                            applies the log
+ * ├ CtrlCommand, PlacementCommand, CtrlResult  commands and their results
+ * ├ GroupRules, ShardRules, MoveRules          nodes and groups; targets; moves
+ * ├ ReplicaRules, PlacementRules               replacements; automatic placement
+ * └ LevelRules, Evacuation                     the feature level; lost groups
+ * ControllerState, RebuiltState                the state; its start after a rebuild
+ * ├ MapDraft, MapHistory, MapDelta             the shard map and its versions
+ * ├ Move, MoveTally                            a move and its cost
+ * ├ Replacements, Replacement, Seats           changes of replicas; the controller's own
+ * ├ PlacementState, FailureDomain              what placement remembers; zone and host
+ * └ SessionBlocks                              leased session ids
+ * CommandCodec, StateCodec, PlacementCodec     log entries and checkpoints as bytes
+ * Messages                                     the state as wire messages
+ * </pre>
  */
 package io.flotilla.shardctrler.state;

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** The roles of a node. Every node gets the controller role, because seats can move to it. */
-final class NodeAssembly {
+final class ServerRoles {
   /** The heap size divided by this is the memory for the tables of data groups. */
   private static final int TABLE_SHARE = 4;
 
-  private NodeAssembly() {}
+  private ServerRoles() {}
 
   static List<NodeRole> roles(ServerConfig config, Monitoring monitoring) {
     List<NodeRole> roles = new ArrayList<>();
