@@ -12,8 +12,11 @@ public final class FeatureLevel {
   /** Release 0.1.0, whose nodes announce nothing. */
   public static final int FIRST = 1;
 
-  /** Release 0.2.0: the controller's log says which level the cluster uses. */
-  public static final int LATEST = 2;
+  /** Release 0.3.0: users, expiry, transactions, increments and conditional deletes. */
+  public static final int THIRD = 3;
+
+  /** The highest level of this release. */
+  public static final int LATEST = THIRD;
 
   private FeatureLevel() {}
 
