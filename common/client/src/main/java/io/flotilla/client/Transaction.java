@@ -1,0 +1,100 @@
+package io.flotilla.client;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.util.List;
+
+/**
+ * An atomic change of several keys. Immutable: each method returns a new transaction.
+ *
+ * <pre>{@code
+ * when(version(a, 7), absent(b)).then(put(b, x), delete(a)).otherwise(append(c, y)).read(c)
+ * }</pre>
+ *
+ * <p>Compares and reads see the keys as they were before the writes. Writes apply in order.
+ *
+ * @param request the transaction as it is sent
+ */
+public record Transaction(TransactRequest request) {
+  /** Starts a transaction that succeeds if all compares hold. */
+  public static Transaction when(Compare... compares) {
+    return when(List.of(compares));
+  }
+
+  /** Starts a transaction that succeeds if all compares hold. */
+  public static Transaction when(Iterable<Compare> compares) {
+    return new Transaction(TransactRequest.newBuilder().addAllCompares(compares).build());
+  }
+
+  /** Starts a transaction without compares. */
+  public static Transaction always() {
+    return new Transaction(TransactRequest.getDefaultInstance());
+  }
+
+  /** Adds writes that apply if all compares hold. */
+  public Transaction then(Write... writes) {
+    return then(List.of(writes));
+  }
+
+  /** Adds writes that apply if all compares hold. */
+  public Transaction then(Iterable<Write> writes) {
+    return new Transaction(request.toBuilder().addAllThen(writes).build());
+  }
+
+  /** Adds writes that apply if a compare fails. */
+  public Transaction otherwise(Write... writes) {
+    return otherwise(List.of(writes));
+  }
+
+  /** Adds writes that apply if a compare fails. */
+  public Transaction otherwise(Iterable<Write> writes) {
+    return new Transaction(request.toBuilder().addAllOtherwise(writes).build());
+  }
+
+  /** Adds keys that are read whether the compares hold or not. */
+  public Transaction read(ByteString... keys) {
+    return read(List.of(keys));
+  }
+
+  /** Adds keys that are read whether the compares hold or not. */
+  public Transaction read(Iterable<ByteString> keys) {
+    return new Transaction(request.toBuilder().addAllReads(keys).build());
+  }
+
+  /** Holds if {@code key} has this version; 0 means that it is absent. */
+  public static Compare version(ByteString key, long version) {
+    return Compare.newBuilder().setKey(key).setVersion(version).build();
+  }
+
+  /** Holds if {@code key} does not exist. */
+  public static Compare absent(ByteString key) {
+    return Compare.newBuilder().setKey(key).setPresent(false).build();
+  }
+
+  /** Holds if {@code key} exists. */
+  public static Compare present(ByteString key) {
+    return Compare.newBuilder().setKey(key).setPresent(true).build();
+  }
+
+  /** Holds if {@code key} exists and has this value. */
+  public static Compare value(ByteString key, ByteString value) {
+    return Compare.newBuilder().setKey(key).setValue(value).build();
+  }
+
+  /** Sets {@code key} to {@code value}. */
+  public static Write put(ByteString key, ByteString value) {
+    return Write.newBuilder().setKey(key).setPut(value).build();
+  }
+
+  /** Appends {@code value} to the current value. An absent key counts as empty. */
+  public static Write append(ByteString key, ByteString value) {
+    return Write.newBuilder().setKey(key).setAppend(value).build();
+  }
+
+  /** Removes {@code key} if it exists. */
+  public static Write delete(ByteString key) {
+    return Write.newBuilder().setKey(key).setDelete(true).build();
+  }
+}
