@@ -26,8 +26,8 @@ final class Connection extends Channel {
   private final ConnectTimeouts timeouts;
   private volatile int waits;
 
-  /** The shared context of the waiting calls. Its timer starts with the first. */
-  private Optional<Context.CancellableContext> waiting = Optional.empty();
+  /** The shared wait of the waiting calls. Its timer starts with the first. */
+  private Optional<ConnectWait> waiting = Optional.empty();
 
   Connection(ManagedChannel channel, ConnectTimeouts timeouts) {
     this.channel = channel;
@@ -36,8 +36,17 @@ final class Connection extends Channel {
 
   @Override
   public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-    // A call is cancelled with its context, so it must not inherit that of another call.
-    Context context = isReady() ? Context.ROOT : waiting();
+    if (isReady()) {
+      return newCall(Context.ROOT, method, options);
+    }
+    ConnectWait wait = waiting();
+    return newCall(wait.context(), method, options.withCallCredentials(wait));
+  }
+
+  /** A call is cancelled with its context, so it must not inherit that of another call. */
+  private <Q, A> ClientCall<Q, A> newCall(
+      Context context, MethodDescriptor<Q, A> method, CallOptions options) {
+
     Context before = context.attach();
     try {
       return channel.newCall(method, options);
@@ -71,9 +80,9 @@ final class Connection extends Channel {
   }
 
   /** One timer for all calls that wait at a time. */
-  private synchronized Context.CancellableContext waiting() {
-    if (waiting.isEmpty()) {
-      Context.CancellableContext opened = Context.ROOT.withCancellation();
+  private synchronized ConnectWait waiting() {
+    if (waiting.isEmpty() || waiting.get().hasSent()) {
+      ConnectWait opened = new ConnectWait();
       waiting = Optional.of(opened);
       CompletableFuture.delayedExecutor(timeouts.waitNanos(), TimeUnit.NANOSECONDS, Runnable::run)
           .execute(() -> waited(opened));
@@ -81,14 +90,14 @@ final class Connection extends Channel {
     return waiting.get();
   }
 
-  private void waited(Context.CancellableContext over) {
-    boolean isReady = isReady();
+  private void waited(ConnectWait over) {
+    boolean isExpired = !isReady() && over.expire();
     synchronized (this) {
-      waiting = Optional.empty();
-      waits = isReady ? 0 : waits + 1;
+      waiting = waiting.filter(current -> current != over);
+      waits = isExpired ? waits + 1 : 0;
     }
-    if (!isReady) {
-      over.cancel(null);
+    if (isExpired) {
+      over.cancel();
     }
   }
 }

@@ -6,6 +6,7 @@
  * GrpcRpc                       the calling side
  * ├ Connections, Connection     one channel per address
  * ├ ConnectTimeouts             how long connecting may take
+ * ├ ConnectWait                 sends or cancels the calls that wait for a connection
  * ├ NameLookup, NameCache       resolve host names
  * ├ RelayProxy                  connects directly, or through a drill's relay
  * ├ SentMark                    whether a call may have left the process

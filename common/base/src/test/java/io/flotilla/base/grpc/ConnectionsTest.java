@@ -112,13 +112,19 @@ final class ConnectionsTest {
   @Test
   void anIpv6AddressIsReached() throws Exception {
     assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1"))).isNotNull();
-    // A short wait can end just as the connection opens, and cancel the call that was sent on it.
-    rpc.close();
-    rpc = new GrpcRpc(RpcLimits.DEFAULT);
     try (GrpcServerHost ipv6 = new GrpcServerHost("[::1]", 0, RpcLimits.DEFAULT)) {
       ipv6.bind(METHOD, (call, reply) -> reply.answer(call.request()));
       ipv6.open();
       assertThat(askWhenConnected(ipv6.address()).get()).isEqualTo("answer");
+    }
+  }
+
+  @Test
+  void aWaitThatEndsAsTheConnectionOpensCancelsNoSentCall() throws Exception {
+    for (int round = 1; round <= 200; round++) {
+      rpc.close();
+      rpc = rpc(new ConnectTimeouts(round * 10_000L, Integer.MAX_VALUE));
+      assertThat(askWhenConnected(host.address()).get()).isEqualTo("answer");
     }
   }
 
@@ -130,7 +136,10 @@ final class ConnectionsTest {
   }
 
   private static GrpcRpc rpc(int waits) {
-    ConnectTimeouts timeouts = new ConnectTimeouts(WAIT_NANOS, waits);
+    return rpc(new ConnectTimeouts(WAIT_NANOS, waits));
+  }
+
+  private static GrpcRpc rpc(ConnectTimeouts timeouts) {
     return new GrpcRpc(
         RpcLimits.DEFAULT,
         new Connections(RpcLimits.DEFAULT, Optional.empty(), timeouts, Tls.NONE));
