@@ -6,8 +6,8 @@ import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,8 +48,7 @@ final class QuorumWatch {
     for (Map.Entry<GroupId, GroupStatus> group : groups.entrySet()) {
       GroupStatus status = group.getValue();
       withoutLeader += status.leader() == 0 ? 1 : 0;
-      if (lacksMajority(status.membership().voters(), linksDown)
-          || lacksMajority(status.membership().outgoing(), linksDown)) {
+      if (lacksMajority(status.membership(), linksDown)) {
         withoutMajority++;
         failing(group.getKey(), "reaches no majority", nowNanos);
       } else if (status.leader() == 0) {
@@ -72,11 +71,10 @@ final class QuorumWatch {
     return replicas > 0 && unavailable.size() == replicas;
   }
 
-  private static boolean lacksMajority(List<Integer> voters, Set<Integer> linksDown) {
+  private static boolean lacksMajority(Membership members, Set<Integer> linksDown) {
     return !linksDown.isEmpty()
-        && !voters.isEmpty()
-        && voters.stream().filter(voter -> !linksDown.contains(ReplicaNumber.node(voter))).count()
-            <= voters.size() / 2;
+        && !members.voters().isEmpty()
+        && !members.hasQuorum(voter -> !linksDown.contains(ReplicaNumber.node(voter)));
   }
 
   private void failing(GroupId group, String reason, long nowNanos) {
