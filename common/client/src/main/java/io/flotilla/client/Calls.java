@@ -230,6 +230,11 @@ final class Calls {
         call.refused(Code.BUSY);
         retryLater(call);
       }
+      case UNSUPPORTED -> {
+        // A node of a new or just upgraded cluster learns the level within moments.
+        call.refused(Code.UNSUPPORTED);
+        retryLater(call);
+      }
       case UNAVAILABLE -> {
         // The node may have no map yet, while the other replicas can serve.
         router.unreachable(attempt.route.gid(), attempt.route.node().node());

@@ -26,9 +26,7 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     if (endpoints.isEmpty()) {
       throw invalid("no endpoints given");
     }
-    if (deadline.isNegative() || deadline.isZero() || deadline.compareTo(DEADLINE_MAX) > 0) {
-      throw invalid("the deadline must be above 0 and at most 1 h");
-    }
+    checkDeadline(deadline);
     if (maxPending < 1) {
       throw invalid("at least one call must be allowed");
     }
@@ -68,6 +66,12 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
     return new ClientConfig(endpoints, deadline, maxPending, shared);
+  }
+
+  static void checkDeadline(Duration deadline) {
+    if (deadline.isNegative() || deadline.isZero() || deadline.compareTo(DEADLINE_MAX) > 0) {
+      throw invalid("the deadline must be above 0 and at most 1 h");
+    }
   }
 
   private static String address(String text) {

@@ -15,7 +15,11 @@ public final class FlotillaException extends RuntimeException {
     /** The client's session has expired. The call did not take effect. */
     SESSION_EXPIRED,
     /** A limit of the cluster or of this client was reached. The call did not take effect. */
-    BUSY
+    BUSY,
+    /**
+     * The cluster is not yet fully upgraded to a release with this call. It did not take effect.
+     */
+    UNSUPPORTED
   }
 
   private final Code code;

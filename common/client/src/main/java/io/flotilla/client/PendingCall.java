@@ -187,6 +187,7 @@ final class PendingCall extends DueHeap.Entry {
   private String reason(String cause) {
     return switch (lastRefusal) {
       case BUSY -> ": a limit of the cluster or the session is reached";
+      case UNSUPPORTED -> ": the cluster's feature level is too low for this call";
       case SESSION_EXPIRED -> ": the session has expired";
       default -> cause.isEmpty() ? "" : ": " + cause;
     };

@@ -66,6 +66,28 @@ final class Requests {
             PutIfVersionRequest.newBuilder().setKey(key).setValue(value).setVersion(version));
   }
 
+  static ScanRequest scan(ByteString prefix, int limit, Optional<ByteString> token) {
+    return ScanRequest.newBuilder()
+        .setPrefix(prefix)
+        .setAfter(token.orElse(ByteString.EMPTY))
+        .setLimit(limit)
+        .build();
+  }
+
+  /** Whether the operation changes nothing, and so needs no session. */
+  static boolean isRead(Operation.Builder operation) {
+    return operation.hasGet() || operation.hasScan();
+  }
+
+  /** What a pending operation counts against the client's limit. */
+  static int bytes(Operation.Builder operation) {
+    return switch (operation.getRequestCase()) {
+      case GET -> operation.getGet().getKey().size();
+      case PUT -> operation.getPut().getKey().size() + operation.getPut().getValue().size();
+      default -> operation.buildPartial().getSerializedSize();
+    };
+  }
+
   static void checkScan(ScanRequest scan) {
     if (scan.getShardsCount() > 0) {
       throw invalid("only a scan in a Batch may list shards");
@@ -84,24 +106,24 @@ final class Requests {
     }
   }
 
-  private static void checkPair(ByteString key, ByteString value) {
+  static void checkPair(ByteString key, ByteString value) {
     checkKey(key);
     checkValue(value);
   }
 
-  private static void checkKey(ByteString key) {
+  static void checkKey(ByteString key) {
     if (key.isEmpty() || key.size() > KEY_BYTES_MAX) {
       throw invalid("a key has 1 to " + KEY_BYTES_MAX + " bytes, this one has " + key.size());
     }
   }
 
-  private static void checkValue(ByteString value) {
+  static void checkValue(ByteString value) {
     if (value.size() > VALUE_BYTES_MAX) {
       throw invalid("a value has at most " + VALUE_BYTES_MAX + " bytes, not " + value.size());
     }
   }
 
-  private static FlotillaException invalid(String message) {
+  static FlotillaException invalid(String message) {
     return new FlotillaException(Code.INVALID_ARGUMENT, message);
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.v1.ScanResponse;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,4 +18,13 @@ public record ScanPage(List<Row> rows, Optional<ByteString> next) {
 
   /** One key with its value. */
   public record Row(ByteString key, VersionedValue value) {}
+
+  static ScanPage of(ScanResponse response) {
+    List<Row> rows =
+        response.getRowsList().stream()
+            .map(row -> new Row(row.getKey(), new VersionedValue(row.getValue(), row.getVersion())))
+            .toList();
+    return new ScanPage(
+        rows, response.getMore() ? Optional.of(rows.get(rows.size() - 1).key()) : Optional.empty());
+  }
 }

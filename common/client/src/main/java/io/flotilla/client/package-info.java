@@ -3,7 +3,10 @@
  * until there is an answer or the deadline has passed, and tells "did not happen" from "unknown".
  *
  * <pre>
- * FlotillaClient                          reads and writes keys
+ * KeyValueStore                           the calls that read and write keys
+ * FlotillaClient                          implements them for a cluster
+ * ├ ClientCore, CallOptions               what its views share; what they do not
+ * ├ Futures                               stages that pass cancellation on
  * ├ ClientConfig, ClientSeams             settings; loop, network and randomness
  * ├ ReadLevel                             linearizable or stale
  * ├ VersionedValue, PutResult, ScanPage   results

@@ -214,6 +214,7 @@ public final class CommandTree {
       case INVALID_ARGUMENT -> "nothing was changed";
       case UNAVAILABLE -> "check --endpoints and that the cluster runs, then try again";
       case BUSY -> "nothing was changed: try again later";
+      case UNSUPPORTED -> "upgrade all nodes first";
       case SESSION_EXPIRED -> "nothing was changed: try again";
       case UNKNOWN_OUTCOME -> "it may have taken effect: read before trying again";
     };

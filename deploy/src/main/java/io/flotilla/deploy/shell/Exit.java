@@ -28,7 +28,7 @@ public final class Exit {
   public static int of(FlotillaException.Code code) {
     return switch (code) {
       case INVALID_ARGUMENT -> USAGE;
-      case UNAVAILABLE, BUSY, SESSION_EXPIRED -> UNAVAILABLE;
+      case UNAVAILABLE, BUSY, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
       case UNKNOWN_OUTCOME -> UNKNOWN;
     };
   }

@@ -74,10 +74,16 @@ final class JavaApi {
             Arrays.stream(type.getConstructors())
                 .map(each -> each.toGenericString().replace(type.getName() + "(", "new(")),
             Arrays.stream(type.getFields()).map(each -> each.toGenericString()),
-            Arrays.stream(type.getMethods())
-                .filter(JavaApi::isOwn)
-                .map(each -> each.toGenericString()))
+            Arrays.stream(type.getMethods()).filter(JavaApi::isOwn).flatMap(JavaApi::signatures))
         .flatMap(each -> each);
+  }
+
+  /** A method that moves to a supertype still links, so it is also listed without its declarer. */
+  private static Stream<String> signatures(Method method) {
+    String declared = method.toGenericString();
+    String name = method.getName() + "(";
+    return Stream.of(
+        declared, declared.replace(method.getDeclaringClass().getName() + "." + name, name));
   }
 
   private static boolean isOwn(Method method) {

@@ -42,7 +42,7 @@ public final class DataNode {
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
     ControllerCalls calls = new ControllerCalls(seams, controllers);
-    this.operations = new Operations(seams.loop(), seams.meter());
+    this.operations = new Operations(seams.loop(), seams.meter(), node.level()::value);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(

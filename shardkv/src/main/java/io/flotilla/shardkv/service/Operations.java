@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
@@ -8,6 +9,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 
 /**
  * Holds this node's open groups and admits client calls to them. A valid call that passes the
@@ -18,6 +20,7 @@ import java.util.TreeMap;
  */
 public final class Operations {
   private final EventLoop loop;
+  private final IntSupplier level;
   private final ParkedCalls parkedCalls;
   private final ShardGate gate;
   private final Traffic traffic;
@@ -32,7 +35,13 @@ public final class Operations {
     this(loop, Meter.NONE);
   }
 
+  /** Admits the calls of every feature level. */
   public Operations(EventLoop loop, Meter meter) {
+    this(loop, meter, () -> FeatureLevel.LATEST);
+  }
+
+  public Operations(EventLoop loop, Meter meter, IntSupplier level) {
+    this.level = level;
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
     this.gate = new ShardGate(parkedCalls, this::map);
@@ -69,6 +78,11 @@ public final class Operations {
     map = Optional.of(newer);
     traffic.cover(newer.shardCount());
     parkedCalls.places().forEach(place -> release(place.gid(), place.shard()));
+  }
+
+  /** The feature level that proposals may use. */
+  public int level() {
+    return level.getAsInt();
   }
 
   /** The newest map this node has seen. */
@@ -160,6 +174,8 @@ public final class Operations {
           operation.request().getRemainingNanos() > 0
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
+    } else if (LevelGate.levelOf(operation.request()) > level()) {
+      operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
     } else if (gate.pass(group, operation)) {
       if (Intake.isRead(operation.request())) {
         operation.admitted(now);

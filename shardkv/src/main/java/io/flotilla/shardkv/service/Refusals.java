@@ -33,6 +33,12 @@ final class Refusals {
     return of(Refusal.Code.INVALID_ARGUMENT, message);
   }
 
+  static Outcome unsupported(int needed, int level) {
+    return of(
+        Refusal.Code.UNSUPPORTED,
+        "the call needs feature level " + needed + ", and the cluster uses " + level);
+  }
+
   static Outcome outOfTime() {
     return of(Refusal.Code.UNAVAILABLE, "deadline exceeded; nothing was changed");
   }

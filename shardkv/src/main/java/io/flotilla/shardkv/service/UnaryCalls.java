@@ -1,16 +1,13 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.v1.AppendRequest;
-import io.flotilla.v1.CompareAndSetRequest;
-import io.flotilla.v1.DeleteRequest;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
-import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
 
@@ -22,14 +19,15 @@ final class UnaryCalls {
   static Operation.Builder parse(Operation.RequestCase method, ByteString bytes)
       throws InvalidProtocolBufferException {
     Operation.Builder operation = Operation.newBuilder();
+    // Gets and puts avoid the cost of reflection.
     return switch (method) {
       case GET -> operation.setGet(GetRequest.parseFrom(bytes));
       case PUT -> operation.setPut(PutRequest.parseFrom(bytes));
-      case APPEND -> operation.setAppend(AppendRequest.parseFrom(bytes));
-      case DELETE -> operation.setDelete(DeleteRequest.parseFrom(bytes));
-      case COMPARE_AND_SET -> operation.setCompareAndSet(CompareAndSetRequest.parseFrom(bytes));
-      case PUT_IF_VERSION -> operation.setPutIfVersion(PutIfVersionRequest.parseFrom(bytes));
-      case SCAN, REQUEST_NOT_SET -> throw new AssertionError("not a call of one key: " + method);
+      default -> {
+        FieldDescriptor field = Operation.getDescriptor().findFieldByNumber(method.getNumber());
+        yield operation.setField(
+            field, operation.newBuilderForField(field).mergeFrom(bytes).build());
+      }
     };
   }
 
@@ -37,12 +35,12 @@ final class UnaryCalls {
     return switch (outcome.getResultCase()) {
       case GET -> outcome.getGet();
       case PUT -> outcome.getPut();
-      case APPEND -> outcome.getAppend();
-      case DELETE -> outcome.getDelete();
-      case COMPARE_AND_SET -> outcome.getCompareAndSet();
-      case PUT_IF_VERSION -> outcome.getPutIfVersion();
-      case SCAN -> outcome.getScan();
+
       case REFUSAL, RESULT_NOT_SET -> throw new AssertionError("no response: " + outcome);
+      default ->
+          (MessageLite)
+              outcome.getField(
+                  Outcome.getDescriptor().findFieldByNumber(outcome.getResultCase().getNumber()));
     };
   }
 
@@ -54,6 +52,7 @@ final class UnaryCalls {
       case BUSY -> new RpcFailure(RpcFailure.Code.BUSY, message);
       case INVALID_ARGUMENT -> new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, message);
       case SESSION_EXPIRED -> new RpcFailure(RpcFailure.Code.SESSION_EXPIRED, message);
+      case UNSUPPORTED -> new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, message);
       case UNAVAILABLE -> unavailable(message);
       default -> new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, message);
     };

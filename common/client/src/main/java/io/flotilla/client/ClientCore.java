@@ -1,0 +1,189 @@
+package io.flotilla.client;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The parts of one client, which all its views share. Any thread may start a call or close. */
+final class ClientCore {
+  private static final long PENDING_BYTES_MAX = 256L << 20;
+
+  final ClientSeams seams;
+  private final PendingLimit pending;
+  private final Calls calls;
+  private final MapWatch watch;
+  private final Sessions sessions;
+  private final ShardRouter router;
+  final AdminClient admin;
+  final ReplicaClient replicas;
+
+  private final Runnable onClosed;
+  private final Inbox<PendingCall> inbox;
+  private final Inbox<Scan> scanInbox;
+  private final Map<Scan, Boolean> scans = new LinkedHashMap<>();
+
+  ClientCore(ClientSeams seams, ClientConfig config, Runnable onClosed) {
+    this.seams = seams;
+    this.onClosed = onClosed;
+    long deadlineNanos = config.deadline().toNanos();
+    this.pending = new PendingLimit(config.maxPending(), PENDING_BYTES_MAX);
+    Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
+    this.router = new ShardRouter();
+    this.watch = new MapWatch(seams, endpoints);
+    this.sessions = new Sessions(seams, new Endpoints(config.endpoints(), seams.random()));
+    this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
+    this.admin =
+        new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
+    this.replicas = new ReplicaClient(seams, deadlineNanos);
+    this.inbox =
+        new Inbox<>(seams.loop(), calls::submit, call -> call.completion.failed(Calls.closed()));
+    this.scanInbox = new Inbox<>(seams.loop(), this::start, Scan::refuse);
+    watch.onClusterChanged(this::forgetCluster);
+    watch.onMap(
+        map -> {
+          admin.learn(map);
+          calls.take(map);
+        });
+    seams.loop().execute(watch::start);
+  }
+
+  /** Known once a call has been answered. On the loop. */
+  int shardCount() {
+    return router.map().orElseThrow().shardCount();
+  }
+
+  <T> CompletableFuture<T> scan(
+      CallOptions options, ScanRequest request, Function<ScanRows, T> result) {
+    CompletableFuture<T> page = seams.loop().newFuture();
+    try {
+      Requests.checkScan(request);
+      enter(0);
+    } catch (FlotillaException invalid) {
+      page.completeExceptionally(invalid);
+      return page;
+    }
+    long deadline = seams.loop().nanoTime() + options.deadlineNanos();
+    Scan scan =
+        new Scan(
+            new Scan.Request(request, deadline),
+            new Scan.Context(seams, router, watch, calls),
+            page,
+            rows -> page.complete(result.apply(rows)),
+            this::over);
+    scanInbox.add(scan);
+    Futures.onCancel(page, () -> seams.loop().execute(scan::cancel));
+    return page;
+  }
+
+  void close() {
+    refuse();
+    seams.loop().execute(this::disconnect);
+  }
+
+  private void forgetCluster() {
+    calls.forgetCluster();
+    failScans(
+        new FlotillaException(
+            FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
+  }
+
+  private void failScans(FlotillaException failure) {
+    List.copyOf(scans.keySet()).forEach(scan -> scan.fail(failure));
+  }
+
+  private void disconnect() {
+    watch.close();
+    sessions.close();
+    calls.close();
+    failScans(Calls.closed());
+    admin.close();
+    replicas.close();
+    onClosed.run();
+  }
+
+  /** Fails all calls after the loop has died, so that no caller waits forever. */
+  void abandon() {
+    refuse();
+    disconnect();
+  }
+
+  private void refuse() {
+    inbox.close();
+    scanInbox.close();
+    admin.refuse();
+    replicas.refuse();
+  }
+
+  private void start(Scan scan) {
+    if (!scan.isOver()) {
+      scans.put(scan, true);
+      scan.start();
+    }
+  }
+
+  private void over(Scan scan) {
+    scans.remove(scan);
+    pending.release(0);
+  }
+
+  <T> CompletableFuture<T> call(
+      CallOptions options,
+      ByteString key,
+      Supplier<Operation.Builder> request,
+      Function<Outcome, T> result) {
+    CompletableFuture<T> future = seams.loop().newFuture();
+    try {
+      Operation.Builder operation = request.get();
+      int bytes = Requests.bytes(operation);
+      enter(bytes);
+      PendingCall call =
+          new PendingCall(
+              operation,
+              !Requests.isRead(operation),
+              KeySlot.slot(key),
+              seams.loop().nanoTime() + options.deadlineNanos(),
+              new FutureCompletion<>(future, result, pending, bytes));
+      inbox.add(call);
+    } catch (FlotillaException refused) {
+      future.completeExceptionally(refused);
+    }
+    return future;
+  }
+
+  private void enter(int bytes) {
+    if (!pending.tryAcquire(bytes)) {
+      throw new FlotillaException(
+          FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
+    }
+  }
+
+  /** Converts an outcome to the caller's result and completes the future. */
+  private record FutureCompletion<T>(
+      CompletableFuture<T> future, Function<Outcome, T> result, PendingLimit pending, int bytes)
+      implements PendingCall.Completion {
+    @Override
+    public void answered(Outcome outcome) {
+      pending.release(bytes);
+      try {
+        future.complete(result.apply(outcome));
+      } catch (RuntimeException unconvertible) {
+        // The function is the caller's, and must not stop the loop.
+        future.completeExceptionally(unconvertible);
+      }
+    }
+
+    @Override
+    public void failed(FlotillaException failure) {
+      pending.release(bytes);
+      future.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.flotilla.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+
+/**
+ * Dependent futures that pass their cancellation back to the call, which the JDK's stages do not.
+ */
+final class Futures {
+  private Futures() {}
+
+  static <S, T> CompletableFuture<T> map(CompletableFuture<S> source, Function<S, T> result) {
+    return map(source, result, Runnable::run);
+  }
+
+  /** Completes on {@code executor}, or in place if it rejects the task. */
+  static <S, T> CompletableFuture<T> map(
+      CompletableFuture<S> source, Function<S, T> result, Executor executor) {
+    CompletableFuture<T> mapped = source.newIncompleteFuture();
+    var unused =
+        source.whenComplete(
+            (value, failure) -> {
+              Runnable complete =
+                  failure == null
+                      ? () -> mapped.complete(result.apply(value))
+                      : () -> mapped.completeExceptionally(failure);
+              try {
+                executor.execute(complete);
+              } catch (RejectedExecutionException shutDown) {
+                complete.run();
+              }
+            });
+    onCancel(mapped, () -> source.cancel(false));
+    return mapped;
+  }
+
+  static void onCancel(CompletableFuture<?> future, Runnable action) {
+    var unused =
+        future.whenComplete(
+            (value, failure) -> {
+              if (future.isCancelled()) {
+                action.run();
+              }
+            });
+  }
+}

@@ -1,0 +1,151 @@
+package io.flotilla.client;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PutIfVersionResponse;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads and writes keys. {@link FlotillaClient} does so in a cluster; a test may use a fake.
+ *
+ * <p>Thread-safe. A failed call completes with a {@link FlotillaException}, whose code says whether
+ * the call may have taken effect. Strings are encoded as UTF-8.
+ */
+public interface KeyValueStore extends AutoCloseable {
+  /**
+   * Executes one operation. The typed methods are built on this one, and applications use those.
+   *
+   * @param key selects the shard
+   * @param request builds the operation without its routing fields. If it throws a {@link
+   *     FlotillaException}, the call fails with that.
+   * @param result converts the outcome, which is never a refusal
+   */
+  <T> CompletableFuture<T> call(
+      ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result);
+
+  /**
+   * A view of this store whose calls have another deadline: above 0, at most 1 h. It is cheap
+   * enough to create for one call. Closing it closes this store.
+   */
+  KeyValueStore withDeadline(Duration deadline);
+
+  /** Fails all pending and future calls. Idempotent. */
+  @Override
+  void close();
+
+  /** Reads {@code key} linearizably. The result is empty if the key is absent. */
+  default CompletableFuture<Optional<ByteString>> get(ByteString key) {
+    return get(key, ReadLevel.LINEARIZABLE);
+  }
+
+  /** Reads text. */
+  default CompletableFuture<Optional<String>> get(String key) {
+    return Futures.map(get(copyFromUtf8(key)), value -> value.map(ByteString::toStringUtf8));
+  }
+
+  /** Reads {@code key} at the given consistency level. */
+  default CompletableFuture<Optional<ByteString>> get(ByteString key, ReadLevel level) {
+    return call(
+        key,
+        () -> Requests.get(key, level),
+        outcome ->
+            outcome.getGet().getFound()
+                ? Optional.of(outcome.getGet().getValue())
+                : Optional.empty());
+  }
+
+  /** The value of {@code key} with its version. */
+  default CompletableFuture<Optional<VersionedValue>> getVersioned(ByteString key) {
+    return call(
+        key,
+        () -> Requests.get(key, ReadLevel.LINEARIZABLE),
+        outcome -> versioned(outcome.getGet()));
+  }
+
+  /** Sets {@code key} to {@code value}. */
+  default CompletableFuture<Void> put(ByteString key, ByteString value) {
+    return call(key, () -> Requests.put(key, value), done -> null);
+  }
+
+  /** Sets {@code key} to text. */
+  default CompletableFuture<Void> put(String key, String value) {
+    return put(copyFromUtf8(key), copyFromUtf8(value));
+  }
+
+  /** Appends {@code value} to the current value. An absent key counts as empty. */
+  default CompletableFuture<Void> append(ByteString key, ByteString value) {
+    return call(key, () -> Requests.append(key, value), done -> null);
+  }
+
+  /** Removes {@code key}. The result says whether it existed. */
+  default CompletableFuture<Boolean> delete(ByteString key) {
+    return call(key, () -> Requests.delete(key), outcome -> outcome.getDelete().getExisted());
+  }
+
+  /** Removes a key that is text. */
+  default CompletableFuture<Boolean> delete(String key) {
+    return delete(copyFromUtf8(key));
+  }
+
+  /**
+   * Sets {@code key} if its value is {@code expected}; an empty optional means that the key must be
+   * absent. The result says whether the key was set.
+   */
+  default CompletableFuture<Boolean> compareAndSet(
+      ByteString key, Optional<ByteString> expected, ByteString value) {
+    return call(
+        key,
+        () -> Requests.compareAndSet(key, expected, value),
+        outcome -> outcome.getCompareAndSet().getSwapped());
+  }
+
+  /** Sets {@code key} if its version is {@code version}; 0 means that it must be absent. */
+  default CompletableFuture<PutResult> putIfVersion(
+      ByteString key, ByteString value, long version) {
+    return call(
+        key,
+        () -> Requests.putIfVersion(key, value, version),
+        outcome -> putResult(outcome.getPutIfVersion()));
+  }
+
+  /**
+   * Reads a page of the keys that start with {@code prefix}, in unsigned byte order across all
+   * shards.
+   *
+   * <p>Each shard is read linearizably, but there is no snapshot across shards. Shards may move
+   * between pages. Cancelling the future also stops the scan on the servers.
+   *
+   * @param limit the maximum number of rows, 1 to 10,000
+   * @param token {@link ScanPage#next} of the previous page; empty for the first page
+   */
+  default CompletableFuture<ScanPage> scan(
+      ByteString prefix, int limit, Optional<ByteString> token) {
+    return Futures.map(scan(Requests.scan(prefix, limit, token)), ScanPage::of);
+  }
+
+  /**
+   * One page of a scan with the options of the unary {@code Scan} call. While the response has
+   * {@code more}, the next page begins after its last key.
+   */
+  CompletableFuture<ScanResponse> scan(ScanRequest request);
+
+  private static Optional<VersionedValue> versioned(GetResponse response) {
+    return response.getFound()
+        ? Optional.of(new VersionedValue(response.getValue(), response.getVersion()))
+        : Optional.empty();
+  }
+
+  private static PutResult putResult(PutIfVersionResponse response) {
+    return new PutResult(response.getStored(), response.getVersion());
+  }
+}
