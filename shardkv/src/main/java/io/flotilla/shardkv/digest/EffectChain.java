@@ -3,6 +3,7 @@ package io.flotilla.shardkv.digest;
 import com.google.protobuf.ByteOutput;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Lifetime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -38,6 +39,14 @@ public final class EffectChain {
    */
   public void mix(ByteString bytes) {
     mix((long) bytes.size() << 32 | checksum.of(bytes));
+  }
+
+  /** A plain row adds nothing, so that its hash is the same in every release. */
+  public void mix(Lifetime lifetime) {
+    if (lifetime.isLimited()) {
+      mix(lifetime.expiresAt());
+      mix(lifetime.lease());
+    }
   }
 
   /** Reads a byte string without copying it. */

@@ -39,6 +39,7 @@ public final class ShardSum {
     chain.mix(key);
     chain.mix(row.value());
     chain.mix(row.counter());
+    chain.mix(row.lifetime());
     chain.mix(row.isTombstone() ? 1 : 0);
     if (kind == RowKind.DATA) {
       rowCount++;

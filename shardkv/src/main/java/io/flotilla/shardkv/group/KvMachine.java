@@ -20,6 +20,7 @@ import io.flotilla.shardkv.digest.DigestRuns;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.rules.CheckpointMeta;
 import io.flotilla.shardkv.rules.GroupRules;
+import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
@@ -30,6 +31,7 @@ import io.flotilla.shardkv.rules.ShardStatus;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.StoreStats;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final ShardEvents events = new ShardEvents();
   private final DamageGuard guard = new DamageGuard();
   private final List<OperationListener> operationListeners = new ArrayList<>();
+  private final List<KeyListener> keyListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
   private final CommandQueue queue = new CommandQueue();
@@ -73,7 +76,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     this.reads = new ShardReads(() -> states, store, rows, guard);
     this.isWhole = store.lost().isEmpty();
     this.states = load();
-    this.rules = new GroupRules(states, rows, sizes);
+    this.rules = new GroupRules(states, rows, sizes, this::keyChanged);
   }
 
   /** Adds a listener, for as long as this machine lives. */
@@ -84,6 +87,18 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** Adds a listener to clients' operations, for as long as this machine lives. */
   public void listen(OperationListener listener) {
     operationListeners.add(listener);
+  }
+
+  /** Adds a listener to the changes of keys, for as long as this machine lives. */
+  public void listenToKeys(KeyListener listener) {
+    keyListeners.add(listener);
+  }
+
+  private void keyChanged(
+      int shard, ByteString key, long counter, Optional<Row> after, boolean isExpired) {
+    for (int i = 0; i < keyListeners.size(); i++) {
+      keyListeners.get(i).changed(shard, key, counter, after, isExpired);
+    }
   }
 
   /**
@@ -217,7 +232,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     digests.forget();
     queue.clear();
     states = load();
-    rules = new GroupRules(states, rows, sizes);
+    rules = new GroupRules(states, rows, sizes, this::keyChanged);
     for (int shard = 0; shard < Math.max(old.bound(), states.bound()); shard++) {
       if (!old.get(shard).standsLike(states.get(shard))) {
         events.changed(shard, old.get(shard), states.get(shard));

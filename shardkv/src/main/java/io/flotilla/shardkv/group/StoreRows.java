@@ -40,6 +40,7 @@ final class StoreRows implements ShardRows {
     mix(namespace, kind, key);
     chain.mix(row.value());
     chain.mix(row.counter());
+    chain.mix(row.lifetime());
   }
 
   @Override

@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Answer.Kind;
-import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
-import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
@@ -15,31 +14,20 @@ import java.util.Optional;
  * violation is recorded like any other answer. Pure over rows.
  */
 final class ChangeRules {
-  private final ShardRows rows;
+  private final KeyRules keys;
 
-  ChangeRules(ShardRows rows) {
-    this.rows = rows;
+  ChangeRules(KeyRules keys) {
+    this.keys = keys;
   }
 
-  /**
-   * The result of a change.
-   *
-   * @param answer for the client
-   * @param tally of the shard afterwards
-   */
-  record Effect(Answer answer, ShardState.Tally tally) {}
-
-  Effect apply(Namespace namespace, ShardState.Tally tally, KvCommand.Mutate operation)
-      throws StoreDamage {
-    ByteString key = operation.key();
+  Answer apply(int shard, ByteString key, Change change) throws StoreDamage {
     if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
-      return new Effect(Answer.of(Kind.KEY_LIMIT), tally);
+      return Answer.of(Kind.KEY_LIMIT);
     }
-    Optional<Row> row = rows.get(namespace, RowKind.DATA, key).filter(r -> !r.isTombstone());
-    Place place = new Place(namespace, tally, key, row);
-    Change change = operation.change();
+    Optional<Row> row = keys.get(shard, key);
+    Place place = new Place(shard, key, row);
     if (change instanceof Change.Put put) {
-      return write(place, put.value(), Kind.WRITTEN);
+      return write(place, put.value(), Lifetime.FOREVER, Kind.WRITTEN);
     } else if (change instanceof Change.Append append) {
       return append(place, append.value());
     } else if (change instanceof Change.Delete) {
@@ -55,53 +43,48 @@ final class ChangeRules {
   }
 
   /** A key and its row before the change. */
-  private record Place(
-      Namespace namespace, ShardState.Tally tally, ByteString key, Optional<Row> row) {
+  private record Place(int shard, ByteString key, Optional<Row> row) {
     long version() {
       return row.isPresent() ? row.get().counter() : 0;
     }
   }
 
-  private Effect append(Place place, ByteString suffix) {
+  private Answer append(Place place, ByteString suffix) throws StoreDamage {
     ByteString old = place.row.isPresent() ? place.row.get().value() : ByteString.EMPTY;
     if ((long) old.size() + suffix.size() > KeyLimits.VALUE_BYTES_MAX) {
-      return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
+      return Answer.of(Kind.VALUE_LIMIT);
     }
     // Flat, not a rope: a value grown by a million appends must not be a tree of a million pieces.
     byte[] whole = new byte[old.size() + suffix.size()];
     old.copyTo(whole, 0);
     suffix.copyTo(whole, old.size());
-    return write(place, UnsafeByteOperations.unsafeWrap(whole), Kind.WRITTEN);
+    return write(
+        place, UnsafeByteOperations.unsafeWrap(whole), Lifetime.of(place.row), Kind.WRITTEN);
   }
 
-  private Effect conditional(
-      Place place, boolean matches, ByteString value, Kind taken, Kind refused) {
+  private Answer conditional(
+      Place place, boolean matches, ByteString value, Kind taken, Kind refused) throws StoreDamage {
     if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
-      return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
+      return Answer.of(Kind.VALUE_LIMIT);
     }
     return matches
-        ? write(place, value, taken)
-        : new Effect(new Answer(refused, place.version()), place.tally);
+        ? write(place, value, Lifetime.FOREVER, taken)
+        : new Answer(refused, place.version());
   }
 
-  private Effect write(Place place, ByteString value, Kind kind) {
+  private Answer write(Place place, ByteString value, Lifetime lifetime, Kind kind)
+      throws StoreDamage {
     if (value.size() > KeyLimits.VALUE_BYTES_MAX) {
-      return new Effect(Answer.of(Kind.VALUE_LIMIT), place.tally);
+      return Answer.of(Kind.VALUE_LIMIT);
     }
-    ShardState.Tally tally =
-        place.row.isPresent()
-            ? place.tally.changed(0, value.size() - place.row.get().value().size())
-            : place.tally.changed(1, place.key.size() + value.size());
-    rows.put(place.namespace, RowKind.DATA, place.key, Row.of(value, tally.counter()));
-    return new Effect(new Answer(kind, tally.counter()), tally);
+    return new Answer(kind, keys.put(place.shard, place.key, place.row, value, lifetime));
   }
 
-  private Effect delete(Place place) {
+  private Answer delete(Place place) throws StoreDamage {
     if (place.row.isEmpty()) {
-      return new Effect(Answer.of(Kind.NOT_FOUND), place.tally);
+      return Answer.of(Kind.NOT_FOUND);
     }
-    rows.remove(place.namespace, RowKind.DATA, place.key);
-    long bytes = (long) place.key.size() + place.row.get().value().size();
-    return new Effect(Answer.of(Kind.DELETED), place.tally.changed(-1, -bytes));
+    keys.remove(place.shard, place.key, place.row.get());
+    return Answer.of(Kind.DELETED);
   }
 }

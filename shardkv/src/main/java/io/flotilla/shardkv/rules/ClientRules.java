@@ -17,13 +17,11 @@ final class ClientRules {
   private final ShardStates states;
   private final SessionRows sessions;
   private final ChangeRules changes;
-  private final ChangedKeys changed;
 
-  ClientRules(ShardStates states, ShardRows rows, ChangedKeys changed) {
+  ClientRules(ShardStates states, ShardRows rows, KeyRules keys) {
     this.states = states;
     this.sessions = new SessionRows(rows);
-    this.changes = new ChangeRules(rows);
-    this.changed = changed;
+    this.changes = new ChangeRules(keys);
   }
 
   KvResult apply(KvCommand.Mutate operation) throws StoreDamage {
@@ -39,24 +37,12 @@ final class ClientRules {
     if (!id.isWellFormed()) {
       return new KvResult.Refused(Reason.MALFORMED);
     }
-    return id.hasSession() ? once(operation, state) : unrecorded(operation, state);
+    // Outside a session nothing is retried, so the answer is not recorded.
+    return id.hasSession() ? once(operation, state) : new KvResult.Answered(execute(operation));
   }
 
-  /** Outside a session nothing is retried, so the answer is not recorded. */
-  private KvResult unrecorded(KvCommand.Mutate operation, ShardState state) throws StoreDamage {
-    ChangeRules.Effect effect =
-        changes.apply(state.namespace(operation.shard()), state.tally(), operation);
-    // SAFETY plain-changes-are-copied: a shard that is being exported must remember the key
-    commit(operation, state, effect.tally());
-    return new KvResult.Answered(effect.answer());
-  }
-
-  private void commit(KvCommand.Mutate operation, ShardState before, ShardState.Tally tally) {
-    ShardState after = before.with(tally);
-    boolean hasChanged = tally.counter() > before.tally().counter();
-    states.set(
-        operation.shard(),
-        hasChanged ? changed.record(operation.shard(), after, operation.key()) : after);
+  private Answer execute(KvCommand.Mutate operation) throws StoreDamage {
+    return changes.apply(operation.shard(), operation.key(), operation.change());
   }
 
   private KvResult once(KvCommand.Mutate operation, ShardState state) throws StoreDamage {
@@ -84,10 +70,11 @@ final class ClientRules {
         || (found.isEmpty() && states.sessionRows() >= Limits.SESSION_ROWS_MAX)) {
       return new KvResult.Refused(Reason.BUSY);
     }
-    ChangeRules.Effect effect = changes.apply(namespace, state.tally(), operation);
-    sessions.put(namespace, id.session(), row.record(firstIncomplete, id.seq(), effect.answer()));
-    ShardState.Tally tally = effect.tally();
-    commit(operation, state, found.isEmpty() ? tally.withSessions(tally.sessions() + 1) : tally);
-    return new KvResult.Answered(effect.answer());
+    Answer answer = execute(operation);
+    sessions.put(namespace, id.session(), row.record(firstIncomplete, id.seq(), answer));
+    if (found.isEmpty()) {
+      states.countSessions(operation.shard(), 1);
+    }
+    return new KvResult.Answered(answer);
   }
 }

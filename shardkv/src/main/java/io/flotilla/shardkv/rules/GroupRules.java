@@ -16,8 +16,14 @@ public final class GroupRules {
 
   /** Rules that read and change {@code states} and {@code rows} and nothing else. */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes) {
+    this(states, rows, sizes, KeyListener.NONE);
+  }
+
+  /** Also reports each change of a key to {@code listener}. */
+  public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes, KeyListener listener) {
     ChangedKeys changes = new ChangedKeys(rows, sizes.changeBytes());
-    this.client = new ClientRules(states, rows, changes);
+    KeyRules keys = new KeyRules(states, rows, changes, listener);
+    this.client = new ClientRules(states, rows, keys);
     this.expiry = new ExpiryRules(states, rows);
     this.moves = new MoveRules(states, rows, expiry, changes);
     this.pieces = new PieceRules(states, rows);

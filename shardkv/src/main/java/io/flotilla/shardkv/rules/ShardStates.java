@@ -59,6 +59,12 @@ public final class ShardStates {
     }
   }
 
+  /** Counts rows that were added to, or removed from, the session table of {@code shard}. */
+  void countSessions(int shard, int more) {
+    ShardState state = get(shard);
+    set(shard, state.with(state.tally().withSessions(state.tally().sessions() + more)));
+  }
+
   /** The group's watermark: sessions of lower blocks have expired. */
   public long expireBefore() {
     return expireBefore;

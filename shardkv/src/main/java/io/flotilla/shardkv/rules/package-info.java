@@ -8,6 +8,7 @@
  * ├ ClientRules, OpId                  check ownership and recognise retries
  * │ ├ SessionRows, SessionRow, Answer  the recorded answers of sessions
  * │ └ ChangeRules, Change              change the row of one key
+ * ├ KeyRules, KeyListener              read, write and remove keys; observe that
  * ├ ExpiryRules                        expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
@@ -56,6 +57,8 @@ public final class MemoryCheckpoints {
         HeaderCodec.writeBytes(out, entry.getKey().key());
         out.writeLong(entry.getValue().counter());
         out.writeBoolean(entry.getValue().isTombstone());
+        out.writeLong(entry.getValue().lifetime().expiresAt());
+        out.writeLong(entry.getValue().lifetime().lease());
         HeaderCodec.writeBytes(out, entry.getValue().value());
       }
     } catch (IOException e) {
@@ -76,8 +79,9 @@ public final class MemoryCheckpoints {
         ByteString key = HeaderCodec.readBytes(in, KvStore.KEY_BYTES_MAX);
         long counter = in.readLong();
         boolean isTombstone = in.readBoolean();
+        Lifetime lifetime = new Lifetime(in.readLong(), in.readLong());
         ByteString value = HeaderCodec.readBytes(in, KvStore.VALUE_BYTES_MAX);
-        rows.put(new RowKey(namespace, kind, key), new Row(value, counter, isTombstone));
+        rows.put(new RowKey(namespace, kind, key), new Row(value, counter, isTombstone, lifetime));
       }
       return in.read() < 0 ? Optional.of(new Image(header, meta, rows)) : Optional.empty();
     } catch (IOException | AssertionError e) {

@@ -2,7 +2,6 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ final class PageCut {
     PageRow read() throws StoreDamage {
       return isWhole
           ? new PageRow(key, row.whole(), 0)
-          : new PageRow(key, Row.of(ByteString.EMPTY, row.row().counter()), row.valueBytes());
+          : new PageRow(key, row.row().withValue(ByteString.EMPTY), row.valueBytes());
     }
   }
 

@@ -7,6 +7,9 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,13 +20,12 @@ import java.util.function.Predicate;
  * for what the file loop may do with a frozen overlay.
  */
 public final class Overlay {
+  private static final List<RowKind> KINDS = List.of(RowKind.values());
+
   private final TreeMap<Namespace, Tables> namespaces = new TreeMap<>();
 
   /** Per row kind, the namespaces that were scanned in the previous overlay. */
-  private final TreeSet<Namespace> walkedData = new TreeSet<>();
-
-  private final TreeSet<Namespace> walkedSessions = new TreeSet<>();
-  private final TreeSet<Namespace> walkedChanges = new TreeSet<>();
+  private final Map<RowKind, NavigableSet<Namespace>> walked = new EnumMap<>(RowKind.class);
 
   private final TableMemory memory;
   private long bytes;
@@ -42,45 +44,35 @@ public final class Overlay {
    *
    * @param hidesBelow whether the namespace was dropped in this overlay
    */
-  private record Tables(boolean hidesBelow, RowTable data, RowTable session, RowTable change) {
+  private record Tables(boolean hidesBelow, List<RowTable> byKind) {
     Tables(TableMemory memory, boolean hidesBelow, Predicate<RowKind> isWalked) {
       this(
           hidesBelow,
-          new RowTable(memory, isWalked.test(RowKind.DATA)),
-          new RowTable(memory, isWalked.test(RowKind.SESSION)),
-          new RowTable(memory, isWalked.test(RowKind.CHANGE)));
+          KINDS.stream().map(kind -> new RowTable(memory, isWalked.test(kind))).toList());
     }
 
     RowTable of(RowKind kind) {
-      return switch (kind) {
-        case DATA -> data;
-        case SESSION -> session;
-        case CHANGE -> change;
-      };
+      return byKind.get(kind.code() - RowKind.DATA.code());
     }
 
     void absorb(Tables newer) {
-      data.absorb(newer.data);
-      session.absorb(newer.session);
-      change.absorb(newer.change);
+      KINDS.forEach(kind -> of(kind).absorb(newer.of(kind)));
     }
 
     void free() {
-      data.free();
-      session.free();
-      change.free();
+      byKind.forEach(RowTable::free);
     }
 
     long rows() {
-      return data.rows() + session.rows() + change.rows();
+      return byKind.stream().mapToLong(RowTable::rows).sum();
     }
 
     long bytes() {
-      return data.bytes() + session.bytes() + change.bytes();
+      return byKind.stream().mapToLong(RowTable::bytes).sum();
     }
 
     long liveBytes() {
-      return data.liveBytes() + session.liveBytes() + change.liveBytes();
+      return byKind.stream().mapToLong(RowTable::liveBytes).sum();
     }
   }
 
@@ -132,15 +124,13 @@ public final class Overlay {
   }
 
   private Tables tables(Namespace namespace, boolean hidesBelow) {
-    return new Tables(memory, hidesBelow, kind -> walked(kind).contains(namespace));
+    // The expiry index is walked during apply, which must not sort a whole table.
+    return new Tables(
+        memory, hidesBelow, kind -> kind == RowKind.EXPIRY || walked(kind).contains(namespace));
   }
 
   private NavigableSet<Namespace> walked(RowKind kind) {
-    return switch (kind) {
-      case DATA -> walkedData;
-      case SESSION -> walkedSessions;
-      case CHANGE -> walkedChanges;
-    };
+    return walked.computeIfAbsent(kind, any -> new TreeSet<>());
   }
 
   private Found find(Namespace namespace) {

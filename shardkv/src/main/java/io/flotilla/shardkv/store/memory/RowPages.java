@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.lang.invoke.MethodHandles;
@@ -52,6 +53,9 @@ final class RowPages {
   private static final int TOMBSTONE = 2;
   private static final int REMOVED = 3;
   private static final int MOVED = 4;
+
+  /** Present, and the value starts with a {@link Lifetime#header}. */
+  private static final int TYPED = 5;
 
   /** The capacity field of a record whose value is stored outside the page. */
   private static final int ELSEWHERE = -1;
@@ -119,6 +123,12 @@ final class RowPages {
       return Slot.REMOVED;
     }
     long counter = (long) LONG.get(page, at + COUNTER);
+    if (state == TYPED) {
+      ByteString stored = value(page, at);
+      Lifetime lifetime =
+          Lifetime.read(stored.substring(0, Lifetime.HEADER_BYTES).asReadOnlyByteBuffer());
+      return Slot.of(Row.of(stored.substring(Lifetime.HEADER_BYTES), counter, lifetime));
+    }
     return Slot.of(state == TOMBSTONE ? Row.tombstone(counter) : Row.of(value(page, at), counter));
   }
 
@@ -218,7 +228,8 @@ final class RowPages {
     long counter = 0;
     if (slot.row().isPresent()) {
       Row row = slot.row().get();
-      state = row.isTombstone() ? TOMBSTONE : PRESENT;
+      int present = row.lifetime().isLimited() ? TYPED : PRESENT;
+      state = row.isTombstone() ? TOMBSTONE : present;
       counter = row.counter();
     }
     byte[] page = page(address);
@@ -257,7 +268,11 @@ final class RowPages {
   }
 
   private static ByteString valueOf(Slot slot) {
-    return slot.row().isPresent() ? slot.row().get().value() : ByteString.EMPTY;
+    if (slot.row().isEmpty()) {
+      return ByteString.EMPTY;
+    }
+    Row row = slot.row().get();
+    return row.lifetime().isLimited() ? row.lifetime().header().concat(row.value()) : row.value();
   }
 
   private static int keyBytes(byte[] page, int at) {

@@ -7,7 +7,9 @@ public enum RowKind {
   /** The recent operations and answers of sessions. */
   SESSION((byte) 2),
   /** The keys changed since the export began, by modification counter. */
-  CHANGE((byte) 3);
+  CHANGE((byte) 3),
+  /** An index of the rows with a limited lifetime. */
+  EXPIRY((byte) 4);
 
   private final byte code;
 
@@ -21,7 +23,7 @@ public enum RowKind {
   }
 
   static boolean isCode(byte code) {
-    return code >= DATA.code && code <= CHANGE.code;
+    return code >= DATA.code && code <= values().length;
   }
 
   public static RowKind ofCode(byte code) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.table;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
   private static final byte TOMBSTONE = 1;
   private static final byte LARGE = 2;
   private static final byte REMOVED = 4;
+  private static final byte TYPED = 8;
 
   private static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
 
@@ -36,11 +38,13 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
 
   byte[] encode(byte[] tableKey) {
     Row row = slot.row().orElse(Row.tombstone(0));
-    ByteBuffer out =
-        ByteBuffer.allocate(large.isPresent() ? LARGE_BYTES : HEAD_BYTES + row.value().size());
+    ByteString header = row.lifetime().isLimited() ? row.lifetime().header() : ByteString.EMPTY;
+    int plainBytes = large.isPresent() ? LARGE_BYTES : HEAD_BYTES + row.value().size();
+    ByteBuffer out = ByteBuffer.allocate(header.size() + plainBytes);
     out.position(CRC_BYTES);
     out.put(flags());
     out.putLong(row.counter());
+    header.copyTo(out);
     if (large.isPresent()) {
       LargeValue value = large.get();
       out.putLong(value.offset()).putInt(value.length()).putInt(value.crc());
@@ -55,7 +59,9 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
       return REMOVED;
     }
     return (byte)
-        ((slot.row().get().isTombstone() ? TOMBSTONE : 0) | (large.isPresent() ? LARGE : 0));
+        ((slot.row().get().isTombstone() ? TOMBSTONE : 0)
+            | (large.isPresent() ? LARGE : 0)
+            | (slot.row().get().lifetime().isLimited() ? TYPED : 0));
   }
 
   /** Decodes a record; empty if it is corrupt. */
@@ -72,17 +78,19 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
     if ((flags & REMOVED) != 0) {
       return Optional.of(REMOVAL);
     }
+    Lifetime lifetime = (flags & TYPED) != 0 ? Lifetime.read(in) : Lifetime.FOREVER;
     if ((flags & LARGE) != 0) {
       LargeValue value = new LargeValue(in.getLong(), in.getInt(), in.getInt());
-      Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter));
+      Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter, lifetime));
       return Optional.of(new TableRecord(elsewhere, Optional.of(value)));
     }
     Row row =
         (flags & TOMBSTONE) != 0
             ? Row.tombstone(counter)
             : Row.of(
-                UnsafeByteOperations.unsafeWrap(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES),
-                counter);
+                UnsafeByteOperations.unsafeWrap(bytes, in.position(), in.remaining()),
+                counter,
+                lifetime);
     return Optional.of(new TableRecord(Slot.of(row), Optional.empty()));
   }
 

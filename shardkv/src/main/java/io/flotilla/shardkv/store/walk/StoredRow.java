@@ -32,6 +32,6 @@ public record StoredRow(Row row, Optional<FiledValue> elsewhere) {
     if (elsewhere.isEmpty()) {
       return row;
     }
-    return Row.of(elsewhere.get().read(), row.counter());
+    return row.withValue(elsewhere.get().read());
   }
 }

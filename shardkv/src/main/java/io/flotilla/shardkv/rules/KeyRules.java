@@ -1,0 +1,67 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Optional;
+
+/**
+ * The only way to read, write or remove a client's key in a served shard. It keeps the shard's
+ * tally and the change log of an export in step with the rows. Callers check ownership and limits.
+ * Pure over states and rows.
+ */
+final class KeyRules {
+  private final ShardStates states;
+  private final ShardRows rows;
+  private final ChangedKeys changed;
+  private final KeyListener listener;
+
+  KeyRules(ShardStates states, ShardRows rows, ChangedKeys changed, KeyListener listener) {
+    this.states = states;
+    this.rows = rows;
+    this.changed = changed;
+    this.listener = listener;
+  }
+
+  /** The row of a key; empty if the key is absent. */
+  Optional<Row> get(int shard, ByteString key) throws StoreDamage {
+    return rows.get(states.get(shard).namespace(shard), RowKind.DATA, key)
+        .filter(row -> !row.isTombstone());
+  }
+
+  /**
+   * Writes a key and returns its new version.
+   *
+   * @param before the current result of {@link #get}
+   */
+  long put(int shard, ByteString key, Optional<Row> before, ByteString value, Lifetime lifetime)
+      throws StoreDamage {
+    ShardState state = states.get(shard);
+    ShardState.Tally tally =
+        before.isPresent()
+            ? state.tally().changed(0, value.size() - before.get().value().size())
+            : state.tally().changed(1, key.size() + value.size());
+    Row row = Row.of(value, tally.counter(), lifetime);
+    rows.put(state.namespace(shard), RowKind.DATA, key, row);
+    commit(shard, key, state.with(tally));
+    listener.changed(shard, key, tally.counter(), Optional.of(row), false);
+    return tally.counter();
+  }
+
+  /** Removes a key whose current row is {@code before}. */
+  void remove(int shard, ByteString key, Row before) throws StoreDamage {
+    ShardState state = states.get(shard);
+    ShardState.Tally tally =
+        state.tally().changed(-1, -((long) key.size() + before.value().size()));
+    rows.remove(state.namespace(shard), RowKind.DATA, key);
+    commit(shard, key, state.with(tally));
+    listener.changed(shard, key, tally.counter(), Optional.empty(), false);
+  }
+
+  private void commit(int shard, ByteString key, ShardState after) {
+    // SAFETY plain-changes-are-copied: a shard that is being exported must remember the key
+    states.set(shard, changed.record(shard, after, key));
+  }
+}
