@@ -15,7 +15,7 @@ public final class GrpcTls {
 
   /** Makes a channel use TLS. Set this way, gRPC verifies certificates on its offload executor. */
   public static void secure(NettyChannelBuilder channel, Tls tls) {
-    channel.useTransportSecurity().sslContext(tls.contexts().client());
+    channel.useTransportSecurity().sslContext(TlsContexts.of(tls).client());
   }
 
   /** The builder of a node's port. */
@@ -26,7 +26,7 @@ public final class GrpcTls {
 
   /** Logs a node's failed handshake. A client reports the reason to its caller instead. */
   public static void logFailure(Tls tls, String address, String reason) {
-    if (tls.contexts().isOfNode()) {
+    if (TlsContexts.of(tls).isOfNode()) {
       LOG.warn("no TLS connection to {}: {}", address, reason);
     }
   }

@@ -47,7 +47,7 @@ final class PortNegotiator implements ProtocolNegotiator {
 
   private ProtocolNegotiator encrypted() {
     ServerCredentials credentials =
-        NettySslContextServerCredentials.create(tls.contexts().server());
+        NettySslContextServerCredentials.create(TlsContexts.of(tls).server());
     return InternalNettyServerCredentials.toNegotiator(credentials)
         .newNegotiator(new FixedObjectPool<>(TlsContexts.THREADS));
   }

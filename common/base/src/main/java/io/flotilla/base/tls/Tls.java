@@ -2,6 +2,7 @@ package io.flotilla.base.tls;
 
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 
@@ -63,7 +64,17 @@ public final class Tls {
     return contexts().trustsClient(session);
   }
 
-  TlsContexts contexts() {
+  /**
+   * The contexts as the caller's {@code type}. An application with both flotilla-client and
+   * flotilla-raft has two copies of gRPC and of {@link TlsContexts}, but only one of this class.
+   *
+   * @param create makes the contexts of the other copy
+   */
+  <T> T contextsAs(Class<T> type, BiFunction<Credentials, OptionalInt, T> create) {
+    return type.cast(type.isInstance(contexts()) ? contexts() : contexts().otherCopy(create));
+  }
+
+  private TlsContexts contexts() {
     return contexts.orElseThrow();
   }
 }

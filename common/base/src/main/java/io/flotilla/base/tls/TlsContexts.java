@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -58,6 +59,7 @@ final class TlsContexts {
   private volatile Credentials current;
   private long installedNanos;
   private String lastProblem = "";
+  private Optional<Object> otherCopy = Optional.empty();
 
   private TlsContexts(Credentials first, OptionalInt node)
       throws GeneralSecurityException, IOException {
@@ -84,13 +86,29 @@ final class TlsContexts {
 
   /** Reads the files now, and again every second until the result is garbage. */
   static TlsContexts watch(TlsFiles files, OptionalInt node) {
+    return watch(Credentials.read(files), node);
+  }
+
+  private static TlsContexts watch(Credentials first, OptionalInt node) {
+    TlsFiles files = first.files();
     try {
-      TlsContexts contexts = new TlsContexts(Credentials.read(files), node);
+      TlsContexts contexts = new TlsContexts(first, node);
       pollLater(new WeakReference<>(contexts));
       return contexts;
     } catch (GeneralSecurityException | IOException refused) {
       throw new TlsFileException(files.cert(), "cannot be used: " + refused.getMessage());
     }
+  }
+
+  /** The contexts of an enabled {@code tls}. */
+  static TlsContexts of(Tls tls) {
+    return tls.contextsAs(TlsContexts.class, TlsContexts::watch);
+  }
+
+  /** See {@link Tls#contextsAs}. */
+  synchronized Object otherCopy(BiFunction<Credentials, OptionalInt, ?> create) {
+    otherCopy = otherCopy.or(() -> Optional.of(create.apply(current, node)));
+    return otherCopy.orElseThrow();
   }
 
   boolean isOfNode() {
