@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -48,8 +49,8 @@ final class InProcessServers implements Servers {
   }
 
   @Override
-  public void kill(int node) {
-    throw new UnsupportedOperationException("one node of a process cannot be killed");
+  public synchronized void kill(int node) {
+    Optional.ofNullable(nodes.remove(node)).ifPresent(ServerNode::kill);
   }
 
   @Override

@@ -127,7 +127,7 @@ public final class ServerNode implements AutoCloseable {
     }
     isServing = false;
     clientPort.serving(false);
-    running.ifPresent(this::stop);
+    running.ifPresent(node -> stop(node::retire));
     running = Optional.empty();
     closeQuietly(clientPort);
     closeQuietly(wire);
@@ -136,6 +136,20 @@ public final class ServerNode implements AutoCloseable {
     }
     opened.clear();
     LOG.info("node {} stopped", config.node());
+  }
+
+  /** Stops without transferring leaderships or finishing calls, so the others see a crash. */
+  public synchronized void kill() {
+    clientPort.kill();
+    running.ifPresent(
+        node ->
+            stop(
+                then -> {
+                  node.stop();
+                  then.run();
+                }));
+    running = Optional.empty();
+    close();
   }
 
   private void begin() throws DiskException {
@@ -223,9 +237,9 @@ public final class ServerNode implements AutoCloseable {
     }
   }
 
-  private void stop(Node node) {
+  private void stop(Consumer<Runnable> how) {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
-    loop.execute(() -> node.retire(() -> stopped.complete(null)));
+    loop.execute(() -> how.accept(() -> stopped.complete(null)));
     try {
       stopped.get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException dead) {

@@ -1,0 +1,101 @@
+package io.flotilla.deploy.playground;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.net.InetAddresses;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.deploy.shell.Shell;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A temporary cluster in this JVM. The test kit calls it by reflection from another class loader,
+ * so its methods use only types of the JDK. Thread-safe.
+ */
+public final class EmbeddedCluster implements AutoCloseable {
+  private static final int NODES = 3;
+  private static final int GROUPS = 2;
+  private static final int SHARDS = 16;
+  private static final int ATTEMPTS_MAX = 20;
+
+  /** Below the ephemeral ports, so that no outgoing connection takes the port of a killed node. */
+  private static final int BASE_PORT_MAX = 20_000;
+
+  private static final int BASE_PORT_MIN = 10_000;
+
+  /** Only the test moves leaders and shards. */
+  private static final String SETTINGS = "placement: {auto: false}\nraft: {profile: fast}\n";
+
+  private final Layout layout;
+  private final Servers servers;
+
+  private EmbeddedCluster(Path dir) {
+    int basePort = ThreadLocalRandom.current().nextInt(BASE_PORT_MIN, BASE_PORT_MAX);
+    Shell shell = new Shell(InputStream.nullInputStream(), System.out, System.err, Map.of(), false);
+    this.layout = new Layout(NODES, GROUPS, NODES, SHARDS, dir.toAbsolutePath(), basePort);
+    this.servers = new InProcessServers(layout, shell);
+  }
+
+  /** Returns when every shard is served. A port that is in use leads to another attempt. */
+  public static EmbeddedCluster open() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      EmbeddedCluster cluster = new EmbeddedCluster(Files.createTempDirectory("flotilla-cluster-"));
+      try {
+        cluster.bootstrap();
+        return cluster;
+      } catch (IOException | RuntimeException failure) {
+        cluster.close();
+        if (failure instanceof RuntimeException || attempt == ATTEMPTS_MAX) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /** Client addresses in node order. */
+  public List<String> endpoints() {
+    return layout.endpoints();
+  }
+
+  /** Starts a killed node on its old ports and data. */
+  public void restart(int node) throws IOException {
+    servers.start(node);
+  }
+
+  /** Stops a node as a crash does. */
+  public void kill(int node) {
+    servers.kill(node);
+  }
+
+  /** Kills all nodes and deletes their data. */
+  @Override
+  public void close() throws IOException {
+    layout.nodeIds().forEach(servers::kill);
+    servers.close();
+    MoreFiles.deleteRecursively(layout.dir(), RecursiveDeleteOption.ALLOW_INSECURE);
+  }
+
+  private void bootstrap() throws IOException {
+    // All ports first: the first node would otherwise call another program on a later node's port.
+    for (int port : layout.ports()) {
+      try (ServerSocket probe = new ServerSocket()) {
+        probe.bind(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port));
+      }
+    }
+    for (int node : layout.nodeIds()) {
+      Files.writeString(layout.configFile(node), SETTINGS + layout.config(node), UTF_8);
+      servers.start(node);
+    }
+    StartWait wait = new StartWait(servers, layout.nodeIds(), System.err::println);
+    new ClusterSetup(layout, Tls.NONE, wait).run();
+  }
+}
