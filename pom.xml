@@ -20,12 +20,14 @@
   <modules>
     <module>common/base</module>
     <module>common/client</module>
+    <module>common/client-plain</module>
     <module>common/sim</module>
     <module>raft</module>
     <module>shardctrler</module>
     <module>shardkv</module>
     <module>bench</module>
     <module>deploy</module>
+    <module>deploy/testkit</module>
   </modules>
 
   <properties>
@@ -36,6 +38,7 @@
     <!-- Bounds for one test and for the tests of one module. Build machines can be very slow. -->
     <test.timeout>30m</test.timeout>
     <surefire.timeout>7200</surefire.timeout>
+    <checksums>verify</checksums>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -76,6 +79,11 @@
       <dependency>
         <groupId>io.flotilla</groupId>
         <artifactId>flotilla-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flotilla</groupId>
+        <artifactId>flotilla-client-plain</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -145,6 +153,11 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-jdk14</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
@@ -384,6 +397,21 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.11.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.7.1</version>
         </plugin>
@@ -401,6 +429,26 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.5.0</version>
+          <!-- Runs in the modules that name this plugin: those that ship libraries. -->
+          <executions>
+            <execution>
+              <id>checksums</id>
+              <phase>process-resources</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${java.home}/bin/java</executable>
+                <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/.build/Checksums.java</argument>
+                  <argument>${checksums}</argument>
+                  <argument>${project.basedir}/libraries.sha256</argument>
+                  <classpath/>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
@@ -458,6 +506,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>matrix/**/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
@@ -524,7 +573,8 @@
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,
                 io/flotilla/bench/drill/**,
-                io/flotilla/deploy/**
+                io/flotilla/deploy/**,
+                io/flotilla/testkit/**
               </excludes>
             </configuration>
           </execution>

@@ -137,4 +137,15 @@
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
   </subpackage>
+
+  <!-- It runs beside the published client, and reaches the server only through a class loader. -->
+  <subpackage name="testkit" strategyOnMismatch="disallowed">
+    <allow pkg="java"/>
+    <allow pkg="com.google.protobuf"/>
+    <allow pkg="org.junit.jupiter.api"/>
+    <allow pkg="io.flotilla.base.shard"/>
+    <allow pkg="io.flotilla.client"/>
+    <allow pkg="io.flotilla.v1"/>
+    <allow pkg="io.flotilla.testkit"/>
+  </subpackage>
 </import-control>

@@ -123,6 +123,10 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+      </plugin>
     </plugins>
   </build>
 
@@ -138,6 +142,22 @@
       <properties>
         <tarball>${project.build.directory}/flotilla-${project.version}.tar.gz</tarball>
       </properties>
+      <dependencies>
+        <!-- Only for the build order: the tar.gz contains the client library. -->
+        <dependency>
+          <groupId>io.flotilla</groupId>
+          <artifactId>flotilla-client</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

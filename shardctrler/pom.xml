@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-client</artifactId>
+      <artifactId>flotilla-client-plain</artifactId>
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>

@@ -13,26 +13,340 @@
 
   <artifactId>flotilla-client</artifactId>
   <name>Flotilla client</name>
-  <description>The client library: routing, sessions, retries.</description>
+  <description>The client library for applications, with gRPC, Netty and Guava relocated inside.</description>
 
   <dependencies>
     <dependency>
-      <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-base</artifactId>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <!-- These go into the jar. They are optional, so that applications do not inherit them. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk14</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- That module lints and tests these sources. This entry adds it to a build with -am. -->
+    <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-sim</artifactId>
+      <artifactId>flotilla-client-plain</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>base</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../base/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <sourceDirectories>
+            <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
+            <sourceDirectory>${project.basedir}/../base/src/main/protobuf</sourceDirectory>
+          </sourceDirectories>
+          <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          <!-- The incremental mode does not notice another protoc version. -->
+          <incrementalCompilation>false</incrementalCompilation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-classes</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <!-- The compiler plugin does not track the classes that javac adds from base. -->
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>classes/**</include>
+                    <include>generated-sources/**</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- javac adds the classes of base that these use, and so leaves out the server's. -->
+              <includes>
+                <include>io/flotilla/client/**</include>
+                <include>io/flotilla/v1/**</include>
+                <include>io/flotilla/base/shard/**</include>
+                <include>io/flotilla/base/runtime/ThreadEventLoop.java</include>
+              </includes>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-implicit:class</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>io.flotilla.client</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocate</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
+              <artifactSet>
+                <includes>
+                  <include>io.grpc:*</include>
+                  <include>io.perfmark:*</include>
+                  <include>com.google.guava:*</include>
+                  <include>com.google.code.gson:*</include>
+                  <include>org.slf4j:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>io.grpc</pattern>
+                  <shadedPattern>io.flotilla.shaded.io.grpc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark</pattern>
+                  <shadedPattern>io.flotilla.shaded.io.perfmark</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.common</pattern>
+                  <shadedPattern>io.flotilla.shaded.com.google.common</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.thirdparty</pattern>
+                  <shadedPattern>io.flotilla.shaded.com.google.thirdparty</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>com.google.gson</pattern>
+                  <shadedPattern>io.flotilla.shaded.com.google.gson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.slf4j</pattern>
+                  <shadedPattern>io.flotilla.shaded.org.slf4j</shadedPattern>
+                </relocation>
+                <!-- The application's system properties, such as slf4j.provider, are not for this copy. -->
+                <relocation>
+                  <pattern>slf4j.</pattern>
+                  <shadedPattern>io.flotilla.shaded.slf4j.</shadedPattern>
+                </relocation>
+                <!-- Netty derives the names of its native libraries from its package. -->
+                <relocation>
+                  <pattern>META-INF/native/libio_grpc</pattern>
+                  <shadedPattern>META-INF/native/libio_flotilla_shaded_io_grpc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/native/io_grpc</pattern>
+                  <shadedPattern>META-INF/native/io_flotilla_shaded_io_grpc</shadedPattern>
+                </relocation>
+                <!-- An application with flotilla-raft also has the plain flotilla-base. A class whose
+                     signatures differ between the two jars needs another name here. -->
+                <relocation>
+                  <pattern>io.flotilla.internal</pattern>
+                  <shadedPattern>io.flotilla.shaded.internal</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.flotilla.base.grpc</pattern>
+                  <shadedPattern>io.flotilla.shaded.base.grpc</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.flotilla.base.tls.</pattern>
+                  <shadedPattern>io.flotilla.base.tls.Shaded</shadedPattern>
+                  <includes>
+                    <include>io.flotilla.base.tls.GrpcTls*</include>
+                    <include>io.flotilla.base.tls.*Handshake*</include>
+                    <include>io.flotilla.base.tls.PortNegotiator*</include>
+                    <include>io.flotilla.base.tls.TlsContexts*</include>
+                  </includes>
+                </relocation>
+              </relocations>
+              <filters>
+                <!-- Not minimized, because native code and reflection load some of their classes. -->
+                <filter>
+                  <artifact>io.grpc:*</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>%regex[.*/handler/(ipfilter|pcap|traffic)/.*]</exclude>
+                    <exclude>%regex[.*/handler/codec/(rtsp|socks|spdy|http/(cookie|cors|multipart|websocketx))/.*]</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>**/module-info.class</exclude>
+                    <exclude>flotilla/internal/**</exclude>
+                    <exclude>META-INF/*.versions.properties</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <excludes>
+                <exclude>**/internal/**</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <sourceFileIncludes>
+                <sourceFileInclude>io/flotilla/client/**/*.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <doclint>none</doclint>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <legacyMode>true</legacyMode>
+              <quiet>true</quiet>
+              <use>false</use>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Code that is generated and compiled for the oldest protobuf also runs on newer ones. The
+           profile is active only in a checkout, so applications still inherit the current version. -->
+      <id>oldest-protobuf</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/protobuf</exists>
+        </file>
+      </activation>
+      <properties>
+        <protobuf.version>3.25.8</protobuf.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -64,5 +64,29 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- maven/ has the layout of a Maven repository. -->
+    <fileSet>
+      <directory>${project.basedir}/../common/client/target</directory>
+      <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
+      <includes>
+        <include>flotilla-client-${project.version}*.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
+  <files>
+    <file>
+      <source>${project.basedir}/../pom.xml</source>
+      <outputDirectory>maven/io/flotilla/flotilla/${project.version}</outputDirectory>
+      <destName>flotilla-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../common/client/pom.xml</source>
+      <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
+      <destName>flotilla-client-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
 </assembly>

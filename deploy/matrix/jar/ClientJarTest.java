@@ -1,0 +1,83 @@
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.shaded.io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.flotilla.shaded.io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
+import java.io.File;
+import java.lang.module.ModuleFinder;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+class ClientJarTest {
+  private final File jar;
+  private final List<String> classes;
+
+  ClientJarTest() throws Exception {
+    jar =
+        new File(FlotillaClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (JarFile file = new JarFile(jar)) {
+      classes =
+          file.stream()
+              .map(JarEntry::getName)
+              .filter(name -> name.endsWith(".class"))
+              .map(name -> name.replace(".class", "").replace('/', '.'))
+              .toList();
+    }
+  }
+
+  @Test
+  void itHasNoForeignPackageAndNoServer() {
+    assertEquals(List.of(), matching("(?!io.flotilla.(base|client|shaded|v1)).*"));
+    assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|NodeGuard)"));
+    assertTrue(jar.length() < 16_000_000, jar.length() + " bytes");
+  }
+
+  /** Package-private members of base count too: their caller may come from flotilla-base. */
+  @Test
+  void noSignatureExposesARelocatedType() throws ClassNotFoundException {
+    for (String name : matching("io.flotilla.(client|base)(?!.*Shaded).*")) {
+      Class<?> type = Class.forName(name, false, getClass().getClassLoader());
+      String visible = name.contains(".base.") ? "(?!private ).*" : "public .*";
+      List<String> exposed =
+          Stream.<Object[]>of(
+                  type.getDeclaredMethods(),
+                  type.getDeclaredConstructors(),
+                  type.getDeclaredFields())
+              .flatMap(Stream::of)
+              .map(Object::toString)
+              .filter(member -> type.toGenericString().matches(visible))
+              .filter(member -> member.matches(visible + "[sS]haded.*"))
+              .toList();
+      assertEquals(List.of(), exposed);
+    }
+  }
+
+  @Test
+  void itIsAModuleWithSourcesAndJavadoc() throws Exception {
+    assertTrue(ModuleFinder.of(jar.toPath()).find("io.flotilla.client").isPresent());
+    try (JarFile sources = new JarFile(jar.getPath().replace(".jar", "-sources.jar"));
+        JarFile javadoc = new JarFile(jar.getPath().replace(".jar", "-javadoc.jar"))) {
+      assertNotNull(sources.getEntry("io/flotilla/client/FlotillaClient.java"));
+      assertNotNull(javadoc.getEntry("io/flotilla/client/FlotillaClient.html"));
+    }
+  }
+
+  /** Netty would silently fall back to slower code. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void itsNativeLibrariesLoad() {
+    Epoll.ensureAvailability();
+    OpenSsl.ensureAvailability();
+  }
+
+  private List<String> matching(String pattern) {
+    return classes.stream().filter(name -> name.matches(pattern)).toList();
+  }
+}

@@ -1,0 +1,4 @@
+module app {
+  requires com.google.protobuf;
+  requires io.flotilla.client;
+}

@@ -1,0 +1,187 @@
+package io.flotilla.testkit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+
+/**
+ * A JUnit extension that runs three real servers in the test's JVM, with two groups and 16 shards.
+ *
+ * <pre>
+ * &#64;RegisterExtension static final FlotillaCluster CLUSTER = new FlotillaCluster();
+ * </pre>
+ *
+ * <p>A static field gives the class one cluster, and an instance field gives each test its own.
+ * Parameters of the types {@code FlotillaCluster}, {@link KeyValueStore} and {@link FlotillaClient}
+ * are resolved. Thread-safe.
+ */
+public final class FlotillaCluster
+    implements KeyValueStore,
+        BeforeAllCallback,
+        BeforeEachCallback,
+        AfterEachCallback,
+        AfterAllCallback,
+        ParameterResolver {
+  /** Kept after closing, so that later calls fail as those of a closed client do. */
+  private volatile Optional<RunningCluster> latest = Optional.empty();
+
+  private boolean isRunning;
+
+  /** The class or test that started the cluster. Nested classes and their tests share it. */
+  private String owner = "";
+
+  /** A cluster that JUnit or {@link #start} will start. */
+  public FlotillaCluster() {}
+
+  /** Starts an empty cluster unless one is running, and returns when every shard is served. */
+  public synchronized FlotillaCluster start() {
+    if (!isRunning) {
+      latest = Optional.of(new RunningCluster());
+      isRunning = true;
+    }
+    return this;
+  }
+
+  /** Stops the servers and deletes their data. Idempotent. */
+  @Override
+  public synchronized void close() {
+    if (isRunning) {
+      isRunning = false;
+      started().close();
+    }
+  }
+
+  /** The client addresses of nodes 1 to 3, for an application that connects by itself. */
+  public List<String> endpoints() {
+    return started().endpoints();
+  }
+
+  /** The client behind this store, with a deadline of one minute. The cluster closes it. */
+  public FlotillaClient client() {
+    return started().client();
+  }
+
+  /** The node that leads the group of {@code key}. Waits for an election. */
+  public int leaderOf(ByteString key) {
+    return started().leaderOf(key);
+  }
+
+  /** Kills the node that leads the group of {@code key}, and returns its id. */
+  public int killLeader(ByteString key) {
+    int node = leaderOf(key);
+    kill(node);
+    return node;
+  }
+
+  /** The same for a key that is text. */
+  public int killLeader(String key) {
+    return killLeader(ByteString.copyFromUtf8(key));
+  }
+
+  /** Stops a node as a crash does. The cluster serves while two nodes run. */
+  public void kill(int node) {
+    started().kill(node);
+  }
+
+  /** Starts a node on its old ports and data. A running node is killed first. */
+  public void restart(int node) {
+    started().restart(node);
+  }
+
+  /** Moves the shard of {@code key} to the other group, and returns that group once it owns it. */
+  public int moveShard(ByteString key) {
+    return started().moveShard(key);
+  }
+
+  /** The same for a key that is text. */
+  public int moveShard(String key) {
+    return moveShard(ByteString.copyFromUtf8(key));
+  }
+
+  @Override
+  public <T> CompletableFuture<T> call(
+      ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
+    return client().call(key, request, result);
+  }
+
+  @Override
+  public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+    return client().scan(request);
+  }
+
+  @Override
+  public KeyValueStore withDeadline(Duration deadline) {
+    return client().withDeadline(deadline);
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    enter(context);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    enter(context);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    leave(context);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    leave(context);
+  }
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return List.of(FlotillaCluster.class, KeyValueStore.class, FlotillaClient.class)
+        .contains(parameter.getParameter().getType());
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    // With one instance per class, the constructor runs before beforeAll.
+    enter(context);
+    return parameter.getParameter().getType() == FlotillaClient.class ? client() : this;
+  }
+
+  private synchronized void enter(ExtensionContext context) {
+    if (owner.isEmpty()) {
+      owner = context.getUniqueId();
+    }
+    start();
+  }
+
+  private synchronized void leave(ExtensionContext context) {
+    if (owner.equals(context.getUniqueId())) {
+      owner = "";
+      close();
+    }
+  }
+
+  private RunningCluster started() {
+    return latest.orElseThrow(
+        () ->
+            new IllegalStateException(
+                "the cluster is not started; use @RegisterExtension or call start()"));
+  }
+}
