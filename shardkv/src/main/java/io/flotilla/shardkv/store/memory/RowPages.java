@@ -238,6 +238,19 @@ final class RowPages {
     LONG.set(page, at + COUNTER, counter);
   }
 
+  /** Compares the keys of two records as unsigned bytes. */
+  int compareKeys(int left, int right) {
+    int leftKey = at(left) + KEY;
+    int rightKey = at(right) + KEY;
+    return Arrays.compareUnsigned(
+        page(left),
+        leftKey,
+        leftKey + keyBytes(page(left), at(left)),
+        page(right),
+        rightKey,
+        rightKey + keyBytes(page(right), at(right)));
+  }
+
   /** Whether a record has this key. */
   boolean isOf(int address, ByteString key) {
     byte[] page = page(address);

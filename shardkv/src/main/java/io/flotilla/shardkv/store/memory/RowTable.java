@@ -156,20 +156,46 @@ final class RowTable {
 
   /** Walks all keys in a private sorted copy that shares no state with {@link #walk}. */
   LayerWalk sorted() {
-    List<ByteString> keys = keys();
-    keys.sort(KeyOrder.UNSIGNED);
-    return new KeyWalk(keys.iterator());
-  }
-
-  /** All keys, in write order. */
-  private List<ByteString> keys() {
-    List<ByteString> keys = new ArrayList<>(index.size());
+    List<Integer> records = new ArrayList<>(index.size());
     for (int record = pages.after(RowPages.NONE);
         record != RowPages.NONE;
         record = pages.after(record)) {
-      keys.add(pages.key(record));
+      records.add(record);
     }
-    return keys;
+    records.sort(pages::compareKeys);
+    return new RecordWalk(records.iterator());
+  }
+
+  /** A walk over records of a frozen table. It needs no lookups, because no record moves. */
+  private final class RecordWalk implements LayerWalk {
+    private final Iterator<Integer> records;
+    private int record = RowPages.NONE;
+    private ByteString key = ByteString.EMPTY;
+
+    RecordWalk(Iterator<Integer> records) {
+      this.records = records;
+    }
+
+    @Override
+    public boolean atEnd() {
+      return record == RowPages.NONE;
+    }
+
+    @Override
+    public ByteString key() {
+      return key;
+    }
+
+    @Override
+    public Optional<StoredRow> row() {
+      return pages.slot(record).row().map(StoredRow::inMemory);
+    }
+
+    @Override
+    public void advance() {
+      record = records.hasNext() ? records.next() : RowPages.NONE;
+      key = atEnd() ? ByteString.EMPTY : pages.key(record);
+    }
   }
 
   /** A walk over some of the keys. */
