@@ -31,7 +31,14 @@ final class ProcessServers implements Servers {
       List.of("-Xms64m", "-Xmx1g", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError");
   private static final List<String> INHERITED =
       List.of(
-          "-XX:SharedArchiveFile=", "-Xshare:", "-Xlog:", "--enable-native-access=", "-Dio.grpc.");
+          "-XX:SharedArchiveFile=",
+          "-XX:FreqInlineSize=",
+          "-XX:MaxInlineLevel=",
+          "-XX:InlineSmallCode=",
+          "-Xshare:",
+          "-Xlog:",
+          "--enable-native-access=",
+          "-Dio.grpc.");
 
   private final Layout layout;
   private final Shell shell;
