@@ -55,7 +55,9 @@ public final class LoadRun {
     return runOn(clients.targets(), loads, progress);
   }
 
-  static List<LoadReport> runOn(List<Target> targets, List<LoadConfig> loads, Progress progress)
+  /** Like {@link #run}, for any store. */
+  public static List<LoadReport> runOn(
+      List<Target> targets, List<LoadConfig> loads, Progress progress)
       throws IOException, InterruptedException {
     LoadConfig first = loads.get(0);
     try (Recording recording =

@@ -7,13 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** The system under load. Any thread; every future completes eventually. */
-interface Target {
+public interface Target {
   CompletableFuture<Optional<ByteString>> get(ByteString key);
 
   CompletableFuture<Void> put(ByteString key, ByteString value);
 
   /** Reads the first {@code limit} keys that start with {@code prefix}; answers how many. */
-  CompletableFuture<Integer> scan(ByteString prefix, int limit);
+  default CompletableFuture<Integer> scan(ByteString prefix, int limit) {
+    throw new UnsupportedOperationException("this store has no ordered scans");
+  }
 
   /** Whether a call with this failure may still have taken effect. */
   default boolean isUnknown(Throwable failure) {
