@@ -14,6 +14,7 @@ import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.ListUsersRequest;
 import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.MovesResponse;
@@ -32,6 +33,8 @@ import io.flotilla.v1.StatusRequest;
 import io.flotilla.v1.StatusResponse;
 import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
+import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class AdminClient {
   private static final String SERVICE = "flotilla.v1.Controller/";
+  private static final String USERS = "flotilla.v1.Users/";
   private static final long READ_NANOS = 2_000_000_000L;
 
   private final ClientSeams seams;
@@ -228,19 +232,32 @@ public final class AdminClient {
         ChangeResponse::parseFrom);
   }
 
+  /** The users with their grants. The result has no hashes. */
+  public CompletableFuture<UserList> users() {
+    return start(USERS + "List", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
+  }
+
+  /**
+   * Adds, changes or removes a user. {@link Secrets} makes the hashes. A repeated addition or
+   * removal is refused.
+   */
+  public CompletableFuture<ChangeResponse> changeUser(UserChange change) {
+    return start(USERS + "Change", change, ChangeResponse::parseFrom, false);
+  }
+
   private <T> CompletableFuture<T> read(String method, MessageLite request, Answer<T> parser) {
-    return start(method, request, parser, true);
+    return start(SERVICE + method, request, parser, true);
   }
 
   private <T> CompletableFuture<T> change(String method, MessageLite request, Answer<T> parser) {
-    return start(method, request, parser, false);
+    return start(SERVICE + method, request, parser, false);
   }
 
   private <T> CompletableFuture<T> start(
       String method, MessageLite request, Answer<T> parser, boolean isReadOnly) {
     Attempt<T> attempt =
         new Attempt<>(
-            SERVICE + method,
+            method,
             request.toByteString(),
             parser,
             isReadOnly,
@@ -345,6 +362,8 @@ public final class AdminClient {
       }
       switch (failure.code()) {
         case INVALID_ARGUMENT -> fail(Code.INVALID_ARGUMENT, failure.message());
+        case UNAUTHENTICATED -> fail(Code.UNAUTHENTICATED, failure.message());
+        case PERMISSION_DENIED -> fail(Code.PERMISSION_DENIED, failure.message());
         case NO_ANSWER, UNKNOWN_OUTCOME -> {
           if (isReadOnly) {
             retry();
@@ -354,7 +373,7 @@ public final class AdminClient {
             fail(Code.UNKNOWN_OUTCOME, failure.message());
           }
         }
-        case BUSY, UNAVAILABLE -> {
+        case BUSY, UNAVAILABLE, UNIMPLEMENTED -> {
           refusal = Optional.of(failure);
           retry();
         }

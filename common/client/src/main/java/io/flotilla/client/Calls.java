@@ -79,6 +79,18 @@ final class Calls {
     }
   }
 
+  /** Fails the calls that wait for a map or a session, because a node refused the credentials. */
+  void denyWaiting(FlotillaException denial) {
+    List.copyOf(waiting).forEach(call -> deny(call, denial));
+  }
+
+  /** An earlier attempt may have been admitted before the rights changed. */
+  private void deny(PendingCall call, FlotillaException denial) {
+    if (!call.isDone()) {
+      fail(call, call.mayHaveHappened() ? call.failure("the user lost its rights") : denial);
+    }
+  }
+
   void submit(PendingCall call) {
     if (isClosed) {
       call.completion.failed(closed());
@@ -199,6 +211,10 @@ final class Calls {
       case INVALID_ARGUMENT ->
           // This depends only on the operation, or is recorded under its id, so retries get it too.
           fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));
+      case UNAUTHENTICATED ->
+          deny(call, new FlotillaException(Code.UNAUTHENTICATED, refusal.getMessage()));
+      case PERMISSION_DENIED ->
+          deny(call, new FlotillaException(Code.PERMISSION_DENIED, refusal.getMessage()));
       default -> {}
     }
     if (!attempt.isGivenUp() && !call.isDone()) {
@@ -378,6 +394,15 @@ final class Calls {
     @Override
     public void onOutcome(Attempt attempt, Outcome outcome) {
       Calls.this.answered(attempt, outcome);
+    }
+
+    @Override
+    public void onDenied(List<Attempt> attempts, FlotillaException denial) {
+      for (Attempt attempt : attempts) {
+        awaited.remove(attempt);
+        attempt.call.over(attempt);
+      }
+      attempts.forEach(attempt -> deny(attempt.call, denial));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
@@ -63,6 +64,15 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     }
   }
 
+  /** A copy that connects by TLS without a certificate. Add a password or token to it. */
+  public ClientConfig withTls(Path ca) {
+    try {
+      return withTls(Tls.forClient(ca));
+    } catch (TlsFileException unusable) {
+      throw invalid(String.valueOf(unusable.getMessage()));
+    }
+  }
+
   /** A copy that shares the {@link #tls} of another configuration. */
   public ClientConfig withTls(Tls shared) {
     return new ClientConfig(endpoints, deadline, maxPending, shared);
@@ -72,6 +82,28 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
     if (deadline.isNegative() || deadline.isZero() || deadline.compareTo(DEADLINE_MAX) > 0) {
       throw invalid("the deadline must be above 0 and at most 1 h");
     }
+  }
+
+  /** A copy that logs in by a password of any bytes. Call {@code withTls} first. */
+  public ClientConfig withPassword(String user, ByteString password) {
+    return withAuthorization(Secrets.basic(user, password));
+  }
+
+  /** The same for a password in UTF-8. */
+  public ClientConfig withPassword(String user, String password) {
+    return withPassword(user, ByteString.copyFromUtf8(password));
+  }
+
+  /** A copy that logs in by a token. Call {@code withTls} first. */
+  public ClientConfig withToken(String token) {
+    return withAuthorization(Secrets.bearer(token));
+  }
+
+  private ClientConfig withAuthorization(String header) {
+    if (!tls.isRequired()) {
+      throw invalid("a password or token needs TLS; call withTls first");
+    }
+    return withTls(tls.withAuthorization(header));
   }
 
   private static String address(String text) {

@@ -38,7 +38,8 @@ final class ClientCore {
     Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
     this.router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
-    this.sessions = new Sessions(seams, new Endpoints(config.endpoints(), seams.random()));
+    Endpoints issuers = new Endpoints(config.endpoints(), seams.random());
+    this.sessions = new Sessions(seams, issuers);
     this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
     this.admin =
         new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
@@ -46,6 +47,8 @@ final class ClientCore {
     this.inbox =
         new Inbox<>(seams.loop(), calls::submit, call -> call.completion.failed(Calls.closed()));
     this.scanInbox = new Inbox<>(seams.loop(), this::start, Scan::refuse);
+    endpoints.onDenied(this::deny);
+    issuers.onDenied(this::deny);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
@@ -93,6 +96,11 @@ final class ClientCore {
     failScans(
         new FlotillaException(
             FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
+  }
+
+  private void deny(FlotillaException denial) {
+    calls.denyWaiting(denial);
+    failScans(denial);
   }
 
   private void failScans(FlotillaException failure) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,6 +20,7 @@ final class Endpoints {
 
   private final List<String> configured;
   private List<String> all;
+  private Consumer<FlotillaException> onDenied = denial -> {};
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
@@ -43,8 +45,16 @@ final class Endpoints {
     current = Math.floorMod(current + 1, all.size());
   }
 
+  /** Sets the listener for refused credentials. */
+  void onDenied(Consumer<FlotillaException> listener) {
+    onDenied = listener;
+  }
+
   /** Notes why a request failed. */
   void failed(RpcFailure reason) {
+    if (reason.isDenial()) {
+      onDenied.accept(FlotillaException.denied(reason));
+    }
     if (reason.code() == RpcFailure.Code.NO_ANSWER) {
       timeoutFactor = Math.min(TIMEOUT_FACTOR_MAX, timeoutFactor + 1);
     }

@@ -1,5 +1,7 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.RpcFailure;
+
 /** The failure of a call. Immutable and thread-safe. */
 public final class FlotillaException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -19,7 +21,11 @@ public final class FlotillaException extends RuntimeException {
     /**
      * The cluster is not yet fully upgraded to a release with this call. It did not take effect.
      */
-    UNSUPPORTED
+    UNSUPPORTED,
+    /** The credentials are missing, wrong or no longer valid. The call did not take effect. */
+    UNAUTHENTICATED,
+    /** The user lacks the role for this call. The call did not take effect. */
+    PERMISSION_DENIED
   }
 
   private final Code code;
@@ -30,8 +36,22 @@ public final class FlotillaException extends RuntimeException {
     this.code = code;
   }
 
+  /** The failure for a {@link RpcFailure#isDenial denial} by a node. */
+  public static FlotillaException denied(RpcFailure denial) {
+    return new FlotillaException(
+        denial.code() == RpcFailure.Code.UNAUTHENTICATED
+            ? Code.UNAUTHENTICATED
+            : Code.PERMISSION_DENIED,
+        denial.message());
+  }
+
   /** Why the call failed, and whether it may have taken effect. */
   public Code code() {
     return code;
+  }
+
+  /** Whether the credentials or rights were refused, so that a retry does not help. */
+  public boolean isDenial() {
+    return code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED;
   }
 }

@@ -85,6 +85,9 @@ final class LeaderCalls {
 
     @Override
     public void failed(int node, RpcFailure failure) {
+      if (failure.isDenial()) {
+        whole.completeExceptionally(FlotillaException.denied(failure));
+      }
       causes.append("; node ").append(node).append(": ").append(failure.message());
     }
 

@@ -33,6 +33,9 @@ final class NodeStream {
 
     /** The stream has ended, leaving unanswered and unsent attempts. */
     void onOver(List<Attempt> unanswered, List<Attempt> unsent);
+
+    /** The node refused the credentials and executed none of these attempts. */
+    void onDenied(List<Attempt> attempts, FlotillaException denial);
   }
 
   final String address;
@@ -150,6 +153,13 @@ final class NodeStream {
 
   /** UNAVAILABLE means that the node never accepted the stream. */
   private void closed(RpcFailure reason) {
+    if (reason.isDenial() && !isOver) {
+      isOver = true;
+      List<Attempt> refused = sent.removeAll();
+      refused.addAll(withdrawAll());
+      listener.onDenied(refused, FlotillaException.denied(reason));
+      return;
+    }
     boolean isUnsent = reason.code() == RpcFailure.Code.UNSENT;
     if (isUnsent) {
       reachability.failed(address, reason.message(), loop.nanoTime());
@@ -241,6 +251,17 @@ final class NodeStream {
       return;
     }
     isOver = true;
+    List<Attempt> unsent = withdrawAll();
+    List<Attempt> given = sent.removeAll();
+    if (mayHaveArrived) {
+      listener.onOver(given, unsent);
+    } else {
+      given.addAll(unsent);
+      listener.onOver(List.of(), given);
+    }
+  }
+
+  private List<Attempt> withdrawAll() {
     List<Attempt> unsent = new ArrayList<>();
     for (Attempt attempt : queue) {
       if (attempt.isQueued()) {
@@ -249,12 +270,6 @@ final class NodeStream {
       }
     }
     queue.clear();
-    List<Attempt> given = sent.removeAll();
-    if (mayHaveArrived) {
-      listener.onOver(given, unsent);
-    } else {
-      given.addAll(unsent);
-      listener.onOver(List.of(), given);
-    }
+    return unsent;
   }
 }

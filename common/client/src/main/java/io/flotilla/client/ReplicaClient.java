@@ -212,7 +212,11 @@ public final class ReplicaClient {
             Replies.onLoop(
                 seams.loop(),
                 response -> answered(whole, node, response, reader),
-                failure -> whole.completeExceptionally(gone(node, failure.message()))));
+                failure ->
+                    whole.completeExceptionally(
+                        failure.isDenial()
+                            ? FlotillaException.denied(failure)
+                            : gone(node, failure.message()))));
   }
 
   private static <T> void answered(

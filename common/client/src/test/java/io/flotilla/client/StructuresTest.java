@@ -95,6 +95,9 @@ final class StructuresTest {
 
   private static final class Deaf implements NodeStream.Listener {
     @Override
+    public void onDenied(List<Attempt> attempts, FlotillaException denial) {}
+
+    @Override
     public void onOutcome(Attempt attempt, Outcome outcome) {}
 
     @Override

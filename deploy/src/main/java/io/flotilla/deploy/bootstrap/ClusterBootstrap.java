@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Replies.Result;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.internal.v1.HelloRequest;
@@ -130,6 +131,9 @@ public final class ClusterBootstrap {
 
   private static HelloResponse requireHello(int id, Plan plan, Result<HelloResponse> answer) {
     String address = plan.address(id);
+    if (answer.failure().filter(RpcFailure::isDenial).isPresent()) {
+      throw FlotillaException.denied(answer.failure().get());
+    }
     if (answer.failure().isPresent()) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,
@@ -206,7 +210,9 @@ public final class ClusterBootstrap {
 
   private static void requireInit(int id, Result<InitResponse> answer, String cluster) {
     if (answer.failure().isPresent()) {
-      boolean isRefused = answer.failure().get().code() == RpcFailure.Code.INVALID_ARGUMENT;
+      boolean isRefused =
+          answer.failure().get().isDenial()
+              || answer.failure().get().code() == RpcFailure.Code.INVALID_ARGUMENT;
       throw CommandFailure.of(
           isRefused ? Exit.USAGE : Exit.UNKNOWN,
           "node %d did not take cluster %s (%s); run init again with the same words",

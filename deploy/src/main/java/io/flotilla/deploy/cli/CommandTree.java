@@ -213,6 +213,8 @@ public final class CommandTree {
     return switch (code) {
       case INVALID_ARGUMENT -> "nothing was changed";
       case UNAVAILABLE -> "check --endpoints and that the cluster runs, then try again";
+      case UNAUTHENTICATED -> "check --cert, --user or --token-file";
+      case PERMISSION_DENIED -> "an admin can run 'ctl user grant'";
       case BUSY -> "nothing was changed: try again later";
       case UNSUPPORTED -> "upgrade all nodes first";
       case SESSION_EXPIRED -> "nothing was changed: try again";

@@ -1,12 +1,17 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Secrets;
 import io.flotilla.deploy.bootstrap.ClusterBootstrap;
+import io.flotilla.deploy.bootstrap.FirstAdmin;
 import io.flotilla.deploy.bootstrap.FirstGroups;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Durations;
@@ -98,6 +103,9 @@ final class InitCommand extends TlsCommand {
               bootstrap.carryOut(
                   new ClusterBootstrap.Plan(name.orElse(""), named(), shards, replicas)));
       shell().out().flush();
+      if (tls().isEnabled()) {
+        createAdmin(bootstrap.featureLevel(named()));
+      }
       if (!isManual && bootstrap.featureLevel(named()) < PlacementState.FEATURE_LEVEL) {
         shell()
             .say(
@@ -109,15 +117,54 @@ final class InitCommand extends TlsCommand {
     return Exit.DONE;
   }
 
+  private void createAdmin(int featureLevel) {
+    if (featureLevel < FeatureLevel.THIRD) {
+      shell().say("warning: users need feature level 3, so every certificate has full access");
+      return;
+    }
+    String certified = tls().commonName().orElse("");
+    String admin =
+        CertificateNames.isNode(certified)
+            ? "admin"
+            : CertificateNames.userOf(certified).orElse("");
+    if (!Secrets.isName(admin)) {
+      shell()
+          .say(
+              "warning: init adds the first admin only with a certificate for user:NAME; see 'ctl user list'");
+      return;
+    }
+    try (FlotillaClient client = connect()) {
+      if (FirstAdmin.create(client.admin(), admin)) {
+        shell()
+            .say(
+                "the first admin is the certificate user:%s; add others with 'ctl user add'",
+                admin);
+      }
+    } catch (FlotillaException failure) {
+      if (Exit.of(failure.code()) == Exit.USAGE) {
+        throw failure;
+      }
+      throw CommandFailure.of(
+          Exit.UNKNOWN,
+          "the cluster exists but may have no admin yet (%s); check that the nodes reach each other, then run init again",
+          CommandFailure.reasonOf(failure));
+    }
+  }
+
   private void createGroups() {
     Duration wait = timeout.compareTo(GROUPS_WAIT_MIN) > 0 ? timeout : GROUPS_WAIT_MIN;
-    ClientConfig config =
-        ClientConfig.of(List.copyOf(named().values())).withTls(tls()).withDeadline(GROUPS_WAIT_MIN);
-    try (FlotillaClient client = FlotillaClient.connect(config)) {
+    try (FlotillaClient client = connect()) {
       new FirstGroups(client.admin(), wait)
           .create(replicas)
           .forEach(line -> shell().say("warning: %s", line));
     }
+  }
+
+  private FlotillaClient connect() {
+    return FlotillaClient.connect(
+        ClientConfig.of(List.copyOf(named().values()))
+            .withTls(tls())
+            .withDeadline(GROUPS_WAIT_MIN));
   }
 
   private SortedMap<Integer, String> named() {

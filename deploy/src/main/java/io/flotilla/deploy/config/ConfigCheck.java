@@ -7,6 +7,7 @@ import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.policy.PlacementConfig;
+import io.flotilla.shardctrler.users.UsersConfig;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -55,10 +56,23 @@ final class ConfigCheck {
             adminHosts()),
         controllers,
         placement(),
+        users(),
         new RaftSettings(settings).config(),
         settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         featureLevel());
+  }
+
+  private UsersConfig users() throws ConfigException {
+    long staleAfter = settings.nanos(Keys.USERS_STALE_AFTER, UsersConfig.DEFAULT.staleAfterNanos());
+    if (staleAfter < TimeUnit.SECONDS.toNanos(5)) {
+      throw settings.need(Keys.USERS_STALE_AFTER).wrong("'users.stale-after' must be at least 5s");
+    }
+    long delay = settings.nanos(Keys.PASSWORD_DELAY, UsersConfig.DEFAULT.passwordDelayNanos());
+    if (delay > TimeUnit.MINUTES.toNanos(1)) {
+      throw settings.need(Keys.PASSWORD_DELAY).wrong("'limits.password-delay' must be at most 1m");
+    }
+    return new UsersConfig(staleAfter, delay, settings.number(Keys.USER_REQUESTS, 0, 0));
   }
 
   private int featureLevel() throws ConfigException {

@@ -66,6 +66,9 @@ public final class ConfigReference {
       case PLACEMENT_AUTO -> config.placement().isAuto();
       case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());
       case FEATURE_LEVEL -> config.featureLevel();
+      case USER_REQUESTS -> config.users().requestsPerSecond();
+      case PASSWORD_DELAY -> Durations.exact(config.users().passwordDelayNanos());
+      case USERS_STALE_AFTER -> Durations.exact(config.users().staleAfterNanos());
       case TLS_CERT -> config.tls().map(tls -> tls.files().cert().toString()).orElse("");
       case TLS_KEY -> config.tls().map(tls -> tls.files().key().toString()).orElse("");
       case TLS_CA -> config.tls().map(tls -> tls.files().ca().toString()).orElse("");

@@ -100,6 +100,16 @@ enum Keys {
       Kind.NUMBER,
       "65536",
       "The reads that may wait in one group. More are refused with `BUSY`."),
+  USER_REQUESTS(
+      "limits.user-requests",
+      Kind.NUMBER,
+      "0",
+      "The requests a second that this node takes from each user; more get `BUSY`. 0 is no limit."),
+  PASSWORD_DELAY(
+      "limits.password-delay",
+      Kind.DURATION,
+      "1s",
+      "The pause after a wrong password before the next one from that address is checked. At most 1m."),
   DISK_RESERVE(
       "limits.disk-reserve",
       Kind.SIZE,
@@ -139,6 +149,11 @@ enum Keys {
       Kind.TEXT,
       "(`required` once TLS is on)",
       "`required` refuses plaintext. `both` also accepts it, while a running cluster changes to TLS."),
+  USERS_STALE_AFTER(
+      "users.stale-after",
+      Kind.DURATION,
+      "10m",
+      "How long the node serves users without an answer from the controller. At least 5s."),
   INSECURE(
       "insecure",
       Kind.FLAG,

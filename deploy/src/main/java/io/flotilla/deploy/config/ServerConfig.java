@@ -3,6 +3,7 @@ package io.flotilla.deploy.config;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.policy.PlacementConfig;
+import io.flotilla.shardctrler.users.UsersConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  * @param advertised where others reach it
  * @param controllers client addresses of the nodes that hold the controller, by node id
  * @param placement its settings for automatic placement
+ * @param users its settings for users
  * @param raft how its groups behave
  * @param diskReserveBytes space that it leaves free on the volume
  * @param slowOperationNanos the threshold of the slow log
@@ -38,6 +40,7 @@ public record ServerConfig(
     Advertised advertised,
     Map<Integer, HostPort> controllers,
     PlacementConfig placement,
+    UsersConfig users,
     RaftConfig raft,
     long diskReserveBytes,
     long slowOperationNanos,

@@ -54,6 +54,9 @@ final class Bundle {
         "moves.json", admin.moves(true).thenApply(moves -> ClusterTables.moves(moves)::write));
     views.put("map.json", admin.query(-1).thenApply(map -> json -> MapJson.write(json, map)));
     NodeReports reports = Await.end(monitor.reports(endpoints));
+    if (monitor.denial().isPresent()) {
+      throw FlotillaException.denied(monitor.denial().orElseThrow());
+    }
     if (reports.byAddress().isEmpty()) {
       throw CommandFailure.of(
           Exit.UNAVAILABLE,

@@ -26,6 +26,7 @@ public final class CtlCommand extends FlotillaCommand {
             new CommandLine(new PlacementCommand(shell))
                 .addSubcommand(new EnablePlacementCommand(shell))
                 .addSubcommand(new DisablePlacementCommand(shell)),
+            UserCommand.line(shell),
             new QueryCommand(shell),
             new JoinCommand(shell),
             new LeaveCommand(shell),

@@ -101,6 +101,9 @@ final class RecoverControllerCommand extends EndpointsCommand {
           .applyToEither(defect, plan -> plan)
           .join();
     } catch (CompletionException failure) {
+      if (failure.getCause() instanceof FlotillaException denied) {
+        throw denied;
+      }
       throw failure.getCause() instanceof RebuildFailure known ? told(known) : failure;
     }
   }

@@ -33,6 +33,7 @@ public final class MonitorClient {
 
   private final Rpc rpc;
   private final Duration timeout;
+  private volatile Optional<RpcFailure> denial = Optional.empty();
 
   public MonitorClient(Rpc rpc, Duration timeout) {
     this.rpc = rpc;
@@ -64,6 +65,11 @@ public final class MonitorClient {
         .thenApply(done -> new Timeline(logs));
   }
 
+  /** The last refusal of the caller's credentials or rights, if any. */
+  public Optional<RpcFailure> denial() {
+    return denial;
+  }
+
   /** One file for a bundle; empty if the node does not deliver it. */
   public CompletableFuture<Optional<ByteString>> file(String address, String name) {
     ByteString request = BundleFileRequest.newBuilder().setName(name).build().toByteString();
@@ -78,7 +84,16 @@ public final class MonitorClient {
   private <M> CompletableFuture<Replies.Result<M>> ask(
       String address, String method, ByteString request, Parser<M> parser) {
     return Replies.future(
-        parser, reply -> rpc.askWhenConnected(address, method, request, timeout.toNanos(), reply));
+            parser,
+            reply -> rpc.askWhenConnected(address, method, request, timeout.toNanos(), reply))
+        .thenApply(
+            answer -> {
+              answer
+                  .failure()
+                  .filter(RpcFailure::isDenial)
+                  .ifPresent(failure -> denial = Optional.of(failure));
+              return answer;
+            });
   }
 
   /** Asks each address once, as soon as an answer names it. */

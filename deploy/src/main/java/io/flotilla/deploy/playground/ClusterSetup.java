@@ -9,6 +9,7 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.bootstrap.ClusterBootstrap;
+import io.flotilla.deploy.bootstrap.FirstAdmin;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import java.security.SecureRandom;
@@ -70,6 +71,9 @@ final class ClusterSetup {
 
   private boolean joined(AdminClient admin) {
     if (admin.query(-1).join().groups().isEmpty()) {
+      if (tls.isEnabled()) {
+        FirstAdmin.create(admin, PlaygroundCertificates.ADMIN);
+      }
       admin.join(layout.firstGroups()).join();
     }
     return true;

@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /** The certificates of a secure playground, in its directory {@code certs}. */
 final class PlaygroundCertificates {
-  private static final String ADMIN = "admin";
+  static final String ADMIN = "admin";
   private static final Duration LIFETIME = Duration.ofDays(3650);
 
   private final Path dir;

@@ -52,16 +52,26 @@ final class StartWait {
           return;
         }
         last = "";
+      } catch (FlotillaException notYet) {
+        last = reasonToWait(notYet);
       } catch (CompletionException notYet) {
-        if (!(notYet.getCause() instanceof FlotillaException)) {
+        if (!(notYet.getCause() instanceof FlotillaException failure)) {
           throw notYet;
         }
-        last = " (" + CommandFailure.reasonOf(notYet) + ")";
+        last = reasonToWait(failure);
       }
       tell(what + last);
       pause();
     }
     throw CommandFailure.of(Exit.UNAVAILABLE, "waited for 10 minutes until %s%s", what, last);
+  }
+
+  /** Waiting does not help a user without rights. */
+  private static String reasonToWait(FlotillaException failure) {
+    if (failure.isDenial()) {
+      throw failure;
+    }
+    return " (" + CommandFailure.reasonOf(failure) + ")";
   }
 
   private void tell(String what) {

@@ -13,6 +13,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.deploy.access.AccessGuard;
 import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
@@ -22,8 +23,10 @@ import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.RebuildOuterClass;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
+import io.flotilla.v1.UsersOuterClass;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +45,7 @@ final class MethodRouter implements RpcServer {
       List.of(
           KvOuterClass.getDescriptor(),
           ControllerOuterClass.getDescriptor(),
+          UsersOuterClass.getDescriptor(),
           NodeOuterClass.getDescriptor(),
           Move.getDescriptor(),
           Ctrl.getDescriptor(),
@@ -56,10 +60,16 @@ final class MethodRouter implements RpcServer {
   /** Reflection lists only the services of this package. */
   private static final String PUBLIC_PACKAGE = "flotilla.v1";
 
-  private static final Set<String> KNOWN = known();
+  static final Set<String> KNOWN = known();
 
   private final Map<String, RpcHandler> handlers = new ConcurrentHashMap<>();
   private final Map<String, StreamHandler> streams = new ConcurrentHashMap<>();
+
+  private final AccessGuard guard;
+
+  MethodRouter(AccessGuard guard) {
+    this.guard = guard;
+  }
 
   @Override
   public void bind(String method, RpcHandler handler) {
@@ -129,7 +139,10 @@ final class MethodRouter implements RpcServer {
 
   private void handle(Call call, RpcReply reply) {
     RpcHandler handler = handlers.get(call.method());
-    if (handler == null) {
+    Optional<RpcFailure> refusal = guard.check(call);
+    if (refusal.isPresent()) {
+      reply.fail(refusal.get());
+    } else if (handler == null) {
       reply.fail(notServed(call.method()));
     } else {
       handler.handle(call, reply);
@@ -142,7 +155,7 @@ final class MethodRouter implements RpcServer {
       stream.fail(notServed(method));
       return Discarding.LISTENER;
     }
-    return handler.accept(stream);
+    return guard.accept(method, stream, handler);
   }
 
   /** Discards the frames of a refused stream. */

@@ -1,13 +1,18 @@
 package io.flotilla.deploy.server;
 
+import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.client.Secrets;
+import io.flotilla.deploy.access.AccessGuard;
+import io.flotilla.deploy.access.MethodRights;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -16,6 +21,10 @@ import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.wal.WalConfig;
+import io.flotilla.shardctrler.users.Authenticator;
+import io.flotilla.shardctrler.users.LocalUsers;
+import io.flotilla.shardctrler.users.PasswordChecks;
+import io.flotilla.shardctrler.users.RequestRates;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -45,7 +54,10 @@ public final class ServerNode implements AutoCloseable {
   private final Tls tls;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final MethodRouter router = new MethodRouter();
+  private final MethodRouter router;
+  private final Meter meter = new PrometheusMeter(registry);
+  private final LocalUsers users;
+  private final Logins logins;
   private final CompletableFuture<String> accepted = new CompletableFuture<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final Monitoring monitoring;
@@ -75,6 +87,19 @@ public final class ServerNode implements AutoCloseable {
     this.monitoring = open(new Monitoring(config));
     this.events = monitoring.events();
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
+    this.users = new LocalUsers(loop, config.users());
+    this.logins =
+        new Authenticator(
+            loop,
+            users,
+            new PasswordChecks(loop, loop("passwords"), Secrets::matches, config.users()),
+            new RequestRates(loop, meter, config.users()),
+            System::currentTimeMillis,
+            meter);
+    AccessGuard guard =
+        new AccessGuard(loop, new MethodRights(new RequestRates(loop, meter, config.users())));
+    users.onChange(guard::recheck);
+    this.router = new MethodRouter(guard);
     this.clientPort =
         new GrpcServerHost(
             config.listen().client().host(),
@@ -165,7 +190,7 @@ public final class ServerNode implements AutoCloseable {
             router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
-            new PrometheusMeter(registry));
+            meter);
     monitoring.expose(seams, registry);
     NodeConfig told =
         new NodeConfig(
@@ -180,14 +205,15 @@ public final class ServerNode implements AutoCloseable {
                 WalConfig.DEFAULT)
             .withClusterName(config.cluster())
             .withFeatureLevel(config.featureLevel());
-    Node node = new Node(seams, told, ServerRoles.roles(config, monitoring), new Listener());
+    Node node = new Node(seams, told, ServerRoles.roles(config, monitoring, users), new Listener());
     running = Optional.of(node);
     node.start();
   }
 
   private void openPorts() throws IOException {
     wire.open(tls);
-    clientPort.secure(tls, NodeCalls.reserved());
+    clientPort.requireLogin(logins);
+    clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
     router.connect(clientPort);
     clientPort.open();
     clientPort.serving(isServing);
@@ -263,6 +289,7 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void waiting() {
+      users.assumeNoUsers();
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
       accepted.complete("");

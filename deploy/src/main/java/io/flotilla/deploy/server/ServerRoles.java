@@ -4,6 +4,7 @@ import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardctrler.service.ControllerRole;
+import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,11 @@ final class ServerRoles {
 
   private ServerRoles() {}
 
-  static List<NodeRole> roles(ServerConfig config, Monitoring monitoring) {
+  static List<NodeRole> roles(ServerConfig config, Monitoring monitoring, LocalUsers users) {
     List<NodeRole> roles = new ArrayList<>();
     ControllerRole controller =
-        new ControllerRole(ControllerConfig.DEFAULT.with(config.placement()));
+        new ControllerRole(
+            ControllerConfig.DEFAULT.with(config.placement()), config.tls().map(any -> users));
     roles.add(controller);
     Optional<DataRole> data =
         config.holdsData()

@@ -10,7 +10,7 @@ public final class Exit {
   /** The answer is no: key absent, cas refused, a check failed. */
   public static final int NO = 1;
 
-  /** Usage or bad input; nothing happened. */
+  /** Usage, bad input, or missing credentials or rights; nothing happened. */
   public static final int USAGE = 2;
 
   /** Not reachable, busy or deadline passed; it never took effect. */
@@ -27,7 +27,7 @@ public final class Exit {
   /** The exit code for a failed client call. */
   public static int of(FlotillaException.Code code) {
     return switch (code) {
-      case INVALID_ARGUMENT -> USAGE;
+      case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED -> USAGE;
       case UNAVAILABLE, BUSY, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
       case UNKNOWN_OUTCOME -> UNKNOWN;
     };

@@ -6,16 +6,18 @@ import io.flotilla.base.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A command with the options --ca, --cert and --key. */
+/** A command with the options --ca, --cert and --key, and those for a login. */
 public abstract class TlsCommand extends FlotillaCommand {
   private static final String CA = "FLOTILLA_CA";
   private static final String CERT = "FLOTILLA_CERT";
   private static final String KEY = "FLOTILLA_KEY";
 
   /** The variables that stand in for the options. */
-  public static final List<String> TLS_VARIABLES = List.of(CA, CERT, KEY);
+  public static final List<String> TLS_VARIABLES =
+      List.of(CA, CERT, KEY, LoginOptions.USER, LoginOptions.PASSWORD, LoginOptions.TOKEN);
 
   @Option(
       names = "--ca",
@@ -35,6 +37,8 @@ public abstract class TlsCommand extends FlotillaCommand {
       description = "For TLS: your private key; else " + KEY + ".")
   private Optional<Path> keyFile = Optional.empty();
 
+  @Mixin private final LoginOptions login = new LoginOptions();
+
   private Tls loaded = Tls.NONE;
 
   protected TlsCommand(Shell shell) {
@@ -43,15 +47,22 @@ public abstract class TlsCommand extends FlotillaCommand {
 
   /** TLS as the options and the environment set it. */
   protected final Tls tls() {
-    boolean isWanted = isGiven(caFile, CA) || isGiven(certFile, CERT) || isGiven(keyFile, KEY);
+    boolean hasCertificate = isGiven(certFile, CERT) || isGiven(keyFile, KEY);
+    boolean isWanted = isGiven(caFile, CA) || hasCertificate;
+    boolean hasLogin =
+        login.hasOption() || (isWanted && certFile.isEmpty() && LoginOptions.hasVariable(shell()));
+    if (hasLogin && !isGiven(caFile, CA)) {
+      throw CommandFailure.usage("a password or token needs TLS; give --ca or %s", CA);
+    }
     if (isWanted && !loaded.isEnabled()) {
       try {
-        loaded =
-            Tls.forClient(
-                new TlsFiles(
-                    file(caFile, "--ca", CA),
-                    file(certFile, "--cert", CERT),
-                    file(keyFile, "--key", KEY)));
+        Path ca = file(caFile, "--ca", CA);
+        Tls secured =
+            hasLogin && !hasCertificate
+                ? Tls.forClient(ca)
+                : Tls.forClient(
+                    new TlsFiles(ca, file(certFile, "--cert", CERT), file(keyFile, "--key", KEY)));
+        loaded = hasLogin ? secured.withAuthorization(login.header(shell())) : secured;
       } catch (TlsFileException unusable) {
         throw CommandFailure.usage("%s", CommandFailure.reasonOf(unusable));
       }
@@ -65,7 +76,9 @@ public abstract class TlsCommand extends FlotillaCommand {
 
   private Path file(Optional<Path> option, String name, String variable) {
     if (!isGiven(option, variable)) {
-      throw CommandFailure.usage("TLS needs --ca, --cert and --key; give %s or %s", name, variable);
+      throw CommandFailure.usage(
+          "TLS needs --ca, --cert and --key, or --ca with --user or --token-file; give %s or %s",
+          name, variable);
     }
     Path file =
         option.orElseGet(() -> ByteText.path(shell().env().getOrDefault(variable, "").strip()));

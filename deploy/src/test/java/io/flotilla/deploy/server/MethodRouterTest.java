@@ -3,8 +3,14 @@ package io.flotilla.deploy.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.deploy.access.AccessGuard;
+import io.flotilla.deploy.access.MethodRights;
+import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import io.grpc.CallOptions;
@@ -25,11 +31,14 @@ import org.junit.jupiter.api.Test;
 /** A port whose node serves only some of the declared methods. */
 final class MethodRouterTest {
   private final GrpcServerHost port = new GrpcServerHost("127.0.0.1", 0, RpcLimits.DEFAULT);
+  private final ThreadEventLoop loop = new ThreadEventLoop("router", Throwable::printStackTrace);
+  private final MethodRights rights =
+      new MethodRights(new RequestRates(loop, Meter.NONE, UsersConfig.DEFAULT));
   private ManagedChannel channel;
 
   @BeforeEach
   void open() throws IOException {
-    MethodRouter router = new MethodRouter();
+    MethodRouter router = new MethodRouter(new AccessGuard(loop, rights));
     router.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
     router.connect(port);
     port.open();
@@ -40,6 +49,12 @@ final class MethodRouterTest {
   void close() {
     channel.shutdownNow();
     port.kill();
+    loop.close();
+  }
+
+  @Test
+  void everyMethodOfThePortNamesItsRights() {
+    assertThat(rights.methods()).containsExactlyInAnyOrderElementsOf(MethodRouter.KNOWN);
   }
 
   @Test

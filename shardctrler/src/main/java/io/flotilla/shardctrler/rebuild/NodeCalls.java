@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -85,7 +86,9 @@ final class NodeCalls {
     }
 
     private void retry(RpcFailure failure) {
-      if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
+      if (failure.isDenial()) {
+        result.completeExceptionally(FlotillaException.denied(failure));
+      } else if (failure.code() == RpcFailure.Code.INVALID_ARGUMENT
           || failure.equals(Replies.MALFORMED)
           || isExceeded(deadline)) {
         result.completeExceptionally(

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.rebuild;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.GroupsReport;
 import io.flotilla.internal.v1.GroupsReportRequest;
@@ -59,7 +60,13 @@ final class NodeSurvey {
   private CompletableFuture<Boolean> visit(String address) {
     return calls
         .ask(address, HELLO, HelloRequest.getDefaultInstance(), HelloResponse.parser())
-        .exceptionally(silent -> HelloResponse.getDefaultInstance())
+        .exceptionally(
+            failure -> {
+              if (failure instanceof FlotillaException denied) {
+                throw denied;
+              }
+              return HelloResponse.getDefaultInstance();
+            })
         .thenCompose(
             hello ->
                 hello.getCluster().isEmpty()

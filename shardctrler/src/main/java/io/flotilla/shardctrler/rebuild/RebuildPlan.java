@@ -9,6 +9,7 @@ import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.RebuiltState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardctrler.users.UserTable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,7 +60,11 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
             reports.stream().map(report -> Messages.command(report.getSelf())).toList(),
             lost,
             expireBefore,
-            reports.stream().mapToInt(SeatReport::getFeatureLevel).max().orElseThrow());
+            reports.stream().mapToInt(SeatReport::getFeatureLevel).max().orElseThrow(),
+            reports.stream()
+                .map(report -> UserTable.decode(report.getUsers()))
+                .max(Comparator.comparingLong(UserTable::version))
+                .orElseThrow());
     return new RebuildPlan(state, inventory.groups(GroupView.Health.LOST));
   }
 

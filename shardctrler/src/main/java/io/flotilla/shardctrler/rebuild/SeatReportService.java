@@ -9,6 +9,9 @@ import io.flotilla.raft.host.ReplicaReports;
 import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatMessages;
 import io.flotilla.shardctrler.state.Messages;
+import io.flotilla.shardctrler.users.UserTable;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Reports what this node knows and holds of the controller. Owned by the loop. */
 public final class SeatReportService {
@@ -16,8 +19,13 @@ public final class SeatReportService {
 
   private final NodeAccess node;
   private final LocalSeat seat;
+  private final Supplier<Optional<UserTable>> users;
 
-  public SeatReportService(NodeAccess node, LocalSeat seat) {
+  /**
+   * @param users empty while the node reads them from its disk
+   */
+  public SeatReportService(NodeAccess node, LocalSeat seat, Supplier<Optional<UserTable>> users) {
+    this.users = users;
     this.node = node;
     this.seat = seat;
   }
@@ -29,7 +37,7 @@ public final class SeatReportService {
   }
 
   private void serve(RpcReply reply) {
-    if (seat.isBusy()) {
+    if (seat.isBusy() || users.get().isEmpty()) {
       // A replica that is still being opened would count as lost.
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "its controller replica is changing"));
       return;
@@ -38,6 +46,7 @@ public final class SeatReportService {
         SeatReport.newBuilder()
             .setIncarnation(seat.group().incarnation())
             .setFeatureLevel(node.level().value())
+            .setUsers(users.get().orElseThrow().encode())
             .setSelf(SeatMessages.registration(node));
     node.directory().all().forEach(peer -> report.addPeers(Messages.voter(peer)));
     ReplicaReports.of(node.host(), seat.group()).ifPresent(report::setReplica);

@@ -13,6 +13,9 @@ import io.flotilla.shardctrler.seat.LocalSeat;
 import io.flotilla.shardctrler.seat.SeatFiles;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Seats;
+import io.flotilla.shardctrler.users.LocalUsers;
+import io.flotilla.shardctrler.users.UserSync;
+import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,12 +28,20 @@ public final class ControllerRole implements NodeRole {
   public static final GroupId GROUP = new GroupId(Seats.GID, Seats.INCARNATION);
 
   private final ControllerConfig config;
+  private final Optional<LocalUsers> users;
+  private Optional<UserSync> sync = Optional.empty();
   private Optional<HeldController> held = Optional.empty();
   private Optional<LocalSeat> seat = Optional.empty();
   private Optional<Registration> registration = Optional.empty();
 
   /** A role that has not started. */
   public ControllerRole(ControllerConfig config) {
+    this(config, Optional.empty());
+  }
+
+  /** A role that also keeps {@code users} current, as a node with TLS needs. */
+  public ControllerRole(ControllerConfig config, Optional<LocalUsers> users) {
+    this.users = users;
     this.config = config;
   }
 
@@ -55,12 +66,17 @@ public final class ControllerRole implements NodeRole {
     registration = Optional.of(registered);
     registered.start();
     place.start();
-    new SeatReportService(node, place).bind();
+    sync = users.map(local -> new UserSync(node, front::route, local));
+    sync.ifPresent(UserSync::start);
+    new SeatReportService(
+            node, place, () -> sync.map(UserSync::table).orElse(Optional.of(UserTable.EMPTY)))
+        .bind();
     new ProfileService(node, config.placement()).bind();
   }
 
   @Override
   public void stop() {
+    sync.ifPresent(UserSync::stop);
     registration.ifPresent(Registration::stop);
     seat.ifPresent(LocalSeat::stop);
     held.ifPresent(HeldController::stop);

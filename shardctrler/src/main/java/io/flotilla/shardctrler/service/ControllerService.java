@@ -57,6 +57,7 @@ final class ControllerService implements Backend {
   private final Assignments assignments;
   private final Rebalancing rebalancing;
   private final PlacementService placement;
+  private final UserService users;
 
   ControllerService(
       EventLoop loop,
@@ -82,6 +83,7 @@ final class ControllerService implements Backend {
     this.assignments = new Assignments(loop, log, machine, survey, changes);
     this.rebalancing = new Rebalancing(loop, log, machine, survey);
     this.placement = placement;
+    this.users = new UserService(loop, cluster, machine::state, log, survey);
     this.watchers =
         new Watchers(
             loop, () -> state().map().version(), () -> answer(state().map()), () -> cluster);
@@ -105,7 +107,9 @@ final class ControllerService implements Backend {
   @Override
   public void serve(Call call, RpcReply reply) {
     try {
-      if (!changes.serve(call, reply) && !placement.serve(call, reply)) {
+      if (!changes.serve(call, reply)
+          && !placement.serve(call, reply)
+          && !users.serve(call, reply)) {
         dispatch(call, reply);
       }
     } catch (InvalidProtocolBufferException malformed) {

@@ -29,7 +29,7 @@ final class ForwardedReply implements RpcReply {
   @Override
   public void fail(RpcFailure failure) {
     switch (failure.code()) {
-      case INVALID_ARGUMENT, UNIMPLEMENTED ->
+      case INVALID_ARGUMENT, UNIMPLEMENTED, UNAUTHENTICATED, PERMISSION_DENIED ->
           send(ControllerAnswer.newBuilder().setInvalid(failure.message()));
       case BUSY -> send(ControllerAnswer.newBuilder().setBusy(failure.message()));
       case UNSENT, UNAVAILABLE -> {

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.service;
 
+import io.flotilla.shardctrler.users.UserSync;
 import java.util.List;
 
 /** Names of the calls that the controller's leader answers. */
@@ -24,6 +25,8 @@ final class Methods {
   static final String PLACEMENT = "flotilla.v1.Controller/Placement";
   static final String SET_PLACEMENT = "flotilla.v1.Controller/SetPlacement";
   static final String FORGET_NODE = "flotilla.v1.Controller/ForgetNode";
+  static final String CHANGE_USER = "flotilla.v1.Users/Change";
+  static final String LIST_USERS = "flotilla.v1.Users/List";
   static final String REGISTER = "flotilla.internal.v1.Node/Register";
   static final String LEASE_BLOCK = "flotilla.internal.v1.Node/LeaseBlock";
   static final String REPORT = "flotilla.internal.v1.Group/Report";
@@ -55,12 +58,16 @@ final class Methods {
           PLACEMENT,
           SET_PLACEMENT,
           FORGET_NODE,
+          CHANGE_USER,
+          LIST_USERS,
+          UserSync.METHOD,
           REGISTER,
           LEASE_BLOCK,
           REPORT);
 
   private static final List<String> RETRYABLE =
-      List.of(QUERY, WATCH_AFTER, MOVES, NODES, STATUS, PLACEMENT, REPORT);
+      List.of(
+          QUERY, WATCH_AFTER, MOVES, NODES, STATUS, PLACEMENT, REPORT, LIST_USERS, UserSync.METHOD);
 
   private Methods() {}
 

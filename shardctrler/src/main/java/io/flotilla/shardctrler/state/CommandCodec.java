@@ -28,6 +28,7 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
+import io.flotilla.v1.UserChange;
 
 /** Encodes commands for the log and decodes them. */
 public final class CommandCodec {
@@ -84,6 +85,8 @@ public final class CommandCodec {
           .getAdvanceTimeBuilder()
           .setElapsedNanos(time.elapsedNanos())
           .setSpanNanos(time.spanNanos());
+    } else if (command instanceof CtrlCommand.ChangeUser user) {
+      entry.setChangeUser(user.change().toByteString());
     } else if (!encodeOfReplica(command, entry)) {
       encodeOfMove(command, entry);
     }
@@ -145,6 +148,7 @@ public final class CommandCodec {
       case RAISE_LEVEL ->
           new RaiseLevel(entry.getRaiseLevel().getLevel(), entry.getRaiseLevel().getNodesList());
       case PLACEMENT -> new CtrlCommand.Placement(PlacementCodec.decode(entry.getPlacement()));
+      case CHANGE_USER -> new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser()));
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no command");
     };
   }

@@ -68,6 +68,9 @@ public final class ControllerMachine {
     if (command instanceof CtrlCommand.Placement placement) {
       return new PlacementRules(state).apply(placement.command());
     }
+    if (command instanceof CtrlCommand.ChangeUser user) {
+      return UserCommands.apply(state, user.change());
+    }
     CtrlResult result = dispatch(command);
     if (state.placement().isEnabled() && !(result instanceof Refused)) {
       new PlacementRules(state).recordManual(command);

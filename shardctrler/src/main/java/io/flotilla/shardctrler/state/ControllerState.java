@@ -6,6 +6,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardctrler.users.UserTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +41,7 @@ public final class ControllerState {
   final TreeSet<Integer> pinned = new TreeSet<>();
   final Replacements replacements = new Replacements();
   final SessionBlocks blocks;
+  UserTable users = UserTable.EMPTY;
   private final PlacementState placement = new PlacementState();
   private final MapHistory history;
   private final MapDraft draft;
@@ -102,6 +104,11 @@ public final class ControllerState {
   /** Whether a node has not announced the cluster's feature level. */
   public boolean isOutdated(int node) {
     return outdated.contains(node);
+  }
+
+  /** The users and their rights. */
+  public UserTable users() {
+    return users;
   }
 
   /** The state of automatic placement. */

@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.v1.UserChange;
 import java.util.List;
 
 /** One command of the controller's log. It is validated when it is applied. */
@@ -182,4 +183,7 @@ public sealed interface CtrlCommand {
 
   /** A command of automatic placement. */
   record Placement(PlacementCommand command) implements CtrlCommand {}
+
+  /** Adds, changes or removes a user; from feature level 3 on. */
+  record ChangeUser(UserChange change) implements CtrlCommand {}
 }

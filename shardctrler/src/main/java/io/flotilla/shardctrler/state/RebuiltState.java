@@ -1,8 +1,10 @@
 package io.flotilla.shardctrler.state;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -18,6 +20,7 @@ import java.util.SortedMap;
  * @param lost the other nodes
  * @param expireBefore the highest session watermark of any group
  * @param featureLevel the highest level that a node knew the cluster to use
+ * @param users the newest table of any node
  */
 public record RebuiltState(
     String cluster,
@@ -28,7 +31,8 @@ public record RebuiltState(
     List<CtrlCommand.Register> reached,
     List<NodeAddress> lost,
     long expireBefore,
-    int featureLevel) {
+    int featureLevel,
+    UserTable users) {
   /** Older releases know only one incarnation of the controller. */
   public static final int FEATURE_LEVEL = 2;
 
@@ -40,7 +44,7 @@ public record RebuiltState(
 
   /** The level that the cluster uses after the rebuild. */
   public int newFeatureLevel() {
-    return Math.max(featureLevel, FEATURE_LEVEL);
+    return Math.max(featureLevel, users.isEmpty() ? FEATURE_LEVEL : FeatureLevel.THIRD);
   }
 
   /** The state as a checkpoint holds it. */
@@ -54,6 +58,10 @@ public record RebuiltState(
             new MapHistory(map), new SessionBlocks(block), Seats.firstNumber(incarnation) + 1);
     state.blocks.restore(0, expireBefore, List.of());
     state.restore(seats);
+    if (!users.isEmpty()) {
+      // SAFETY rebuild-keeps-users: a new node would give every certificate full access
+      state.users = users.atLeast(Seats.firstNumber(incarnation));
+    }
     moves.forEach(state::restore);
     map.groups().forEach((gid, group) -> state.incarnations.put(gid, group.incarnation()));
     state.replacements.admissions.putAll(admissions);

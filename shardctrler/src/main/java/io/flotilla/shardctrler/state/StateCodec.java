@@ -8,6 +8,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.ControllerBlob;
+import io.flotilla.shardctrler.users.UserTable;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -40,6 +41,7 @@ final class StateCodec {
     encodeReplacements(state.replacements(), blob);
     state.zones.forEach((node, zone) -> blob.addZonesBuilder().setNode(node).setZone(zone));
     blob.addAllWithoutData(state.withoutData);
+    blob.setUsers(state.users.encode());
     PlacementCodec.save(state.placement(), blob);
     if (state.featureLevel() > FeatureLevel.FIRST) {
       // Replicas of release 0.1.0 write nothing here, and equal states give equal bytes.
@@ -82,6 +84,7 @@ final class StateCodec {
     decodeReplacements(blob, state.replacements);
     blob.getZonesList().forEach(each -> state.zones.put(each.getNode(), each.getZone()));
     state.withoutData.addAll(blob.getWithoutDataList());
+    state.users = UserTable.decode(blob.getUsers());
     PlacementCodec.restore(blob.getPlacement(), state.placement());
     state.restoreLevel(FeatureLevel.of(blob.getFeatureLevel()), blob.getOutdatedList());
     if (blob.hasController()) {

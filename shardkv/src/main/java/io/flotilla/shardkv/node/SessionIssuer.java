@@ -27,15 +27,16 @@ final class SessionIssuer {
   private static final String OPEN = "flotilla.v1.Kv/OpenSession";
   private static final long RETRY_NANOS = 250_000_000;
   private static final int WAITING_MAX = 10_000;
-  private static final long OFFSETS = 1L << OpId.OFFSET_BITS;
+
+  private record Request(int user, RpcReply reply) {}
 
   private record Block(long number, long askedNanos, long lifeNanos) {}
 
   private final NodeAccess node;
   private final ControllerCalls controller;
-  private final List<RpcReply> waiting = new ArrayList<>();
+  private final List<Request> waiting = new ArrayList<>();
   private Optional<Block> block = Optional.empty();
-  private long offset;
+  private SessionOffsets offsets = new SessionOffsets();
   private boolean isLeasing;
   private boolean isStopped;
 
@@ -45,7 +46,10 @@ final class SessionIssuer {
   }
 
   void bind(RpcServer server) {
-    server.bind(OPEN, (call, reply) -> node.seams().loop().execute(() -> open(reply)));
+    server.bind(
+        OPEN,
+        (call, reply) ->
+            node.seams().loop().execute(() -> open(new Request(call.access().number(), reply))));
   }
 
   void start() {
@@ -54,18 +58,18 @@ final class SessionIssuer {
 
   void stop() {
     isStopped = true;
-    waiting.forEach(reply -> reply.fail(unavailable()));
+    waiting.forEach(request -> request.reply().fail(unavailable()));
     waiting.clear();
   }
 
-  private void open(RpcReply reply) {
+  private void open(Request request) {
     long now = node.seams().loop().nanoTime();
-    if (block.isPresent() && isUsable(block.get(), now)) {
-      issue(block.get(), now, reply);
+    if (block.isPresent() && isUsable(block.get(), now) && offsets.hasNext(request.user())) {
+      issue(block.get(), now, request);
     } else if (waiting.size() >= WAITING_MAX || isStopped) {
-      reply.fail(unavailable());
+      request.reply().fail(unavailable());
     } else {
-      waiting.add(reply);
+      waiting.add(request);
       lease();
     }
   }
@@ -84,18 +88,20 @@ final class SessionIssuer {
   }
 
   private boolean isUsable(Block leased, long now) {
-    return offset < OFFSETS && now - leased.askedNanos() < leased.lifeNanos() / 2;
+    return now - leased.askedNanos() < leased.lifeNanos() / 2;
   }
 
-  private void issue(Block from, long now, RpcReply reply) {
-    long session = (from.number() << OpId.OFFSET_BITS) | offset++;
+  private void issue(Block from, long now, Request request) {
+    long session = (from.number() << OpId.OFFSET_BITS) | offsets.next(request.user());
     long remaining = from.askedNanos() + from.lifeNanos() - now;
-    reply.answer(
-        OpenSessionResponse.newBuilder()
-            .setSession(session)
-            .setRemainingNanos(remaining)
-            .build()
-            .toByteString());
+    request
+        .reply()
+        .answer(
+            OpenSessionResponse.newBuilder()
+                .setSession(session)
+                .setRemainingNanos(remaining)
+                .build()
+                .toByteString());
   }
 
   private void lease() {
@@ -121,11 +127,11 @@ final class SessionIssuer {
         return;
       }
       isLeasing = false;
-      offset = 0;
+      offsets = new SessionOffsets();
       Block fresh = new Block(leased.getBlock(), asked, leased.getLifeNanos());
       block = Optional.of(fresh);
       renewLater(fresh);
-      List<RpcReply> now = List.copyOf(waiting);
+      List<Request> now = List.copyOf(waiting);
       waiting.clear();
       now.forEach(this::open);
     } catch (InvalidProtocolBufferException malformed) {

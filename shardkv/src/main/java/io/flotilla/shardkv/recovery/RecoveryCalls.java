@@ -80,6 +80,9 @@ final class RecoveryCalls {
       return await(question.apply(seams.client().admin()));
     } catch (CompletionException failure) {
       if (failure.getCause() instanceof FlotillaException known) {
+        if (known.isDenial()) {
+          throw known;
+        }
         throw new RecoveryException(
             Kind.UNAVAILABLE, "%s", controllerSilent(known.getMessage() + "; check --endpoints"));
       }

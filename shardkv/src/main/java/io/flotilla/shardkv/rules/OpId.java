@@ -14,6 +14,14 @@ public record OpId(long session, long seq, long firstIncomplete) {
   /** Low bits of a session id that number the sessions of a block. */
   public static final int OFFSET_BITS = 20;
 
+  /** The bits of the offset above these hold the number of the user that opened the session. */
+  public static final int USER_SHIFT = 10;
+
+  /** The number of the user that may use {@code session}. */
+  public static int userOf(long session) {
+    return (int) (session & ((1 << OFFSET_BITS) - 1)) >>> USER_SHIFT;
+  }
+
   /** Whether it belongs to a session. */
   public boolean hasSession() {
     return session != 0;

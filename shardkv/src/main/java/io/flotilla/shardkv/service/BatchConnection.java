@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -19,8 +20,8 @@ import java.util.TreeMap;
  * turn go back in one frame. Frames are parsed on the transport's thread; everything else runs on
  * the loop.
  *
- * <p>After a half-close or a malformed frame, the stream ends once every earlier operation has its
- * outcome.
+ * <p>After a half-close, a malformed frame or the end of the login, the stream ends once every
+ * earlier operation has its outcome.
  */
 final class BatchConnection implements RpcStream.Listener {
   private static final int UNANSWERED_MAX = 65_536;
@@ -110,7 +111,12 @@ final class BatchConnection implements RpcStream.Listener {
       }
     }
     long now = loop.nanoTime();
+    Access access = stream.access();
+    boolean isChecked = !(access instanceof Access.Unrestricted);
     for (Operation operation : request.getOperationsList()) {
+      if (isChecked && !admit(operation, access)) {
+        continue;
+      }
       if (unanswered >= UNANSWERED_MAX) {
         send(busy(operation.getCall()));
         continue;
@@ -119,6 +125,22 @@ final class BatchConnection implements RpcStream.Listener {
       long deadline = Intake.deadline(now, operation.getRemainingNanos());
       forwarding.execute(new PendingOperation(operation, now, deadline, caller(operation), stats));
     }
+    if (isChecked) {
+      access
+          .checkLogin()
+          .filter(RpcFailure::isDenial)
+          .ifPresent(denial -> drain(() -> stream.fail(denial)));
+    }
+  }
+
+  private boolean admit(Operation operation, Access access) {
+    Optional<RpcFailure> failure = OperationRights.admit(operation, access);
+    if (failure.isPresent()) {
+      Outcome outcome = Refusals.notAdmitted(failure.get());
+      stats.refused(outcome.getRefusal().getCode());
+      send(outcome.toBuilder().setCall(operation.getCall()).build());
+    }
+    return failure.isEmpty();
   }
 
   /** Only scans are cancellable. Other operations are as cheap to finish as to cancel. */

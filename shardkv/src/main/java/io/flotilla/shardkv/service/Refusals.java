@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.Outcome;
@@ -53,6 +54,19 @@ final class Refusals {
 
   static Outcome unknown(String message) {
     return of(Refusal.Code.UNKNOWN, message);
+  }
+
+  /** The refusal for a failed check of {@link OperationRights}. */
+  static Outcome notAdmitted(RpcFailure failure) {
+    Refusal.Code code =
+        switch (failure.code()) {
+          case UNAUTHENTICATED -> Refusal.Code.UNAUTHENTICATED;
+          case PERMISSION_DENIED -> Refusal.Code.PERMISSION_DENIED;
+          case SESSION_EXPIRED -> Refusal.Code.SESSION_EXPIRED;
+          case BUSY -> Refusal.Code.BUSY;
+          default -> Refusal.Code.UNAVAILABLE;
+        };
+    return of(code, failure.message());
   }
 
   static Outcome refused(KvResult.Reason reason) {

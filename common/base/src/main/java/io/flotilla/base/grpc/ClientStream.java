@@ -24,8 +24,8 @@ final class ClientStream extends BoundedStream {
     this.failure = failure;
   }
 
-  void start() {
-    call.start(new CallListener(), new Metadata());
+  void start(Metadata headers) {
+    call.start(new CallListener(), headers);
     call.request(WINDOW);
   }
 

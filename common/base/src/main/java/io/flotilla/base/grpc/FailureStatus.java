@@ -91,6 +91,8 @@ final class FailureStatus {
       case UNSENT, UNAVAILABLE -> Status.UNAVAILABLE;
       case BUSY -> Status.RESOURCE_EXHAUSTED;
       case SESSION_EXPIRED -> Status.FAILED_PRECONDITION;
+      case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> Status.PERMISSION_DENIED;
       case UNKNOWN_OUTCOME -> Status.UNKNOWN;
       case NO_ANSWER -> Status.DEADLINE_EXCEEDED;
     };

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcRpc implements Rpc, AutoCloseable {
   private final RpcLimits limits;
   private final Connections connections;
+  private final Optional<String> authorization;
   private final ByteMethods methods = new ByteMethods();
 
   /** A client with no connection yet. */
@@ -47,10 +48,15 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
   }
 
   private GrpcRpc(RpcLimits limits, Optional<NetworkLoop> loop, Tls tls) {
-    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT, tls));
+    this(limits, new Connections(limits, loop, ConnectTimeouts.DEFAULT, tls), tls.authorization());
   }
 
   GrpcRpc(RpcLimits limits, Connections connections) {
+    this(limits, connections, Optional.empty());
+  }
+
+  private GrpcRpc(RpcLimits limits, Connections connections, Optional<String> authorization) {
+    this.authorization = authorization;
     this.limits = limits;
     this.connections = connections;
   }
@@ -79,7 +85,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             .withStreamTracerFactory(mark);
     ClientCall<ByteString, ByteString> call =
         connection.get().newCall(methods.unary(method), options);
-    call.start(new Answer(address, connection.get(), mark, reply), new Metadata());
+    call.start(new Answer(address, connection.get(), mark, reply), headers());
     // Request two messages, to detect a server that sends more than one.
     call.request(2);
     call.sendMessage(request);
@@ -122,7 +128,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             limits,
             listener,
             (status, trailers) -> failure(address, connection.get(), status, trailers, mark));
-    stream.start();
+    stream.start(headers());
     return stream;
   }
 
@@ -144,6 +150,12 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
     }
     connections.failed(address, connection, status);
     return notConnected(address);
+  }
+
+  private Metadata headers() {
+    Metadata headers = new Metadata();
+    authorization.ifPresent(value -> headers.put(LoginGuard.AUTHORIZATION, value));
+    return headers;
   }
 
   private String tooLong(ByteString message) {

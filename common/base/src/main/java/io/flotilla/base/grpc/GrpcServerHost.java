@@ -2,10 +2,12 @@ package io.flotilla.base.grpc;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.SenderCheck;
 import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /**
  * One listening port with its bound methods and gRPC's standard health service.
@@ -55,6 +58,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private boolean isServing;
   private boolean reflecting;
   private Tls tls = Tls.NONE;
+  private Optional<Logins> logins = Optional.empty();
   private Map<String, SenderCheck> nodeMethods = Map.of();
   private Optional<Server> server = Optional.empty();
 
@@ -97,6 +101,13 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   /** Lets clients ask for the {@link #describe described} services by gRPC reflection. */
   public void reflect() {
     reflecting = true;
+  }
+
+  /** Makes every caller over TLS log in. {@code onLoop} must answer on this port's loop. */
+  public void requireLogin(Logins onLoop) {
+    Check.that(
+        server.isEmpty() && loop.isPresent(), "logins are set before a port opens on a loop");
+    logins = Optional.of(onLoop);
   }
 
   /** Sets the port's TLS. Over TLS, only nodes may call the methods in {@code reserved}. */
@@ -208,6 +219,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
         tls.isEnabled()
             ? GrpcTls.server(address, tls).intercept(new NodeGuard(nodeMethods))
             : NettyServerBuilder.forAddress(address);
+    logins.filter(any -> tls.isEnabled()).map(LoginGuard::new).ifPresent(builder::intercept);
     loop.ifPresent(given -> given.carry(builder));
     return builder
         .directExecutor()
@@ -237,7 +249,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     return "cannot listen on " + host + ":" + port + ": " + message;
   }
 
-  /** Records the remote address once per connection. */
+  /** Records the remote address and certificate once per connection. */
   private static final class CallerNames extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes attributes) {
@@ -246,7 +258,11 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
           remote instanceof InetSocketAddress inet
               ? inet.getHostString() + ":" + inet.getPort()
               : String.valueOf(remote);
-      return attributes.toBuilder().set(UnaryMethod.CALLER, name).build();
+      SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+      return attributes.toBuilder()
+          .set(LoginGuard.CERTIFICATE, session == null ? "" : CertificateNames.of(session))
+          .set(UnaryMethod.CALLER, name)
+          .build();
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /** The accepting side of a stream; see {@link BoundedStream} for its threads. */
 final class ServerStream extends BoundedStream {
   private final ServerCall<ByteString, ByteString> call;
+  private final Access access = LoginGuard.ACCESS.get();
   private volatile boolean isCancelled;
   private volatile Optional<RpcFailure> failure = Optional.empty();
 
@@ -36,6 +38,11 @@ final class ServerStream extends BoundedStream {
       call.request(WINDOW);
       return stream.new CallListener(listener, asksOnce);
     };
+  }
+
+  @Override
+  public Access access() {
+    return access;
   }
 
   @Override

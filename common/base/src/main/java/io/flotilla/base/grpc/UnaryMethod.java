@@ -55,7 +55,12 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
   private void handle(ServerCall<ByteString, ByteString> call, ByteString request, Reply reply) {
     String caller = call.getAttributes().get(CALLER);
     Call received =
-        new Call(method, request, remainingNanos(), caller == null ? "unknown" : caller);
+        new Call(
+            method,
+            request,
+            remainingNanos(),
+            caller == null ? "unknown" : caller,
+            LoginGuard.ACCESS.get());
     try {
       handler.handle(received, reply);
     } catch (RuntimeException | Error e) {

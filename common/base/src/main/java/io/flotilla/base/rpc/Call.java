@@ -9,5 +9,12 @@ import com.google.protobuf.ByteString;
  * @param request serialised request
  * @param remainingNanos time until the caller's deadline, counted from arrival
  * @param caller the caller's address if known, for logs and limits only
+ * @param access the caller's name and rights
  */
-public record Call(String method, ByteString request, long remainingNanos, String caller) {}
+public record Call(
+    String method, ByteString request, long remainingNanos, String caller, Access access) {
+  /** A call with full access. */
+  public Call(String method, ByteString request, long remainingNanos, String caller) {
+    this(method, request, remainingNanos, caller, Access.FULL);
+  }
+}

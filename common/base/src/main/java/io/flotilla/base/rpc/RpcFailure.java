@@ -24,7 +24,16 @@ public record RpcFailure(Code code, String message) {
     /** The session has expired; no effect. */
     SESSION_EXPIRED,
     /** The receiver may have executed it but cannot say. */
-    UNKNOWN_OUTCOME
+    UNKNOWN_OUTCOME,
+    /** The credentials are missing, wrong or no longer valid; no effect. */
+    UNAUTHENTICATED,
+    /** The user lacks a role; no effect. */
+    PERMISSION_DENIED
+  }
+
+  /** Whether the caller's credentials or rights were refused, so that a retry does not help. */
+  public boolean isDenial() {
+    return code == Code.UNAUTHENTICATED || code == Code.PERMISSION_DENIED;
   }
 
   /** Whether this failure proves that the request had, and will have, no effect. */

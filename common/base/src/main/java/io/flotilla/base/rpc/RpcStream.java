@@ -25,6 +25,11 @@ public interface RpcStream {
     close();
   }
 
+  /** On a server, the caller's name and rights. */
+  default Access access() {
+    return Access.FULL;
+  }
+
   /** The callbacks of a stream. They run on a transport thread, one at a time. */
   interface Listener {
     /**

@@ -1,6 +1,7 @@
 package io.flotilla.base.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +16,8 @@ import javax.net.ssl.SSLSession;
  * without a new certificate. The colon keeps them distinct from every host name.
  */
 public final class CertificateNames {
+  private static final String USER = "user:";
+  private static final String UNNAMED = "(unnamed)";
   private static final Pattern NODE = Pattern.compile("node:([1-9][0-9]{0,8})");
 
   private CertificateNames() {}
@@ -26,7 +29,7 @@ public final class CertificateNames {
 
   /** The common name of a user. */
   public static String user(String name) {
-    return "user:" + name;
+    return USER + name;
   }
 
   /** The node at the other end of a session; empty if it is not a node. */
@@ -38,19 +41,44 @@ public final class CertificateNames {
     }
   }
 
-  static OptionalInt nodeOf(X509Certificate certificate) {
+  /** Whether {@code commonName} is a node's. */
+  public static boolean isNode(String commonName) {
+    return NODE.matcher(commonName).matches();
+  }
+
+  /** The user that {@code commonName} names, if any. */
+  public static Optional<String> userOf(String commonName) {
+    return commonName.startsWith(USER)
+        ? Optional.of(commonName.substring(USER.length()))
+        : Optional.empty();
+  }
+
+  /** The common name at the other end of a session; empty only if there is no certificate. */
+  public static String of(SSLSession session) {
     try {
-      // Several common names are joined, and then match no node.
+      return of((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException anonymous) {
+      return "";
+    }
+  }
+
+  static String of(X509Certificate certificate) {
+    try {
+      // Several common names are joined, and then match no node and no user.
       String name =
           new LdapName(certificate.getSubjectX500Principal().getName())
               .getRdns().stream()
                   .filter(part -> part.getType().equals("CN"))
                   .map(part -> part.getValue().toString())
                   .collect(Collectors.joining(","));
-      Matcher node = NODE.matcher(name);
-      return node.matches() ? OptionalInt.of(Integer.parseInt(node.group(1))) : OptionalInt.empty();
+      return name.isEmpty() ? UNNAMED : name;
     } catch (InvalidNameException malformed) {
-      return OptionalInt.empty();
+      return UNNAMED;
     }
+  }
+
+  static OptionalInt nodeOf(X509Certificate certificate) {
+    Matcher node = NODE.matcher(of(certificate));
+    return node.matches() ? OptionalInt.of(Integer.parseInt(node.group(1))) : OptionalInt.empty();
   }
 }

@@ -1,33 +1,57 @@
 package io.flotilla.base.tls;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** The content of the three files at one time. */
+/** The content of the three files at one time. A client may have only the CA. */
 record Credentials(
-    TlsFiles files,
+    Path ca,
+    Optional<TlsFiles> own,
     List<X509Certificate> authorities,
     List<X509Certificate> chain,
-    PrivateKey key) {
+    Optional<PrivateKey> key) {
   /** The key exchange that the JDK expects for TLS 1.3, where cipher suites name none. */
   private static final String AUTH_TYPE = "UNKNOWN";
 
   static Credentials read(TlsFiles files) {
     return new Credentials(
-        files, Pem.certificates(files.ca()), Pem.certificates(files.cert()), Pem.key(files.key()));
+        files.ca(),
+        Optional.of(files),
+        Pem.certificates(files.ca()),
+        Pem.certificates(files.cert()),
+        Optional.of(Pem.key(files.key())));
+  }
+
+  static Credentials read(Path ca) {
+    return new Credentials(ca, Optional.empty(), Pem.certificates(ca), List.of(), Optional.empty());
+  }
+
+  Credentials readAgain() {
+    return own.isPresent() ? read(own.get()) : read(ca);
+  }
+
+  /** The files of a node, or of a client with a certificate. */
+  TlsFiles files() {
+    return own.orElseThrow();
+  }
+
+  void requireCurrent() {
+    own.ifPresent(files -> Pem.requireCurrent(files.cert(), chain.get(0)));
   }
 
   /** Throws {@link TlsFileException} unless they suit this node, or a client if it is empty. */
   void check(OptionalInt node) {
-    Pem.requireCurrent(files.cert(), chain.get(0));
-    Pem.requirePair(files.key(), key, chain.get(0));
+    requireCurrent();
+    key.ifPresent(given -> Pem.requirePair(files().key(), given, chain.get(0)));
     node.ifPresent(this::checkNode);
   }
 
@@ -39,6 +63,9 @@ record Credentials(
   /** Leaves the key out. */
   @Override
   public String toString() {
+    if (chain.isEmpty()) {
+      return "trusted authorities: " + authorities.size();
+    }
     return chain.get(0).getSubjectX500Principal()
         + ", valid until "
         + chain.get(0).getNotAfter().toInstant()
@@ -47,6 +74,7 @@ record Credentials(
   }
 
   private void checkNode(int node) {
+    TlsFiles files = files();
     if (!CertificateNames.nodeOf(chain.get(0)).equals(OptionalInt.of(node))) {
       throw new TlsFileException(
           files.cert(),
@@ -55,10 +83,10 @@ record Credentials(
               + ", but this node needs CN="
               + CertificateNames.node(node));
     }
-    X509Certificate[] own = chain.toArray(X509Certificate[]::new);
+    X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
     try {
-      checkClient(own);
-      validator().checkServerTrusted(own, AUTH_TYPE);
+      checkClient(presented);
+      validator().checkServerTrusted(presented, AUTH_TYPE);
     } catch (GeneralSecurityException | IOException untrusted) {
       throw new TlsFileException(
           files.cert(),

@@ -47,7 +47,8 @@ final class PortNegotiator implements ProtocolNegotiator {
 
   private ProtocolNegotiator encrypted() {
     ServerCredentials credentials =
-        NettySslContextServerCredentials.create(TlsContexts.of(tls).server());
+        NettySslContextServerCredentials.create(
+            TlsContexts.of(tls).server(tls.needsClientCertificate()));
     return InternalNettyServerCredentials.toNegotiator(credentials)
         .newNegotiator(new FixedObjectPool<>(TlsContexts.THREADS));
   }

@@ -1,5 +1,7 @@
 package io.flotilla.base.tls;
 
+import io.flotilla.base.check.Check;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
@@ -19,8 +21,20 @@ public final class Tls {
 
   private final Optional<TlsContexts> contexts;
   private final boolean isRequired;
+  private final boolean needsClientCertificate;
+  private final Optional<String> authorization;
 
   private Tls(Optional<TlsContexts> contexts, boolean isRequired) {
+    this(contexts, isRequired, true, Optional.empty());
+  }
+
+  private Tls(
+      Optional<TlsContexts> contexts,
+      boolean isRequired,
+      boolean needsClientCertificate,
+      Optional<String> authorization) {
+    this.needsClientCertificate = needsClientCertificate;
+    this.authorization = authorization;
     this.contexts = contexts;
     this.isRequired = isRequired;
   }
@@ -31,7 +45,13 @@ public final class Tls {
    * @throws TlsFileException if the files cannot be used
    */
   public static Tls forClient(TlsFiles files) {
-    return new Tls(Optional.of(TlsContexts.watch(files, OptionalInt.empty())), true);
+    return new Tls(
+        Optional.of(TlsContexts.watch(Credentials.read(files), OptionalInt.empty())), true);
+  }
+
+  /** The same for a client without a certificate, which needs {@link #withAuthorization}. */
+  public static Tls forClient(Path ca) {
+    return new Tls(Optional.of(TlsContexts.watch(Credentials.read(ca), OptionalInt.empty())), true);
   }
 
   /**
@@ -41,10 +61,36 @@ public final class Tls {
    * @throws TlsFileException if the files cannot be used, or belong to another node
    */
   public static Tls forNode(TlsFiles files, int node, boolean isRequired) {
-    return new Tls(Optional.of(TlsContexts.watch(files, OptionalInt.of(node))), isRequired);
+    return new Tls(
+        Optional.of(TlsContexts.watch(Credentials.read(files), OptionalInt.of(node))), isRequired);
   }
 
-  /** Whether there is a certificate. */
+  /** A copy whose calls carry this {@code authorization} header. Plaintext must be refused. */
+  public Tls withAuthorization(String header) {
+    Check.that(isRequired, "a secret is sent only over TLS");
+    return new Tls(contexts, true, needsClientCertificate, Optional.of(header));
+  }
+
+  /** A copy for a port that requires a login instead of a client certificate. */
+  public Tls withOptionalClientCertificate() {
+    return new Tls(contexts, isRequired, false, authorization);
+  }
+
+  /** The header of every call. It is a secret. */
+  public Optional<String> authorization() {
+    return authorization;
+  }
+
+  /** The common name of the own certificate, if there is one. */
+  public Optional<String> commonName() {
+    return contexts.flatMap(TlsContexts::commonName);
+  }
+
+  boolean needsClientCertificate() {
+    return needsClientCertificate;
+  }
+
+  /** Whether TLS is on. */
   public boolean isEnabled() {
     return contexts.isPresent();
   }

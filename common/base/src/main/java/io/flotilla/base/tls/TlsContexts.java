@@ -55,6 +55,7 @@ final class TlsContexts {
   private final AdvancedTlsX509TrustManager clientTrust;
   private final AdvancedTlsX509TrustManager serverTrust;
   private final SslContext client;
+  private volatile Optional<SslContext> loginServer = Optional.empty();
   private volatile Optional<SslContext> server = Optional.empty();
   private volatile Credentials current;
   private long installedNanos;
@@ -73,30 +74,24 @@ final class TlsContexts {
             .setSslSocketAndEnginePeerVerifier(new ServerIsNode())
             .build();
     install(first);
-    this.client =
-        GrpcSslContexts.forClient()
-            .protocols(Tls.PROTOCOL)
-            .keyManager(keys)
-            .trustManager(serverTrust)
-            .build();
+    SslContextBuilder builder =
+        GrpcSslContexts.forClient().protocols(Tls.PROTOCOL).trustManager(serverTrust);
+    this.client = (first.key().isPresent() ? builder.keyManager(keys) : builder).build();
     if (client.sessionContext() instanceof OpenSslSessionContext sessions) {
       sessions.setSessionCacheEnabled(false);
     }
   }
 
-  /** Reads the files now, and again every second until the result is garbage. */
-  static TlsContexts watch(TlsFiles files, OptionalInt node) {
-    return watch(Credentials.read(files), node);
-  }
-
-  private static TlsContexts watch(Credentials first, OptionalInt node) {
-    TlsFiles files = first.files();
+  /** Reads the files again every second until the result is garbage. */
+  static TlsContexts watch(Credentials first, OptionalInt node) {
     try {
       TlsContexts contexts = new TlsContexts(first, node);
       pollLater(new WeakReference<>(contexts));
       return contexts;
     } catch (GeneralSecurityException | IOException refused) {
-      throw new TlsFileException(files.cert(), "cannot be used: " + refused.getMessage());
+      throw new TlsFileException(
+          first.own().map(TlsFiles::cert).orElse(first.ca()),
+          "cannot be used: " + refused.getMessage());
     }
   }
 
@@ -119,15 +114,19 @@ final class TlsContexts {
     return client;
   }
 
-  SslContext server() {
-    return server.orElseThrow();
+  SslContext server(boolean needsCertificate) {
+    return (needsCertificate ? server : loginServer).orElseThrow();
+  }
+
+  Optional<String> commonName() {
+    return current.chain().stream().findFirst().map(CertificateNames::of);
   }
 
   SSLContext https() {
     try {
       SSLContext context = SSLContext.getInstance(Tls.PROTOCOL);
       context.init(
-          new KeyManager[] {keys},
+          current.key().isPresent() ? new KeyManager[] {keys} : new KeyManager[0],
           new TrustManager[] {isOfNode() ? clientTrust : serverTrust},
           null);
       return context;
@@ -163,12 +162,12 @@ final class TlsContexts {
       if (System.nanoTime() - installedNanos > TICKET_NANOS_MAX) {
         renewServer();
       }
-      Credentials found = Credentials.read(current.files());
+      Credentials found = current.readAgain();
       if (!found.equals(current)) {
         install(found);
         LOG.info("reloaded the TLS files: {}", found);
       }
-      Pem.requireCurrent(found.files().cert(), found.chain().get(0));
+      found.requireCurrent();
       lastProblem = "";
     } catch (GeneralSecurityException | IOException | RuntimeException unusable) {
       String problem = String.valueOf(unusable.getMessage());
@@ -184,7 +183,10 @@ final class TlsContexts {
     X509Certificate[] authorities = next.authorities().toArray(X509Certificate[]::new);
     clientTrust.updateTrustCredentials(authorities);
     serverTrust.updateTrustCredentials(authorities);
-    keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
+    next.key()
+        .ifPresent(
+            key ->
+                keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), key));
     renewServer();
     current = next;
   }
@@ -192,14 +194,17 @@ final class TlsContexts {
   private void renewServer() throws SSLException {
     installedNanos = System.nanoTime();
     if (isOfNode()) {
-      server =
-          Optional.of(
-              GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
-                  .protocols(Tls.PROTOCOL)
-                  .trustManager(clientTrust)
-                  .clientAuth(ClientAuth.REQUIRE)
-                  .build());
+      server = Optional.of(newServer(ClientAuth.REQUIRE));
+      loginServer = Optional.of(newServer(ClientAuth.OPTIONAL));
     }
+  }
+
+  private SslContext newServer(ClientAuth certificates) throws SSLException {
+    return GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
+        .protocols(Tls.PROTOCOL)
+        .trustManager(clientTrust)
+        .clientAuth(certificates)
+        .build();
   }
 
   /** A CA may also have certified other services on a node's host. */

@@ -1,0 +1,71 @@
+package io.flotilla.deploy.access;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.base.runtime.EventLoop;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Passes on the calls that their caller has the rights for. Owned by the loop. */
+public final class AccessGuard {
+  /** Tokens expire and users become stale without a change of the table. */
+  private static final long RECHECK_NANOS = 250_000_000L;
+
+  private final EventLoop loop;
+  private final MethodRights rights;
+  private final Set<GuardedStream> open = new LinkedHashSet<>();
+  private boolean isScheduled;
+
+  public AccessGuard(EventLoop loop, MethodRights rights) {
+    this.loop = loop;
+    this.rights = rights;
+  }
+
+  /** The refusal of a unary call, if any. */
+  public Optional<RpcFailure> check(Call call) {
+    if (!(call.access() instanceof Access.Unrestricted)) {
+      return rights.check(call.method(), call.access(), call.request());
+    }
+    if (call.method().equals(MethodRights.CHANGE_USER) && call.access().equals(Access.FULL)) {
+      return Optional.of(
+          new RpcFailure(
+              RpcFailure.Code.INVALID_ARGUMENT,
+              "users need TLS: a caller in plaintext always has full access"));
+    }
+    return Optional.empty();
+  }
+
+  /** Opens a stream that ends when its caller loses the rights for it. */
+  public RpcStream.Listener accept(String method, RpcStream stream, StreamHandler handler) {
+    if (stream.access() instanceof Access.Unrestricted || method.equals(MethodRights.BATCH)) {
+      return handler.accept(stream);
+    }
+    GuardedStream guarded =
+        new GuardedStream(stream, request -> rights.check(method, stream.access(), request));
+    open.add(guarded);
+    recheckLater();
+    return guarded.open(handler);
+  }
+
+  /** Checks all open streams again. */
+  public void recheck() {
+    open.removeIf(stream -> !stream.recheck());
+  }
+
+  private void recheckLater() {
+    if (!isScheduled && !open.isEmpty()) {
+      isScheduled = true;
+      loop.schedule(
+          RECHECK_NANOS,
+          () -> {
+            isScheduled = false;
+            recheck();
+            recheckLater();
+          });
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.flotilla.deploy.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Access.Role;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.shardkv.service.OperationRights;
+import io.flotilla.v1.KvOuterClass;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.UserChange;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a user needs for each method of the client port. A method that is not listed is for nodes.
+ */
+public final class MethodRights {
+  static final String BATCH = "flotilla.v1.Kv/Batch";
+  static final String CHANGE_USER = "flotilla.v1.Users/Change";
+  private static final String PUBLIC = "flotilla.v1.";
+  private static final String INTERNAL = "flotilla.internal.v1.";
+
+  private final Map<String, Rule> rules = new HashMap<>();
+  private final RequestRates lookups;
+
+  private interface Rule {
+    Optional<RpcFailure> check(Access access, ByteString request)
+        throws InvalidProtocolBufferException;
+  }
+
+  /**
+   * @param lookups limits the calls for maps and sessions, which a user's own load must not starve
+   */
+  public MethodRights(RequestRates lookups) {
+    this.lookups = lookups;
+    addKeys();
+    addCluster();
+  }
+
+  /** The listed methods. */
+  public Set<String> methods() {
+    return Set.copyOf(rules.keySet());
+  }
+
+  Optional<RpcFailure> check(String method, Access access, ByteString request) {
+    try {
+      return rules.getOrDefault(method, MethodRights::node).check(access, request);
+    } catch (InvalidProtocolBufferException malformed) {
+      return Optional.of(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+    }
+  }
+
+  private void addKeys() {
+    // A call whose request is a case of Operation needs what that case needs.
+    for (Descriptors.MethodDescriptor method :
+        KvOuterClass.getDescriptor().findServiceByName("Kv").getMethods()) {
+      Operation.getDescriptor().getFields().stream()
+          .filter(
+              field ->
+                  field.getContainingOneof() != null
+                      && field.getMessageType().equals(method.getInputType()))
+          .forEach(field -> add(operation(field), PUBLIC + "Kv", method.getName()));
+    }
+    add(this::lookup, PUBLIC + "Kv", "OpenSession");
+    // The stream checks each of its operations.
+    rules.put(BATCH, (access, request) -> access.checkLogin());
+    add(MethodRights::node, INTERNAL + "Kv", "Execute");
+  }
+
+  private void addCluster() {
+    Rule admin = (access, request) -> admin(access);
+    add(this::lookup, PUBLIC + "Controller", "Query", "WatchAfter");
+    add((access, request) -> access.checkLogin(), PUBLIC + "Controller", "Watch");
+    add(
+        admin,
+        PUBLIC + "Controller",
+        "Join",
+        "Leave",
+        "Abandon",
+        "Move",
+        "Rebalance",
+        "Cancel",
+        "Pin",
+        "Unpin");
+    add(
+        admin,
+        PUBLIC + "Controller",
+        "Replace",
+        "Drain",
+        "TransferLeader",
+        "SetPlacement",
+        "ForgetNode");
+    add(admin, PUBLIC + "Controller", "Moves", "Nodes", "Status", "Placement");
+    add(admin, PUBLIC + "Users", "List");
+    rules.put(CHANGE_USER, MethodRights::changeUser);
+    // An interrupted init has no controller yet. A node that has a cluster changes nothing on Init.
+    add(
+        (access, request) -> access.checkLogin().filter(RpcFailure::isDenial),
+        INTERNAL + "Node",
+        "Hello");
+    add((access, request) -> admin(access).filter(RpcFailure::isDenial), INTERNAL + "Node", "Init");
+    // The commands for backup, verification and recovery call these.
+    add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile");
+    add(admin, INTERNAL + "Audit", "Chains", "Digest", "Digests");
+    add(admin, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
+    add(admin, INTERNAL + "Monitor", "Health", "Events", "BundleFile");
+    add(admin, INTERNAL + "Group", "Piece");
+    add(admin, INTERNAL + "Recovery", "Evacuate");
+    add(admin, INTERNAL + "Rebuild", "Seat", "Groups");
+    add(
+        MethodRights::node,
+        INTERNAL + "Group",
+        "Command",
+        "Report",
+        "TransferLeader",
+        "ChangeMembers");
+    add(MethodRights::node, INTERNAL + "Node", "Register", "LeaseBlock", "SyncUsers");
+    add(MethodRights::node, INTERNAL + "Forward", "Controller");
+  }
+
+  private void add(Rule rule, String service, String... methods) {
+    for (String method : methods) {
+      rules.put(service + "/" + method, rule);
+    }
+  }
+
+  private static Rule operation(FieldDescriptor field) {
+    Parser<? extends Message> parser =
+        ((Message) Operation.getDefaultInstance().getField(field)).getParserForType();
+    return (access, request) ->
+        OperationRights.admit(
+            Operation.newBuilder().setField(field, parser.parseFrom(request)).build(), access);
+  }
+
+  private Optional<RpcFailure> lookup(Access access, ByteString unused) {
+    return access.checkLogin().or(() -> lookups.charge(access.number(), 1));
+  }
+
+  private static Optional<RpcFailure> changeUser(Access access, ByteString request)
+      throws InvalidProtocolBufferException {
+    UserChange change = UserChange.parseFrom(request);
+    return switch (change.getChangeCase()) {
+      case GRANT -> access.check(Role.ADMIN, change.getGrant().getPrefix());
+      case REVOKE -> access.check(Role.ADMIN, change.getRevoke());
+      default -> admin(access);
+    };
+  }
+
+  private static Optional<RpcFailure> admin(Access access) {
+    return access.check(Role.ADMIN, ByteString.EMPTY);
+  }
+
+  private static Optional<RpcFailure> node(Access unusedAccess, ByteString unusedRequest) {
+    return Optional.of(
+        new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "this call needs a node certificate"));
+  }
+}

@@ -1,0 +1,55 @@
+package io.flotilla.deploy.ctl;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.shell.Exit;
+import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.view.Table;
+import io.flotilla.v1.Grant;
+import io.flotilla.v1.UserRecord;
+import io.flotilla.v1.UserToken;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+
+/** The users, without secrets. */
+@Command(name = "list", description = "The users with their grants and tokens.")
+final class UserListCommand extends ListingCommand {
+  UserListCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    Table table = new Table("name", "grants", "password", "tokens");
+    List<UserRecord> users = await(client.admin().users()).getUsersList();
+    for (UserRecord user : users) {
+      table.row(
+          user.getName(),
+          user.getGrantsList().stream().map(UserListCommand::text).toList(),
+          user.hasPassword(),
+          user.getTokensList().stream().map(UserListCommand::text).toList());
+    }
+    print(table);
+    if (users.isEmpty()) {
+      shell().warn("there are no users, so every caller that a node accepts has full access");
+    }
+    return Exit.DONE;
+  }
+
+  static String text(UserToken token) {
+    return token.getId() + " until " + Instant.ofEpochMilli(token.getExpiresMillis());
+  }
+
+  private static String text(Grant grant) {
+    ByteString prefix = grant.getPrefix();
+    boolean isPlain = prefix.isValidUtf8() && prefix.toStringUtf8().matches("[^\\p{C}'\\\\]*");
+    return grant.getRole().name().toLowerCase(Locale.ROOT)
+        + " '"
+        + (isPlain ? prefix.toStringUtf8() : TextFormat.escapeBytes(prefix))
+        + "'";
+  }
+}

@@ -1,0 +1,304 @@
+package io.flotilla.deploy.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.flotilla.base.Meter;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.deploy.access.MethodRights;
+import io.flotilla.deploy.certs.CertificateDirectory;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.shell.Shell;
+import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.shardctrler.users.UsersConfig;
+import io.flotilla.v1.BatchRequest;
+import io.flotilla.v1.BatchResponse;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.OpenSessionResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.WatchRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Credentials and rights over real sockets. */
+final class UsersTest {
+  private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
+
+  @TempDir static Path temp;
+  private static Playground playground;
+  private static Layout layout;
+  private static TlsFiles admin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    layout = new Layout(3, 2, 3, 4, temp.toAbsolutePath(), Ports.base(3), true);
+    admin = new PlaygroundCertificates(layout.dir()).ofAdmin();
+    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
+    playground.start(line -> {});
+  }
+
+  @AfterAll
+  static void stop() {
+    playground.close();
+  }
+
+  @Test
+  void aCertificateHasTheRightsOfItsUser() {
+    Path dir = admin.ca().getParent();
+    CommandResult.run("certs", "user", "ada", "--dir=" + dir).succeeded();
+    Map<String, String> ada = byCertificate(CertificateDirectory.files(dir, "ada"));
+    run(ada, "get ada/k").refused("no user ada");
+    user("add ada").succeeded();
+    run(ada, "get ada/k").refused("role read");
+    user("grant ada write ada/").succeeded();
+    run(ada, "put ada/k v").succeeded();
+    assertThat(run(ada, "get ada/k").out()).isEqualTo("v");
+    assertThat(run(ada, "ctl recover-controller").exit()).isEqualTo(2);
+    run(ada, "put ada v").refused("role write on 'ada'");
+    for (String command :
+        List.of(
+            "status",
+            "verify",
+            "user list",
+            "user add eve",
+            "recover",
+            "backup " + temp.resolve("backup"),
+            "bundle " + temp.resolve("bundle"))) {
+      run(ada, "ctl " + command).refused("role admin");
+    }
+  }
+
+  @Test
+  void aPasswordMayHaveAnyBytes() throws IOException {
+    byte[] bytes = {':', (byte) 0xff, '\n', ' ', 0};
+    Path file = Files.write(temp.resolve("password"), bytes);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    user("add bob --new-password-file " + file).refused("chmod 600");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    user("add bob --admin --new-password-file " + file).succeeded();
+    try {
+      run(Map.of(), "put bob v --user bob --password-file " + file).succeeded();
+      try (FlotillaClient client =
+          FlotillaClient.connect(config().withPassword("bob", ByteString.copyFrom(bytes, 0, 4)))) {
+        assertThat(code(client.get(key("bob")))).isEqualTo(Code.UNAUTHENTICATED);
+      }
+    } finally {
+      user("remove bob").succeeded();
+    }
+  }
+
+  @Test
+  void badInputGetsOneLine() {
+    user("remove admin").refused("last admin");
+    user("add admin").refused("exists");
+    user("add a:b").refused("user name");
+    user("grant nobody read x").refused("no user nobody");
+    user("grant admin owner x").refused("owner");
+    user("token admin --ttl 0s").refused("at least 1s");
+    user("password admin --new-password-file -").refused("1 to 1024 bytes");
+    run(Map.of(), "get k --user admin").refused("--password-file");
+    run(Map.of("FLOTILLA_TOKEN", "two words"), "get k").refused("malformed");
+    run(Map.of("FLOTILLA_TOKEN", "flt_0"), "get k").refused("unknown");
+    CommandResult.run("get", "k", "--user=admin", "--endpoints=" + endpoint()).refused("needs TLS");
+  }
+
+  @Test
+  void aConnectedClientLosesItsRights() {
+    try (FlotillaClient client = FlotillaClient.connect(writer("cy"))) {
+      client.put(key("cy/k"), key("v")).join();
+      assertThat(client.scan(key("cy/"), 10, Optional.empty()).join().rows()).hasSize(1);
+      assertThat(code(client.scan(key("cy"), 10, Optional.empty())))
+          .isEqualTo(Code.PERMISSION_DENIED);
+      user("grant cy read cy/").succeeded();
+      assertThat(code(client.delete(key("cy/k")))).isEqualTo(Code.PERMISSION_DENIED);
+      assertThat(client.get(key("cy/k")).join()).contains(key("v"));
+      user("remove cy").succeeded();
+      assertThat(code(client.get(key("cy/k")))).isEqualTo(Code.UNAUTHENTICATED);
+      assertThat(code(client.put(key("cy/k"), key("w")))).isEqualTo(Code.UNAUTHENTICATED);
+    }
+  }
+
+  @Test
+  void anOpenStreamEndsWithItsUser() throws InterruptedException {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, writer("di").tls())) {
+      BlockingQueue<Object> events =
+          open(rpc, "Controller/Watch", WatchRequest.getDefaultInstance());
+      assertThat(events.poll(1, TimeUnit.MINUTES)).isInstanceOf(ByteString.class);
+      user("remove di").succeeded();
+      assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo(RpcFailure.Code.UNAUTHENTICATED);
+    }
+  }
+
+  @Test
+  void aSessionBelongsToOneUser() throws Exception {
+    try (GrpcRpc owner = new GrpcRpc(RpcLimits.DEFAULT, playground.tls());
+        GrpcRpc other = new GrpcRpc(RpcLimits.DEFAULT, writer("ed").tls())) {
+      long session =
+          OpenSessionResponse.parseFrom(
+                  (ByteString) ask(owner, "flotilla.v1.Kv/OpenSession", ByteString.EMPTY))
+              .getSession();
+      Operation.Builder put =
+          Operation.newBuilder()
+              .setOp(OpId.newBuilder().setSession(session).setSeq(1))
+              .setPut(PutRequest.newBuilder().setKey(key("ed/k")));
+      Object frame =
+          open(other, "Kv/Batch", BatchRequest.newBuilder().addOperations(put).build())
+              .poll(1, TimeUnit.MINUTES);
+      assertThat(
+              BatchResponse.parseFrom((ByteString) frame).getOutcomes(0).getRefusal().getMessage())
+          .contains("not opened by this user");
+    }
+  }
+
+  @Test
+  void everyMethodNeedsALoginAndMostNeedARole() {
+    Set<String> methods = new TreeSet<>(List.of("grpc.health.v1.Health/Check"));
+    try (ThreadEventLoop loop = new ThreadEventLoop("rights", Throwable::printStackTrace)) {
+      methods.addAll(
+          new MethodRights(new RequestRates(loop, Meter.NONE, UsersConfig.DEFAULT)).methods());
+    }
+    try (GrpcRpc anonymous = new GrpcRpc(RpcLimits.DEFAULT, config().tls());
+        GrpcRpc flo = new GrpcRpc(RpcLimits.DEFAULT, writer("flo").tls())) {
+      assertThat(methods)
+          .allMatch(
+              method ->
+                  ask(anonymous, method, ByteString.EMPTY) == RpcFailure.Code.UNAUTHENTICATED);
+      // These name no key when they are empty, or have a test of their own.
+      methods.removeIf(
+          method ->
+              method.matches(
+                  ".*(/Batch|Many|/Transact|Controller/Watch|/Register|Forward/Controller)"));
+      assertThat(methods)
+          .filteredOn(
+              method -> ask(flo, method, ByteString.EMPTY) != RpcFailure.Code.PERMISSION_DENIED)
+          .map(method -> method.substring(method.lastIndexOf('.') + 1))
+          .containsExactlyInAnyOrder(
+              "Health/Check",
+              "Node/Hello",
+              "Controller/Query",
+              "Controller/WatchAfter",
+              "Kv/OpenSession");
+    }
+  }
+
+  @Test
+  void theAdminOfAPrefixGrantsOnlyWithinIt() {
+    user("add gil").succeeded();
+    user("grant gil admin team/").succeeded();
+    Map<String, String> gil = Map.of("FLOTILLA_TOKEN", user("token gil").out());
+    run(gil, "ctl user grant admin read team/a/").succeeded();
+    run(gil, "ctl user revoke admin team/a/").succeeded();
+    run(gil, "ctl user grant gil read team").refused("role admin");
+    run(gil, "ctl user token admin").refused("role admin");
+    assertThat(user("list").out()).contains("admin 'team/'").doesNotContain("flt_");
+  }
+
+  /** A new user with a token, which may write below its name. */
+  private static ClientConfig writer(String name) {
+    user("add " + name).succeeded();
+    user("grant " + name + " write " + name + "/").succeeded();
+    return config().withToken(user("token " + name).succeeded().out());
+  }
+
+  private static ClientConfig config() {
+    return ClientConfig.of(layout.endpoints())
+        .withDeadline(Duration.ofMinutes(1))
+        .withTls(admin.ca());
+  }
+
+  private static Map<String, String> byCertificate(TlsFiles files) {
+    return Map.of("FLOTILLA_CERT", files.cert().toString(), "FLOTILLA_KEY", files.key().toString());
+  }
+
+  private static CommandResult user(String line) {
+    return run(byCertificate(admin), "ctl user " + line);
+  }
+
+  private static CommandResult run(Map<String, String> credentials, String line) {
+    Map<String, String> env = new TreeMap<>(credentials);
+    env.put("FLOTILLA_ENDPOINTS", endpoint());
+    env.put("FLOTILLA_CA", admin.ca().toString());
+    return CommandResult.run(env, new byte[0], (line + " --timeout 1m").split(" "));
+  }
+
+  /** The response, or the code of the failure. */
+  private static Object ask(GrpcRpc rpc, String method, ByteString request) {
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    rpc.askWhenConnected(
+        endpoint(),
+        method,
+        request,
+        MINUTE,
+        Replies.of(result::complete, failure -> result.complete(failure.code())));
+    return result.join();
+  }
+
+  /** The frames of a stream, then the code of its end. */
+  private static BlockingQueue<Object> open(GrpcRpc rpc, String method, MessageLite request) {
+    ask(rpc, "grpc.health.v1.Health/Check", ByteString.EMPTY);
+    BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+    rpc.open(
+            endpoint(),
+            "flotilla.v1." + method,
+            new RpcStream.Listener() {
+              @Override
+              public void onFrame(ByteString frame, Runnable taken) {
+                events.add(frame);
+                taken.run();
+              }
+
+              @Override
+              public void onReady() {}
+
+              @Override
+              public void onClosed(RpcFailure reason) {
+                events.add(reason.code());
+              }
+            })
+        .send(request.toByteString());
+    return events;
+  }
+
+  private static Code code(CompletableFuture<?> call) {
+    Throwable failure = call.thenRun(() -> {}).handle((done, thrown) -> thrown).join();
+    assertThat(failure).hasCauseInstanceOf(FlotillaException.class);
+    return ((FlotillaException) failure.getCause()).code();
+  }
+
+  private static String endpoint() {
+    return layout.endpoints().get(0);
+  }
+
+  private static ByteString key(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}

@@ -1,0 +1,138 @@
+package io.flotilla.shardctrler.service;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.internal.v1.SyncUsersRequest;
+import io.flotilla.internal.v1.SyncUsersResponse;
+import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.state.CtrlCommand;
+import io.flotilla.shardctrler.state.CtrlResult;
+import io.flotilla.shardctrler.state.LevelRules;
+import io.flotilla.shardctrler.users.UserSync;
+import io.flotilla.shardctrler.users.UserTable;
+import io.flotilla.v1.ChangeResponse;
+import io.flotilla.v1.UserChange;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Serves the calls about users on the controller's leader. Owned by the loop. */
+final class UserService {
+  private static final long WAIT_NANOS_MAX = 2_000_000_000L;
+  private static final long RECHECK_NANOS = 20_000_000L;
+  private static final int CHANGE_BYTES_MAX = 512 << 10;
+
+  private final EventLoop loop;
+  private final String cluster;
+  private final Supplier<ControllerState> state;
+  private final ControllerLog log;
+  private final Survey survey;
+
+  /** The version of the users on each node's disk, from its polls. */
+  private final TreeMap<Integer, Long> stored = new TreeMap<>();
+
+  UserService(
+      EventLoop loop,
+      String cluster,
+      Supplier<ControllerState> state,
+      ControllerLog log,
+      Survey survey) {
+    this.loop = loop;
+    this.cluster = cluster;
+    this.state = state;
+    this.log = log;
+    this.survey = survey;
+  }
+
+  /** Serves {@code call} if it concerns users; false if not. */
+  boolean serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    switch (call.method()) {
+      case Methods.CHANGE_USER -> {
+        UserChange change = UserChange.parseFrom(call.request());
+        long until = loop.nanoTime() + Math.min(WAIT_NANOS_MAX, call.remainingNanos() / 2);
+        log.read(reply, () -> change(change, until, reply));
+      }
+      case Methods.LIST_USERS ->
+          log.read(reply, () -> reply.answer(state.get().users().listing().toByteString()));
+      case UserSync.METHOD -> {
+        SyncUsersRequest request = SyncUsersRequest.parseFrom(call.request());
+        log.read(reply, () -> sync(request, reply));
+      }
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void sync(SyncUsersRequest request, RpcReply reply) {
+    if (!request.getCluster().equals(cluster)) {
+      reply.fail(Failures.unavailable("this is cluster " + cluster));
+      return;
+    }
+    stored.merge(request.getNode(), request.getStored(), Math::max);
+    UserTable users = state.get().users();
+    SyncUsersResponse.Builder response = SyncUsersResponse.newBuilder();
+    if (users.version() != request.getKnown()) {
+      response.setUsers(users.encode());
+    }
+    reply.answer(response.build().toByteString());
+  }
+
+  private void change(UserChange change, long until, RpcReply reply) {
+    if (change.getSerializedSize() > CHANGE_BYTES_MAX) {
+      reply.fail(Failures.invalid("the change is above 512 KiB"));
+    } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
+      survey.ask(
+          state.get().nodes().values(),
+          Methods.HELLO,
+          hellos -> raiseLevel(Views.featureLevels(hellos), reply));
+    } else {
+      log.change(
+          new CtrlCommand.ChangeUser(change),
+          reply,
+          result -> awaitNodes(((CtrlResult.Changed) result).version(), until, reply));
+    }
+  }
+
+  /** Spares {@code init} the wait for the periodic check of the level. The caller retries. */
+  private void raiseLevel(SortedMap<Integer, Integer> announced, RpcReply reply) {
+    LevelRules.next(state.get(), announced).ifPresent(raise -> log.propose(raise, isApplied -> {}));
+    reply.fail(
+        announced.entrySet().stream()
+            .filter(node -> node.getValue() < FeatureLevel.THIRD)
+            .findFirst()
+            .map(
+                old ->
+                    Failures.invalid(
+                        "users need feature level 3; upgrade node "
+                            + old.getKey()
+                            + ", or remove its upgrade.feature-level"))
+            .orElse(
+                Failures.unavailable(
+                    "users need feature level 3, which waits for every node that has a replica")));
+  }
+
+  private void awaitNodes(long version, long until, RpcReply reply) {
+    List<Integer> behind =
+        state.get().nodes().keySet().stream()
+            .filter(node -> stored.getOrDefault(node, 0L) < version)
+            .toList();
+    if (!behind.isEmpty() && loop.nanoTime() - until < 0) {
+      loop.schedule(RECHECK_NANOS, () -> awaitNodes(version, until, reply));
+      return;
+    }
+    ChangeResponse.Builder response = ChangeResponse.newBuilder().setVersion(version);
+    if (!behind.isEmpty()) {
+      response.addWarnings(
+          "nodes "
+              + behind
+              + " have not confirmed the change; they apply it when they reach the controller over TLS");
+    }
+    reply.answer(response.build().toByteString());
+  }
+}

@@ -1,0 +1,78 @@
+package io.flotilla.shardctrler.users;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.runtime.EventLoop;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A node's copy of the users, and whether it may be relied on. Owned by the loop.
+ *
+ * <p>A copy is current for a fixed time from the start of the last poll that confirmed it. A copy
+ * without users does not age, so such a cluster never depends on its controller.
+ */
+public final class LocalUsers {
+  private static final Optional<RpcFailure> STALE =
+      Optional.of(
+          new RpcFailure(
+              RpcFailure.Code.UNAVAILABLE,
+              "this node has no current list of users, because the controller does not answer; only a node's certificate works now"));
+
+  private final EventLoop loop;
+  private final long staleAfterNanos;
+  private UserTable table = UserTable.EMPTY;
+  private OptionalLong confirmedNanos = OptionalLong.empty();
+  private Runnable onChange = () -> {};
+
+  public LocalUsers(EventLoop loop, UsersConfig config) {
+    this.loop = loop;
+    this.staleAfterNanos = config.staleAfterNanos();
+  }
+
+  /** The newest table that this node knows. It may be stale. */
+  public UserTable table() {
+    return table;
+  }
+
+  /** Sets the listener for newer tables. */
+  public void onChange(Runnable listener) {
+    onChange = listener;
+  }
+
+  /** Accepts every certificate without a confirmation, unless users are known. */
+  public void assumeNoUsers() {
+    if (table.isEmpty()) {
+      confirm(table, loop.nanoTime());
+    }
+  }
+
+  /** Starts from a table of unknown age. */
+  void restore(UserTable stored) {
+    table = stored;
+    confirmedNanos = OptionalLong.empty();
+  }
+
+  /** The controller held {@code latest} at some time after {@code askedNanos}. */
+  void confirm(UserTable latest, long askedNanos) {
+    // SAFETY users-never-go-back: a late answer or a replaced controller would restore lost rights
+    if (latest.version() < table.version()) {
+      return;
+    }
+    confirmedNanos = OptionalLong.of(Math.max(askedNanos, confirmedNanos.orElse(askedNanos)));
+    if (latest.version() > table.version()) {
+      table = latest;
+      onChange.run();
+    }
+  }
+
+  Optional<RpcFailure> checkCurrent() {
+    if (confirmedNanos.isEmpty()) {
+      return STALE;
+    }
+    // SAFETY cut-off-nodes-refuse-users: a removed user would keep its rights on this node
+    if (!table.isEmpty() && loop.nanoTime() - confirmedNanos.getAsLong() > staleAfterNanos) {
+      return STALE;
+    }
+    return Optional.empty();
+  }
+}

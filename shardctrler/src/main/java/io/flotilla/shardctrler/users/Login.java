@@ -1,0 +1,112 @@
+package io.flotilla.shardctrler.users;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.v1.UserRecord;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A caller's rights, read from the node's current users at every check. Owned by the loop. */
+final class Login implements Access {
+  private static final int SHOWN_BYTES_MAX = 64;
+
+  private final String name;
+  private final String userName;
+  private final Predicate<UserRecord> isValid;
+  private final LocalUsers users;
+  private final RequestRates rates;
+  private final Meter meter;
+  private long version = -1;
+  private Optional<UserRecord> user = Optional.empty();
+
+  /**
+   * @param name in the form of a certificate's common name
+   * @param isValid whether the presented credentials are still those of the user
+   */
+  Login(
+      String name,
+      Predicate<UserRecord> isValid,
+      LocalUsers users,
+      RequestRates rates,
+      Meter meter) {
+    this.name = name;
+    this.userName = CertificateNames.userOf(name).orElse("");
+    this.isValid = isValid;
+    this.users = users;
+    this.rates = rates;
+    this.meter = meter;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public int number() {
+    return user().isPresent() ? user().orElseThrow().getNumber() : 0;
+  }
+
+  @Override
+  public Optional<RpcFailure> checkLogin() {
+    Optional<RpcFailure> stale = users.checkCurrent();
+    if (stale.isPresent() || users.table().isEmpty() || user().filter(isValid).isPresent()) {
+      return stale;
+    }
+    return Optional.of(
+        new RpcFailure(
+            Code.UNAUTHENTICATED,
+            user().isPresent()
+                ? "the password or token of user " + userName + " has expired or was revoked"
+                : userName.isEmpty()
+                    ? "the certificate's common name is not user:NAME"
+                    : "the cluster has no user " + userName));
+  }
+
+  @Override
+  public Optional<RpcFailure> check(Role role, ByteString prefix) {
+    Optional<RpcFailure> refusal = checkLogin();
+    if (refusal.isPresent()
+        || users.table().isEmpty()
+        || UserTable.allows(user().orElseThrow(), role, prefix)) {
+      return refusal;
+    }
+    meter.count("flotilla_users_denied_total", 1);
+    return Optional.of(
+        new RpcFailure(
+            Code.PERMISSION_DENIED,
+            "permission denied: user "
+                + userName
+                + " needs the role "
+                + role.name().toLowerCase(Locale.ROOT)
+                + " on "
+                + shown(prefix)));
+  }
+
+  @Override
+  public Optional<RpcFailure> charge(int requests) {
+    return rates.charge(number(), requests);
+  }
+
+  private static String shown(ByteString prefix) {
+    return prefix.isEmpty()
+        ? "all keys"
+        : "'"
+            + TextFormat.escapeBytes(prefix.substring(0, Math.min(prefix.size(), SHOWN_BYTES_MAX)))
+            + "'";
+  }
+
+  private Optional<UserRecord> user() {
+    if (version != users.table().version()) {
+      version = users.table().version();
+      user = users.table().find(userName);
+    }
+    return user;
+  }
+}

@@ -1,0 +1,172 @@
+package io.flotilla.shardctrler.users;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.Secrets;
+import io.flotilla.v1.Grant;
+import io.flotilla.v1.PasswordHash;
+import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserRecord;
+import io.flotilla.v1.UserToken;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Applies a change to the users. Pure. */
+public final class UserRules {
+  /** A session id has ten bits for its user's number. */
+  static final int USERS_MAX = 1_000;
+
+  static final int GRANTS_MAX = 64;
+  static final int TOKENS_MAX = 32;
+
+  /** Nodes receive the whole table in one message. */
+  private static final int TABLE_BYTES_MAX = 1 << 20;
+
+  private UserRules() {}
+
+  /** The change is invalid for these users. */
+  public static final class Refused extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Refused(String reason) {
+      super(reason);
+    }
+  }
+
+  /** The next version of the table. */
+  public static UserTable apply(UserTable table, UserChange change) throws Refused {
+    String name = change.getName();
+    require(Secrets.isName(name), Secrets.NAME_RULE);
+    UserList.Builder next = table.list().toBuilder().clearUsers().setVersion(table.version() + 1);
+    List<UserRecord> users = new ArrayList<>(table.list().getUsersList());
+    boolean existed = users.removeIf(user -> user.getName().equals(name));
+    if (change.hasAdd()) {
+      require(!existed, "user " + name + " exists already");
+      require(users.size() < USERS_MAX, "a cluster has at most " + USERS_MAX + " users");
+      next.setLastNumber(freeNumber(table.list()));
+      users.add(
+          changed(
+              table,
+              UserRecord.newBuilder().setName(name).setNumber(next.getLastNumber()),
+              change));
+    } else {
+      require(existed, "there is no user " + name);
+      if (!change.getRemove()) {
+        users.add(changed(table, table.find(name).orElseThrow().toBuilder(), change));
+      }
+    }
+    // SAFETY an-admin-remains: no user could change the users again, and no users means full access
+    if (users.stream().noneMatch(UserRules::isAdmin)) {
+      throw new Refused(
+          table.isEmpty()
+              ? "the first user must be an admin of the cluster; add it with --admin"
+              : name + " is the last admin of the cluster; add another one first");
+    }
+    users.sort(Comparator.comparing(UserRecord::getName));
+    UserList list = next.addAllUsers(users).build();
+    require(
+        list.getSerializedSize() <= Math.max(TABLE_BYTES_MAX, table.list().getSerializedSize()),
+        "all users together may take at most 1 MiB");
+    return new UserTable(list);
+  }
+
+  private static boolean isAdmin(UserRecord user) {
+    return UserTable.allows(user, Access.Role.ADMIN, ByteString.EMPTY);
+  }
+
+  private static UserRecord changed(UserTable table, UserRecord.Builder user, UserChange change)
+      throws Refused {
+    switch (change.getChangeCase()) {
+      case ADD -> {
+        for (Grant grant : change.getAdd().getGrantsList()) {
+          grant(user, grant);
+        }
+        if (change.getAdd().hasPassword()) {
+          setPassword(user, change.getAdd().getPassword());
+        }
+      }
+      case GRANT -> grant(user, change.getGrant());
+      case REVOKE ->
+          require(
+              revoke(user, change.getRevoke()),
+              user.getName() + " has no grant on exactly this prefix");
+      case PASSWORD -> setPassword(user, change.getPassword());
+      case REMOVE_PASSWORD -> {
+        require(change.getRemovePassword(), "the request names no change");
+        user.clearPassword();
+      }
+      case TOKEN -> addToken(table, user, change.getToken());
+      case REVOKE_TOKEN ->
+          require(
+              dropTokens(user, token -> token.getId().equals(change.getRevokeToken())),
+              user.getName() + " has no token with this id");
+      case REMOVE, CHANGE_NOT_SET -> throw new Refused("the request names no change");
+    }
+    return user.build();
+  }
+
+  private static void grant(UserRecord.Builder user, Grant grant) throws Refused {
+    require(
+        grant.getRoleValue() >= Grant.Role.READ_VALUE
+            && grant.getRoleValue() <= Grant.Role.ADMIN_VALUE,
+        "a role is read, write or admin");
+    require(
+        grant.getPrefix().size() <= KeyLimits.KEY_BYTES_MAX, "the prefix is longer than any key");
+    revoke(user, grant.getPrefix());
+    require(user.getGrantsCount() < GRANTS_MAX, "a user has at most " + GRANTS_MAX + " grants");
+    user.addGrants(Grant.newBuilder().setRole(grant.getRole()).setPrefix(grant.getPrefix()));
+  }
+
+  private static boolean revoke(UserRecord.Builder user, ByteString prefix) {
+    List<Grant> grants = new ArrayList<>(user.getGrantsList());
+    boolean isFound = grants.removeIf(grant -> grant.getPrefix().equals(prefix));
+    user.clearGrants().addAllGrants(grants);
+    return isFound;
+  }
+
+  private static void setPassword(UserRecord.Builder user, PasswordHash hash) throws Refused {
+    require(
+        Secrets.isWellFormed(hash),
+        "a password hash has 32 bytes, a salt of 16 and 210000 iterations");
+    user.setPassword(hash);
+  }
+
+  private static void addToken(UserTable table, UserRecord.Builder user, UserToken token)
+      throws Refused {
+    require(
+        Secrets.isWellFormed(token),
+        "a token needs an id of 8 hex digits, a hash of 32 bytes and an expiry after its issue");
+    require(table.ownerOf(token.getHash()).isEmpty(), "this token exists already");
+    dropTokens(user, old -> old.getExpiresMillis() <= token.getIssuedMillis());
+    require(
+        user.getTokensCount() < TOKENS_MAX,
+        "a user has at most " + TOKENS_MAX + " tokens; revoke one first");
+    user.addTokens(token);
+  }
+
+  private static boolean dropTokens(UserRecord.Builder user, Predicate<UserToken> isDropped) {
+    List<UserToken> tokens = new ArrayList<>(user.getTokensList());
+    boolean isFound = tokens.removeIf(isDropped);
+    user.clearTokens().addAllTokens(tokens);
+    return isFound;
+  }
+
+  /** Numbers rotate, so that a removed user's sessions can expire before its number is reused. */
+  private static int freeNumber(UserList list) {
+    BitSet used = new BitSet();
+    list.getUsersList().forEach(user -> used.set(user.getNumber()));
+    int next = used.nextClearBit(list.getLastNumber() + 1);
+    return next <= USERS_MAX ? next : used.nextClearBit(1);
+  }
+
+  private static void require(boolean condition, String reason) throws Refused {
+    if (!condition) {
+      throw new Refused(reason);
+    }
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * Users and their rights, from the controller's log to the check of a call.
+ *
+ * <ul>
+ *   <li>State: {@code UserRules} turns one {@code UserTable} into the next.
+ *   <li>Distribution: {@code UserSync} polls the controller's leader and keeps a node's {@code
+ *       LocalUsers} current.
+ *   <li>Checks: {@code Authenticator} turns credentials into a {@code Login}. {@code
+ *       PasswordChecks} slows wrong passwords, and {@code RequestRates} limits requests.
+ * </ul>
+ */
+package io.flotilla.shardctrler.users;

@@ -1,0 +1,63 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Access.Role;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.ScanRequest;
+import java.util.Optional;
+
+/** The rights that each operation needs. The first node checks them, and other nodes trust it. */
+public final class OperationRights {
+  private OperationRights() {}
+
+  /** Checks the keys, the session and the rate limit, in that order. */
+  public static Optional<RpcFailure> admit(Operation operation, Access access) {
+    Optional<RpcFailure> refusal = checkKeys(operation, access);
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    long session = operation.getOp().getSession();
+    // SAFETY sessions-have-one-user: another user could read recorded answers or suppress writes
+    if (session != 0 && access.number() != 0 && OpId.userOf(session) != access.number()) {
+      // The client opens a new session, as it must for one from before the first user.
+      return Optional.of(
+          new RpcFailure(
+              RpcFailure.Code.SESSION_EXPIRED, "the session was not opened by this user"));
+    }
+    return access.charge(1);
+  }
+
+  /** The switch has no default, so a new operation does not compile until it names its keys. */
+  static Optional<RpcFailure> checkKeys(Operation operation, Access access) {
+    return switch (operation.getRequestCase()) {
+      case GET -> access.check(Role.READ, Intake.keyOf(operation));
+      case PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION ->
+          access.check(Role.WRITE, Intake.keyOf(operation));
+      case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
+      // It may be an operation of a newer release, which another node would execute.
+      case REQUEST_NOT_SET -> access.check(Role.ADMIN, ByteString.EMPTY);
+    };
+  }
+
+  /** The longest prefix of all keys that a scan can return. */
+  private static ByteString prefixOf(ScanRequest scan) {
+    ByteString shared = prefixOf(scan.getAfter(), scan.getTo());
+    return shared.startsWith(scan.getPrefix()) ? shared : scan.getPrefix();
+  }
+
+  private static ByteString prefixOf(ByteString from, ByteString to) {
+    int shared = 0;
+    while (shared < Math.min(from.size(), to.size()) && from.byteAt(shared) == to.byteAt(shared)) {
+      shared++;
+    }
+    // The end is exclusive: all keys from "a/" to "a0" start with "a/".
+    boolean endsAtSuccessor =
+        shared == to.size() - 1
+            && shared < from.size()
+            && (from.byteAt(shared) & 0xff) + 1 == (to.byteAt(shared) & 0xff);
+    return from.substring(0, endsAtSuccessor ? shared + 1 : shared);
+  }
+}
