@@ -13,8 +13,12 @@ import java.util.Optional;
 
 /** The role of a node that holds data: everything in {@code shardkv}, put together. */
 public final class DataRole implements NodeRole {
+  /** The memory for tables, divided by this, is the default size of the history for watches. */
+  private static final int HISTORY_SHARE = 8;
+
   private final MoveSizes moves;
   private final StoreSizes store;
+  private final long historyBytes;
   private Optional<DataNode> node = Optional.empty();
 
   /** A role with {@code memoryBytes} of memory for tables. */
@@ -24,6 +28,12 @@ public final class DataRole implements NodeRole {
 
   /** A role with custom sizes. All nodes of a cluster must use the same move sizes. */
   public DataRole(MoveSizes moves, StoreSizes store) {
+    this(moves, store, store.memoryBytes() / HISTORY_SHARE);
+  }
+
+  /** A role that keeps {@code historyBytes} of recent changes for watches. */
+  public DataRole(MoveSizes moves, StoreSizes store, long historyBytes) {
+    this.historyBytes = historyBytes;
     this.moves = moves;
     this.store = store;
   }
@@ -35,7 +45,7 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(DataNode.start(access, moves, store));
+    node = Optional.of(DataNode.start(access, moves, store, historyBytes));
   }
 
   @Override

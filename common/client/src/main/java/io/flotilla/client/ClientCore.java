@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -24,6 +25,7 @@ final class ClientCore {
   private final ShardRouter router;
   final AdminClient admin;
   final ReplicaClient replicas;
+  final Watchers watchers;
 
   private final Runnable onClosed;
   private final Inbox<PendingCall> inbox;
@@ -49,13 +51,20 @@ final class ClientCore {
     this.scanInbox = new Inbox<>(seams.loop(), this::start, Scan::refuse);
     endpoints.onDenied(this::deny);
     issuers.onDenied(this::deny);
+    this.watchers = new Watchers(seams, config.endpoints(), watch);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
           admin.learn(map);
           calls.take(map);
+          watchers.mapChanged(map);
         });
     seams.loop().execute(watch::start);
+  }
+
+  /** The cluster's id, known once a call has been answered. On the loop. */
+  String cluster() {
+    return watch.cluster();
   }
 
   /** Known once a call has been answered. On the loop. */
@@ -93,6 +102,7 @@ final class ClientCore {
 
   private void forgetCluster() {
     calls.forgetCluster();
+    watchers.forgetCluster();
     failScans(
         new FlotillaException(
             FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
@@ -101,6 +111,7 @@ final class ClientCore {
   private void deny(FlotillaException denial) {
     calls.denyWaiting(denial);
     failScans(denial);
+    watchers.failAll(denial);
   }
 
   private void failScans(FlotillaException failure) {
@@ -111,6 +122,7 @@ final class ClientCore {
     watch.close();
     sessions.close();
     calls.close();
+    watchers.close("the client is closed");
     failScans(Calls.closed());
     admin.close();
     replicas.close();

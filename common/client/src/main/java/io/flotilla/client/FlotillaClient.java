@@ -5,6 +5,8 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.WatchedLoop;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -97,7 +99,12 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return core.scan(options, request, rows -> rows.response(core.shardCount()));
+    return core.scan(options, request, rows -> rows.response(core.cluster(), core.shardCount()));
+  }
+
+  @Override
+  public CompletableFuture<Watch> watch(WatchSpec spec) {
+    return core.watchers.watch(spec, options.deadlineNanos());
   }
 
   /** The controller's operations. */

@@ -25,7 +25,13 @@ public final class FlotillaException extends RuntimeException {
     /** The credentials are missing, wrong or no longer valid. The call did not take effect. */
     UNAUTHENTICATED,
     /** The user lacks the role for this call. The call did not take effect. */
-    PERMISSION_DENIED
+    PERMISSION_DENIED,
+    /**
+     * A watch needs changes that are no longer kept. Scan again, and watch from the scan's token.
+     */
+    TOO_OLD,
+    /** A watch was to start at a version or token that the cluster has not reached. */
+    FUTURE_VERSION
   }
 
   private final Code code;

@@ -3,6 +3,8 @@ package io.flotilla.client;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -138,6 +140,13 @@ public interface KeyValueStore extends AutoCloseable {
    * {@code more}, the next page begins after its last key.
    */
   CompletableFuture<ScanResponse> scan(ScanRequest request);
+
+  /**
+   * Watches a key or a prefix. The future completes when the start is fixed, so the watch sees
+   * every later write. It fails with {@code FUTURE_VERSION} if the cluster has not reached the
+   * given start.
+   */
+  CompletableFuture<Watch> watch(WatchSpec spec);
 
   private static Optional<VersionedValue> versioned(GetResponse response) {
     return response.getFound()

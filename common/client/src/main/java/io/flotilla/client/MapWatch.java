@@ -84,8 +84,13 @@ public final class MapWatch {
     }
   }
 
+  /** The id of the cluster that the maps belong to. */
+  public String cluster() {
+    return cluster;
+  }
+
   /** Why there is no map yet, for error messages. */
-  String cause() {
+  public String cause() {
     return endpoints.cause();
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -22,6 +23,10 @@ final class ScanRows {
   static final int BYTES_MAX = 1 << 20;
 
   private final ScanRequest request;
+
+  /** The responses without their rows. A later read of a shard replaces an earlier one. */
+  private final List<ScanResponse> positions = new ArrayList<>();
+
   private final TreeMap<ByteString, KeyValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
   private Optional<ByteString> end = Optional.empty();
 
@@ -40,6 +45,7 @@ final class ScanRows {
 
   /** Adds one owner's response. */
   void add(ScanResponse response) {
+    positions.add(response.toBuilder().clearRows().build());
     boolean hasMore = response.getMore();
     for (KeyValue row : response.getRowsList()) {
       if (!request.getTo().isEmpty() && KeyOrder.compare(row.getKey(), request.getTo()) >= 0) {
@@ -102,9 +108,10 @@ final class ScanRows {
    * The page as one message, with the values that fit the request's budget. It is cut at {@link
    * #BYTES_MAX}, because the merged rows of many groups could exceed the message size limit.
    */
-  ScanResponse response(int shardCount) {
+  ScanResponse response(String cluster, int shardCount) {
     ScanResponse.Builder response = ScanResponse.newBuilder().setMore(end.isPresent());
     IntStream.range(0, shardCount).forEach(response::addCovered);
+    token(cluster, shardCount).ifPresent(token -> response.setWatchToken(token.toString()));
     long room =
         request.hasValueBytes() ? Integer.toUnsignedLong(request.getValueBytes()) : Long.MAX_VALUE;
     long bytes = 0;
@@ -121,6 +128,20 @@ final class ScanRows {
       response.addRows(sent);
     }
     return response.build();
+  }
+
+  /** Empty if a server of a release without watches has answered. */
+  private Optional<WatchToken> token(String cluster, int shardCount) {
+    long[] byShard = new long[shardCount];
+    for (ScanResponse part : positions) {
+      if (part.getPositionsCount() != part.getCoveredCount()) {
+        return Optional.empty();
+      }
+      for (int i = 0; i < part.getCoveredCount(); i++) {
+        byShard[part.getCovered(i)] = part.getPositions(i);
+      }
+    }
+    return Optional.of(WatchToken.of(cluster, 0, byShard));
   }
 
   /** Ends the page at {@code key} or earlier. */

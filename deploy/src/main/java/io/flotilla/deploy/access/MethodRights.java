@@ -72,6 +72,8 @@ public final class MethodRights {
     add(this::lookup, PUBLIC + "Kv", "OpenSession");
     // The stream checks each of its operations.
     rules.put(BATCH, (access, request) -> access.checkLogin());
+    // These check each request, and again before each response.
+    add((access, request) -> access.checkLogin(), PUBLIC + "Watches", "Watch", "Poll");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
   }
 

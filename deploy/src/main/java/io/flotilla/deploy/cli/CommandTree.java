@@ -12,6 +12,7 @@ import io.flotilla.deploy.data.GetCommand;
 import io.flotilla.deploy.data.ImportCommand;
 import io.flotilla.deploy.data.PutCommand;
 import io.flotilla.deploy.data.ScanCommand;
+import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
@@ -66,6 +67,7 @@ public final class CommandTree {
     add("delete", DeleteCommand::new);
     add("cas", CasCommand::new);
     add("scan", ScanCommand::new);
+    add("watch", WatchCommand::new);
     add("import", ImportCommand::new);
     add("export", ExportCommand::new);
     commands.put("ctl", CtlCommand::line);
@@ -215,6 +217,8 @@ public final class CommandTree {
       case UNAVAILABLE -> "check --endpoints and that the cluster runs, then try again";
       case UNAUTHENTICATED -> "check --cert, --user or --token-file";
       case PERMISSION_DENIED -> "an admin can run 'ctl user grant'";
+      case TOO_OLD -> "read again with 'scan --watch-token', and watch from that token";
+      case FUTURE_VERSION -> "use a version or token that this cluster has returned";
       case BUSY -> "nothing was changed: try again later";
       case UNSUPPORTED -> "upgrade all nodes first";
       case SESSION_EXPIRED -> "nothing was changed: try again";

@@ -24,6 +24,7 @@ final class ConfigCheck {
   private static final HostPort CLIENT_DEFAULT = new HostPort("127.0.0.1", 7101);
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
   private static final HostPort ADMIN_DEFAULT = new HostPort("127.0.0.1", 7201);
+  private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
 
@@ -59,6 +60,7 @@ final class ConfigCheck {
         users(),
         new RaftSettings(settings).config(),
         settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
+        settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         featureLevel());
   }

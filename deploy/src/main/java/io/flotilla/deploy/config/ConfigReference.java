@@ -61,6 +61,7 @@ public final class ConfigReference {
       case LOG_TAIL -> size(raft.tailBytes());
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
       case WAITING_READS -> raft.maxWaitingReads();
+      case WATCH_HISTORY -> size(config.watchHistoryBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
       case PLACEMENT_AUTO -> config.placement().isAuto();

@@ -89,6 +89,11 @@ enum Keys {
       Kind.SIZE,
       "256KiB",
       "The applied log that a group keeps in memory for slow followers."),
+  WATCH_HISTORY(
+      "limits.watch-history",
+      Kind.SIZE,
+      "32MiB",
+      "The recent changes that a node keeps for watches. At most a sixteenth of the heap is used."),
   CHECKPOINT_LOG(
       "limits.checkpoint-log",
       Kind.SIZE,

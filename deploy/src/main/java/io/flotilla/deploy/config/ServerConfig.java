@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param users its settings for users
  * @param raft how its groups behave
  * @param diskReserveBytes space that it leaves free on the volume
+ * @param watchHistoryBytes memory for the recent changes that watches read
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
  */
@@ -43,6 +44,7 @@ public record ServerConfig(
     UsersConfig users,
     RaftConfig raft,
     long diskReserveBytes,
+    long watchHistoryBytes,
     long slowOperationNanos,
     int featureLevel) {
   /** A role of a node. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.JsonMistake;
+import io.flotilla.client.watch.KeyChange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -48,6 +49,27 @@ public final class JsonLine {
       } else {
         json.writeNullField("value");
       }
+      json.writeEndObject();
+    }
+    line.writeTo(out);
+  }
+
+  /** Writes a change that a watch has seen, without an end of line. */
+  static void write(OutputStream out, KeyChange change) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(line)) {
+      json.writeStartObject();
+      field(json, "key", change.key());
+      if (change.value().isPresent()) {
+        field(json, "value", change.value().get());
+      } else {
+        json.writeBooleanField("deleted", true);
+      }
+      if (change.isExpired()) {
+        json.writeBooleanField("expired", true);
+      }
+      json.writeNumberField("version", change.version());
+      json.writeStringField("token", change.token().toString());
       json.writeEndObject();
     }
     line.writeTo(out);

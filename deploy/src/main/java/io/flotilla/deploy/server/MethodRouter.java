@@ -24,6 +24,7 @@ import io.flotilla.internal.v1.RebuildOuterClass;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.UsersOuterClass;
+import io.flotilla.v1.WatchProto;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class MethodRouter implements RpcServer {
   static final List<FileDescriptor> FILES =
       List.of(
           KvOuterClass.getDescriptor(),
+          WatchProto.getDescriptor(),
           ControllerOuterClass.getDescriptor(),
           UsersOuterClass.getDescriptor(),
           NodeOuterClass.getDescriptor(),

@@ -6,6 +6,8 @@ import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.store.StoreSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +17,9 @@ final class ServerRoles {
   /** The heap size divided by this is the memory for the tables of data groups. */
   private static final int TABLE_SHARE = 4;
 
+  /** The heap size divided by this caps the history for watches. */
+  private static final int HISTORY_SHARE = 16;
+
   private ServerRoles() {}
 
   static List<NodeRole> roles(ServerConfig config, Monitoring monitoring, LocalUsers users) {
@@ -23,12 +28,17 @@ final class ServerRoles {
         new ControllerRole(
             ControllerConfig.DEFAULT.with(config.placement()), config.tls().map(any -> users));
     roles.add(controller);
-    Optional<DataRole> data =
-        config.holdsData()
-            ? Optional.of(new DataRole(Runtime.getRuntime().maxMemory() / TABLE_SHARE))
-            : Optional.empty();
+    Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));
     return roles;
+  }
+
+  private static DataRole dataRole(ServerConfig config) {
+    long heap = Runtime.getRuntime().maxMemory();
+    return new DataRole(
+        MoveSizes.DEFAULT,
+        StoreSizes.of(heap / TABLE_SHARE),
+        Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE));
   }
 }

@@ -27,7 +27,9 @@ public final class Exit {
   /** The exit code for a failed client call. */
   public static int of(FlotillaException.Code code) {
     return switch (code) {
-      case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED -> USAGE;
+      case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED, FUTURE_VERSION -> USAGE;
+      case TOO_OLD -> NO;
+
       case UNAVAILABLE, BUSY, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
       case UNKNOWN_OUTCOME -> UNKNOWN;
     };

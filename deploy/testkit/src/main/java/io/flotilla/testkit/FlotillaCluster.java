@@ -3,6 +3,8 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -124,6 +126,11 @@ public final class FlotillaCluster
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
     return client().scan(request);
+  }
+
+  @Override
+  public CompletableFuture<Watch> watch(WatchSpec spec) {
+    return client().watch(spec);
   }
 
   @Override

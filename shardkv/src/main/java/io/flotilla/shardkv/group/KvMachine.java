@@ -57,6 +57,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final DamageGuard guard = new DamageGuard();
   private final List<OperationListener> operationListeners = new ArrayList<>();
   private final List<KeyListener> keyListeners = new ArrayList<>();
+  private final List<Runnable> restoreListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
   private final CommandQueue queue = new CommandQueue();
@@ -94,10 +95,20 @@ public final class KvMachine implements StateMachine<KvResult> {
     keyListeners.add(listener);
   }
 
+  /** Adds a listener that runs when a snapshot has replaced the state. */
+  public void onRestored(Runnable listener) {
+    restoreListeners.add(listener);
+  }
+
   private void keyChanged(
-      int shard, ByteString key, long counter, Optional<Row> after, boolean isExpired) {
+      int shard,
+      ByteString key,
+      long counter,
+      long previous,
+      Optional<Row> after,
+      boolean isExpired) {
     for (int i = 0; i < keyListeners.size(); i++) {
-      keyListeners.get(i).changed(shard, key, counter, after, isExpired);
+      keyListeners.get(i).changed(shard, key, counter, previous, after, isExpired);
     }
   }
 
@@ -239,6 +250,7 @@ public final class KvMachine implements StateMachine<KvResult> {
       }
     }
     events.publish();
+    restoreListeners.forEach(Runnable::run);
   }
 
   @Override

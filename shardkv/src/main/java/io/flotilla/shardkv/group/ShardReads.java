@@ -114,12 +114,22 @@ public final class ShardReads {
         served,
         query,
         new KvStore.PageReader() {
+          private List<Long> counters = List.of();
+
+          @Override
+          public void chosen() {
+            counters =
+                served.stream()
+                    .map(each -> states.get().get(each.shard()).tally().counter())
+                    .toList();
+          }
+
           @Override
           public void found(List<PageRow> rows, boolean hasMore) {
             // SAFETY page-of-owned-shards: a shard that has left may have changed elsewhere
             if (served(shards).equals(served)) {
               List<Integer> covered = served.stream().map(Namespace::shard).toList();
-              listener.found(new ScanPage(rows, hasMore, covered));
+              listener.found(new ScanPage(rows, hasMore, covered, counters));
             } else if (!page(shards, query, listener)) {
               lost();
             }

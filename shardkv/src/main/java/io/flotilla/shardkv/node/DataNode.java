@@ -20,6 +20,7 @@ import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.watch.WatchService;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,9 @@ public final class DataNode {
   private final FlotillaClient scans;
   private final SessionIssuer sessions;
   private final ChainWatch chains;
+  private final WatchService watches;
 
-  private DataNode(NodeAccess node, MoveSizes sizes, StoreSizes store) {
+  private DataNode(NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes) {
     this.seams = node.seams();
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
@@ -58,6 +60,7 @@ public final class DataNode {
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, calls);
     this.chains = new ChainWatch(node, operations);
+    this.watches = new WatchService(clientSeams, seams.meter(), operations, watch, historyBytes);
     new KvService(seams.loop(), seams.rpc(), operations, scans).bind(seams.server());
     new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
     new TransferService(seams.loop(), operations).bind(seams.server());
@@ -70,12 +73,14 @@ public final class DataNode {
   }
 
   /** Reopens the groups on disk and starts to follow the map. */
-  public static DataNode start(NodeAccess node, MoveSizes sizes, StoreSizes store) {
-    DataNode started = new DataNode(node, sizes, store);
+  public static DataNode start(
+      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes) {
+    DataNode started = new DataNode(node, sizes, store, historyBytes);
     started.watch.onMap(started::mapChanged);
     started.memory.recall(map -> started.recalled(map, node));
     started.sessions.start();
     started.chains.start();
+    started.watches.start(node.seams().server());
     started.operations.traffic().start(node.seams().meter());
     return started;
   }
@@ -89,6 +94,7 @@ public final class DataNode {
   public void stop() {
     sessions.stop();
     chains.stop();
+    watches.stop();
     operations.traffic().stop();
     memory.stop();
     groups.stop();
@@ -111,6 +117,7 @@ public final class DataNode {
    */
   private void recalled(Optional<ShardMap> map, NodeAccess node) {
     map.ifPresent(operations::mapChanged);
+    map.ifPresent(watches::mapChanged);
     map.ifPresent(groups::reconcile);
     groups.start();
     watch.start();
@@ -140,6 +147,7 @@ public final class DataNode {
   private void mapChanged(ShardMap map) {
     if (isNewer(map)) {
       operations.mapChanged(map);
+      watches.mapChanged(map);
       memory.remember(map);
     }
   }
@@ -169,17 +177,20 @@ public final class DataNode {
     public void opened(OpenGroup group) {
       operations.opened(group);
       moves.opened(group);
+      watches.opened(group);
     }
 
     @Override
     public void roleChanged(int gid) {
       operations.roleChanged(gid);
       moves.roleChanged(gid);
+      watches.roleChanged(gid);
     }
 
     @Override
     public void closed(int gid) {
       operations.closed(gid);
+      watches.closed(gid);
     }
   }
 }

@@ -7,14 +7,21 @@ import java.util.Optional;
 /** Observes every change of a client's key in a served shard. Imported rows are no changes. */
 public interface KeyListener {
   /** Observes nothing. */
-  KeyListener NONE = (shard, key, counter, after, isExpired) -> {};
+  KeyListener NONE = (shard, key, counter, previous, after, isExpired) -> {};
 
   /**
    * Called on the group's loop while the command is applied, so more changes of it may follow.
    *
    * @param counter the shard's modification counter, which each change raises by one
+   * @param previous the key's version before the change; 0 if it was absent
    * @param after the new row; empty if the key was removed
    * @param isExpired whether the key was removed because its lifetime ended
    */
-  void changed(int shard, ByteString key, long counter, Optional<Row> after, boolean isExpired);
+  void changed(
+      int shard,
+      ByteString key,
+      long counter,
+      long previous,
+      Optional<Row> after,
+      boolean isExpired);
 }

@@ -46,7 +46,13 @@ final class KeyRules {
     Row row = Row.of(value, tally.counter(), lifetime);
     rows.put(state.namespace(shard), RowKind.DATA, key, row);
     commit(shard, key, state.with(tally));
-    listener.changed(shard, key, tally.counter(), Optional.of(row), false);
+    listener.changed(
+        shard,
+        key,
+        tally.counter(),
+        before.isPresent() ? before.get().counter() : 0,
+        Optional.of(row),
+        false);
     return tally.counter();
   }
 
@@ -57,7 +63,7 @@ final class KeyRules {
         state.tally().changed(-1, -((long) key.size() + before.value().size()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
     commit(shard, key, state.with(tally));
-    listener.changed(shard, key, tally.counter(), Optional.empty(), false);
+    listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), false);
   }
 
   private void commit(int shard, ByteString key, ShardState after) {

@@ -129,7 +129,7 @@ public record ShardState(
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
     /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
-    static final long CHANGES_OF_EPOCH = 1L << 40;
+    public static final long CHANGES_OF_EPOCH = 1L << 40;
 
     /**
      * The tally of a shard without a source. An abandoned group may have owned it, and versions

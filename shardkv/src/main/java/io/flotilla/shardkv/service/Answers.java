@@ -45,7 +45,10 @@ final class Answers {
 
   static Outcome scanned(ScanPage page) {
     ScanResponse.Builder response =
-        ScanResponse.newBuilder().setMore(page.more()).addAllCovered(page.covered());
+        ScanResponse.newBuilder()
+            .setMore(page.more())
+            .addAllCovered(page.covered())
+            .addAllPositions(page.counters());
     for (PageRow each : page.rows()) {
       response.addRows(
           KeyValue.newBuilder()

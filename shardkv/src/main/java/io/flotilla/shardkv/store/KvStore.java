@@ -107,6 +107,9 @@ public interface KvStore {
 
   /** Receives one page, on the loop. */
   interface PageReader {
+    /** Called at the moment that the page reflects, which may be a while before {@link #found}. */
+    default void chosen() {}
+
     /** The rows by key, at least one if any exist. {@code hasMore} means that others may follow. */
     void found(List<PageRow> rows, boolean hasMore);
 

@@ -137,6 +137,7 @@ public final class MemoryStore implements KvStore {
       isFull = isFull || !page.take(entry.getKey(), StoredRow.inMemory(entry.getValue()));
     }
     try {
+      reader.chosen();
       reader.found(page.rows(), isFull);
     } catch (StoreDamage impossible) {
       reader.lost();

@@ -117,7 +117,10 @@ final class PageRun {
     boolean hasMore = !merge(page);
     if (!hasMore && unread.isPresent()) {
       readOn();
-    } else if (page.isElsewhere()) {
+      return;
+    }
+    reader.chosen();
+    if (page.isElsewhere()) {
       files.look(
           page::rows,
           new Heard<List<PageRow>>() {

@@ -89,6 +89,7 @@ final class FailureStatus {
       case INVALID_ARGUMENT -> Status.INVALID_ARGUMENT;
       case UNIMPLEMENTED -> Status.UNIMPLEMENTED;
       case UNSENT, UNAVAILABLE -> Status.UNAVAILABLE;
+      case TOO_OLD, FUTURE_VERSION -> Status.OUT_OF_RANGE;
       case BUSY -> Status.RESOURCE_EXHAUSTED;
       case SESSION_EXPIRED -> Status.FAILED_PRECONDITION;
       case UNAUTHENTICATED -> Status.UNAUTHENTICATED;

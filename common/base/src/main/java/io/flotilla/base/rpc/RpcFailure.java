@@ -28,7 +28,11 @@ public record RpcFailure(Code code, String message) {
     /** The credentials are missing, wrong or no longer valid; no effect. */
     UNAUTHENTICATED,
     /** The user lacks a role; no effect. */
-    PERMISSION_DENIED
+    PERMISSION_DENIED,
+    /** A watch needs changes that are no longer kept. */
+    TOO_OLD,
+    /** A watch was to start at a version that does not exist yet. */
+    FUTURE_VERSION
   }
 
   /** Whether the caller's credentials or rights were refused, so that a retry does not help. */

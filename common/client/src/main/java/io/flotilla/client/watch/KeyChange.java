@@ -1,0 +1,20 @@
+package io.flotilla.client.watch;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+
+/**
+ * One change of a key.
+ *
+ * @param key the key
+ * @param value its whole new value; empty if it was deleted
+ * @param version its new version; a deletion has one too
+ * @param isExpired whether it was deleted because its time to live or lease ended
+ * @param token resumes the watch after this change
+ */
+public record KeyChange(
+    ByteString key,
+    Optional<ByteString> value,
+    long version,
+    boolean isExpired,
+    WatchToken token) {}

@@ -1,0 +1,145 @@
+package io.flotilla.client.watch;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.v1.PollRequest;
+import io.flotilla.v1.PollRequests;
+import io.flotilla.v1.PollResponse;
+import io.flotilla.v1.PollResponses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The stream of polls to one node. It ends when it is silent or unused. Owned by the loop. */
+final class PollLink implements RpcStream.Listener {
+  static final long TICK_NANOS = 1_000_000_000L;
+
+  /** Silence is counted in ticks, so that a pause of this process does not end the stream. */
+  private static final int SILENT_TICKS_MAX = 3;
+
+  private static final int UNUSED_TICKS_MAX = 10;
+  private static final int FRAME_BYTES = 64 << 10;
+
+  private final EventLoop loop;
+  private final String address;
+  private final PollLinks links;
+  private final RpcStream stream;
+  private final TreeMap<Long, Consumer<PollResponse>> callers = new TreeMap<>();
+  private final TreeMap<Long, PollRequest> unsent = new TreeMap<>();
+  private final List<Long> cancelled = new ArrayList<>();
+  private long lastId;
+  private int silentTicks;
+  private int unusedTicks;
+  private boolean isReached;
+  private boolean isFlushQueued;
+  private boolean isOver;
+
+  PollLink(ClientSeams seams, String address, PollLinks links) {
+    this.loop = seams.loop();
+    this.address = address;
+    this.links = links;
+    this.stream = seams.rpc().open(address, PollLinks.METHOD, this);
+    loop.schedule(TICK_NANOS, this::tick);
+  }
+
+  Runnable send(PollRequest.Builder poll, Consumer<PollResponse> then) {
+    long id = ++lastId;
+    callers.put(id, then);
+    unsent.put(id, poll.setId(id).build());
+    unusedTicks = 0;
+    flushLater();
+    return () -> {
+      if (callers.remove(id) != null && unsent.remove(id) == null) {
+        cancelled.add(id);
+        flushLater();
+      }
+    };
+  }
+
+  @Override
+  public void onFrame(ByteString frame, Runnable taken) {
+    loop.execute(
+        () -> {
+          take(frame);
+          taken.run();
+        });
+  }
+
+  @Override
+  public void onReady() {
+    loop.execute(this::flush);
+  }
+
+  @Override
+  public void onClosed(RpcFailure reason) {
+    loop.execute(() -> end(PollLinks.failure(reason.code(), reason.message())));
+  }
+
+  void end(String cause) {
+    end(PollLinks.failure(RpcFailure.Code.NO_ANSWER, cause));
+  }
+
+  private void end(PollResponse failure) {
+    if (!isOver) {
+      isOver = true;
+      stream.close();
+      links.ended(address, isReached);
+      while (!callers.isEmpty()) {
+        callers.pollFirstEntry().getValue().accept(failure);
+      }
+    }
+  }
+
+  private void take(ByteString frame) {
+    silentTicks = 0;
+    if (!isReached) {
+      isReached = true;
+      links.reached(address);
+    }
+    try {
+      for (PollResponse response : PollResponses.parseFrom(frame).getResponsesList()) {
+        Consumer<PollResponse> caller = callers.remove(response.getId());
+        if (caller != null) {
+          caller.accept(response);
+        }
+      }
+    } catch (InvalidProtocolBufferException malformed) {
+      end("the answer of " + address + " is malformed");
+    }
+  }
+
+  private void flushLater() {
+    if (!isFlushQueued) {
+      isFlushQueued = true;
+      loop.execute(this::flush);
+    }
+  }
+
+  private void flush() {
+    isFlushQueued = false;
+    while (!(unsent.isEmpty() && cancelled.isEmpty()) && stream.isReady()) {
+      PollRequests.Builder frame = PollRequests.newBuilder().addAllCancelled(cancelled);
+      cancelled.clear();
+      for (int bytes = 0; bytes < FRAME_BYTES && !unsent.isEmpty(); ) {
+        PollRequest poll = unsent.pollFirstEntry().getValue();
+        bytes += poll.getSerializedSize();
+        frame.addPolls(poll);
+      }
+      stream.send(frame.build().toByteString());
+    }
+  }
+
+  private void tick() {
+    // SAFETY silent-poll-link-ends: a paused node keeps its connections open
+    if (++silentTicks >= SILENT_TICKS_MAX || ++unusedTicks >= UNUSED_TICKS_MAX) {
+      end("no answer from " + address);
+    } else if (!isOver) {
+      loop.schedule(TICK_NANOS, this::tick);
+    }
+  }
+}

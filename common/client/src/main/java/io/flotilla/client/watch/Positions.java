@@ -1,0 +1,63 @@
+package io.flotilla.client.watch;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.v1.KeyEvent;
+import io.flotilla.v1.PollResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** How far a watch has delivered each of its consecutive shards. Owned by the loop. */
+final class Positions {
+  private final int shardCount;
+  private final int firstShard;
+  private final long[] positions;
+  private WatchToken token;
+
+  Positions(String cluster, int shardCount, int firstShard, long[] positions) {
+    this.shardCount = shardCount;
+    this.firstShard = firstShard;
+    this.positions = positions;
+    this.token = WatchToken.of(cluster, firstShard, positions);
+  }
+
+  long of(int shard) {
+    return positions[shard - firstShard];
+  }
+
+  WatchToken token() {
+    return token;
+  }
+
+  /** Whether the response to a poll of {@code shards} moves any of them. */
+  boolean isAdvancedBy(List<Integer> shards, PollResponse response) {
+    return IntStream.range(0, response.getPositionsCount())
+        .anyMatch(i -> response.getPositions(i) > of(shards.get(i)));
+  }
+
+  /** Moves past a response, and returns its changes. */
+  List<KeyChange> advance(List<Integer> shards, PollResponse response) {
+    List<KeyChange> changes = new ArrayList<>(response.getChangesCount());
+    for (KeyEvent event : response.getChangesList()) {
+      // SAFETY token-of-its-change: a watch may resume from the middle of a response
+      raise(KeySlot.shard(event.getKey(), shardCount), event.getVersion());
+      Optional<ByteString> value =
+          event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
+      changes.add(
+          new KeyChange(event.getKey(), value, event.getVersion(), event.getExpired(), token));
+    }
+    for (int i = 0; i < response.getPositionsCount(); i++) {
+      raise(shards.get(i), response.getPositions(i));
+    }
+    return changes;
+  }
+
+  private void raise(int shard, long position) {
+    if (position > of(shard)) {
+      positions[shard - firstShard] = position;
+      token = token.with(shard, position);
+    }
+  }
+}

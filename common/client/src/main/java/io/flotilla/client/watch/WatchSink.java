@@ -1,0 +1,22 @@
+package io.flotilla.client.watch;
+
+import io.flotilla.client.FlotillaException;
+import java.util.List;
+
+/** Receives the results of a {@link Watcher}, on the loop. Not for applications. */
+public interface WatchSink {
+  /** The watch has started, and will deliver every change after {@code token}. */
+  void started(WatchToken token);
+
+  /** Whether it takes changes now. After false, it must call {@link Watcher#resume}. */
+  boolean hasRoom();
+
+  /** Takes the changes up to {@code token}. There may be none. */
+  void advanced(List<KeyChange> changes, WatchToken token);
+
+  /** A shard has had no reachable leader for a whole deadline. The watcher keeps trying. */
+  default void stalled(String cause) {}
+
+  /** The watch is over. */
+  void failed(FlotillaException failure);
+}

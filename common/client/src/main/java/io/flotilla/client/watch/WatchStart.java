@@ -1,0 +1,119 @@
+package io.flotilla.client.watch;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.PollRequest;
+import io.flotilla.v1.PollResponse;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Reads the current position of each watched shard. A watch starts there, or at the positions that
+ * it was given if those are not ahead. Owned by the loop.
+ */
+final class WatchStart {
+  private final Watchers client;
+  private final Watcher watcher;
+  private final WatchSpec spec;
+  private final Timeout deadline;
+  private final TreeMap<Integer, Long> heads = new TreeMap<>();
+  private List<Integer> shards = List.of();
+  private Optional<long[]> given = Optional.empty();
+  private PollResponse lastFailure =
+      PollLinks.failure(RpcFailure.Code.UNAVAILABLE, "a watched shard has no leader");
+
+  WatchStart(Watchers client, Watcher watcher, WatchSpec spec, long deadlineNanos) {
+    this.client = client;
+    this.watcher = watcher;
+    this.spec = spec;
+    this.deadline = client.loop().schedule(deadlineNanos, this::timedOut);
+  }
+
+  void run(int attempts) {
+    if (client.routes().map().isEmpty()) {
+      watcher.later(attempts, () -> run(attempts + 1));
+      return;
+    }
+    shards = spec.shards(client.routes().map().get().shardCount());
+    try {
+      given =
+          spec.version().isPresent()
+              ? Optional.of(new long[] {spec.version().getAsLong()})
+              : spec.token()
+                  .map(
+                      token ->
+                          token.positions(
+                              client.routes().maps().cluster(), shards.get(0), shards.size()));
+    } catch (FlotillaException foreign) {
+      watcher.fail(foreign);
+      return;
+    }
+    ask(shards, 0);
+  }
+
+  private void ask(List<Integer> unknown, int attempts) {
+    client
+        .routes()
+        .byOwner(unknown)
+        .forEach(
+            (gid, owned) ->
+                watcher.askLeader(
+                    spec.poll(PollRequest.Mode.HEAD, gid, owned)
+                        .addAllPositions(Collections.nCopies(owned.size(), 0L)),
+                    response -> answered(owned, response, attempts)));
+  }
+
+  private void answered(List<Integer> asked, PollResponse response, int attempts) {
+    if (response.getIsLeader()) {
+      for (int i = 0; i < asked.size(); i++) {
+        heads.put(asked.get(i), response.getPositions(i));
+      }
+      response.getAbsentList().forEach(absent -> heads.remove(absent.getShard()));
+    } else if (!response.getFailure().isEmpty()) {
+      lastFailure = response;
+    }
+    List<Integer> unknown = asked.stream().filter(shard -> !heads.containsKey(shard)).toList();
+    if (!unknown.isEmpty()) {
+      watcher.later(attempts, () -> ask(unknown, attempts + 1));
+    } else if (heads.size() == shards.size()) {
+      finish();
+    }
+  }
+
+  private void finish() {
+    deadline.cancel();
+    long[] now = heads.values().stream().mapToLong(Long::longValue).toArray();
+    long[] start = given.orElse(now);
+    for (int i = 0; i < now.length; i++) {
+      if (start[i] > now[i]) {
+        watcher.fail(
+            FlotillaException.Code.FUTURE_VERSION,
+            String.format(
+                Locale.ROOT,
+                "version %d is in the future: shard %d is at version %d",
+                start[i],
+                shards.get(i),
+                now[i]));
+        return;
+      }
+    }
+    int shardCount = client.routes().map().orElseThrow().shardCount();
+    watcher.begin(
+        shards, new Positions(client.routes().maps().cluster(), shardCount, shards.get(0), start));
+  }
+
+  private void timedOut() {
+    String cause = shards.isEmpty() ? client.routes().maps().cause() : lastFailure.getMessage();
+    FlotillaException.Code code =
+        switch (lastFailure.getFailure()) {
+          case "UNIMPLEMENTED" -> FlotillaException.Code.UNSUPPORTED;
+          case "BUSY" -> FlotillaException.Code.BUSY;
+          default -> FlotillaException.Code.UNAVAILABLE;
+        };
+    watcher.fail(code, "deadline exceeded: " + cause);
+  }
+}

@@ -1,0 +1,87 @@
+package io.flotilla.client.watch;
+
+import io.flotilla.client.FlotillaException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Where a watch resumes: a position for each watched shard of one cluster. {@link #toString} and
+ * {@link #parse} convert it to and from URL-safe text. Immutable.
+ */
+public final class WatchToken {
+  private final TokenText base;
+
+  /** Every change has a token, so tokens share their base and list only what has moved since. */
+  private final Optional<Step> last;
+
+  private record Step(int shard, long position, int depth, Optional<Step> previous) {}
+
+  private WatchToken(TokenText base, Optional<Step> last) {
+    this.base = base;
+    this.last = last;
+  }
+
+  /** The token for consecutive shards of a cluster. Public for test fakes. */
+  public static WatchToken of(String cluster, int firstShard, long... positions) {
+    return new WatchToken(
+        new TokenText(cluster.hashCode(), firstShard, positions.clone()), Optional.empty());
+  }
+
+  /**
+   * Reads the text of a token.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT if the text is damaged or no token
+   */
+  public static WatchToken parse(String text) {
+    return new WatchToken(TokenText.decode(text.strip()), Optional.empty());
+  }
+
+  /**
+   * The positions of {@code count} consecutive shards.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT if the token is of another cluster or lacks a shard
+   */
+  public long[] positions(String cluster, int firstShard, int count) {
+    if (base.cluster != cluster.hashCode()) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT, "the token belongs to another cluster");
+    }
+    int from = firstShard - base.firstShard;
+    if (from < 0 || from + count > base.positions.length) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT, "the token belongs to a watch of other keys");
+    }
+    return Arrays.copyOfRange(flat().positions, from, from + count);
+  }
+
+  /** This token with a higher position for one shard, in amortized constant time. */
+  WatchToken with(int shard, long position) {
+    int depth = last.map(Step::depth).orElse(0) + 1;
+    WatchToken next = new WatchToken(base, Optional.of(new Step(shard, position, depth, last)));
+    return depth < base.positions.length ? next : new WatchToken(next.flat(), Optional.empty());
+  }
+
+  private TokenText flat() {
+    long[] positions = base.positions.clone();
+    for (Optional<Step> step = last; step.isPresent(); step = step.get().previous()) {
+      int at = step.get().shard() - base.firstShard;
+      positions[at] = Math.max(positions[at], step.get().position());
+    }
+    return new TokenText(base.cluster, base.firstShard, positions);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof WatchToken && toString().equals(other.toString());
+  }
+
+  @Override
+  public int hashCode() {
+    return toString().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return flat().encode();
+  }
+}

@@ -1,0 +1,235 @@
+package io.flotilla.client.watch;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.PollRequest;
+import io.flotilla.v1.PollResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Runs one watch. Each shard is in exactly one place: in the poll of its owner, in a search, in a
+ * pause before a retry, or held until the sink has room. So only one response can advance it.
+ *
+ * <p>Owned by the loop. Not for applications.
+ */
+public final class Watcher {
+  private final Watchers client;
+  private final WatchSpec spec;
+  private final long deadlineNanos;
+  private final WatchSink sink;
+  private final TreeMap<Integer, Sent> polls = new TreeMap<>();
+  private final List<Integer> held = new ArrayList<>();
+  private Optional<Positions> positions = Optional.empty();
+  private boolean isOver;
+
+  private record Sent(List<Integer> shards, Runnable cancel) {}
+
+  /** The polls that have failed in a row, and the time of the first failure. */
+  private record Failures(int count, long sinceNanos) {
+    static final Failures NONE = new Failures(0, 0);
+  }
+
+  /** {@code deadlineNanos} limits the start, and the wait for nodes that may hold history. */
+  public Watcher(Watchers client, WatchSpec spec, long deadlineNanos, WatchSink sink) {
+    this.client = client;
+    this.spec = spec;
+    this.deadlineNanos = deadlineNanos;
+    this.sink = sink;
+  }
+
+  /** Starts the watch. A refusal may reach the sink within this call. Any thread. */
+  public void start() {
+    spec.problem()
+        .ifPresentOrElse(
+            problem -> refuse(FlotillaException.Code.INVALID_ARGUMENT, problem),
+            () -> client.add(this));
+  }
+
+  /** Fails a watch that has not started. Any thread. */
+  void refuse(FlotillaException.Code code, String message) {
+    sink.failed(new FlotillaException(code, message));
+  }
+
+  /** Returns false if the watch is over already. */
+  boolean findStart() {
+    if (!isOver) {
+      new WatchStart(client, this, spec, deadlineNanos).run(0);
+    }
+    return !isOver;
+  }
+
+  /** Continues after the sink has made room. */
+  public void resume() {
+    List<Integer> shards = List.copyOf(held);
+    held.clear();
+    follow(shards);
+  }
+
+  /** Ends the watch without telling the sink. */
+  public void close() {
+    isOver = true;
+    polls.values().forEach(sent -> sent.cancel().run());
+    polls.clear();
+    client.remove(this);
+  }
+
+  void fail(FlotillaException.Code code, String message) {
+    fail(new FlotillaException(code, message));
+  }
+
+  void fail(FlotillaException failure) {
+    if (!isOver) {
+      close();
+      sink.failed(failure);
+    }
+  }
+
+  void begin(List<Integer> shards, Positions start) {
+    positions = Optional.of(start);
+    sink.started(start.token());
+    follow(shards);
+  }
+
+  Positions positions() {
+    return positions.orElseThrow();
+  }
+
+  /** Polls the owners of {@code shards}. */
+  void follow(List<Integer> shards) {
+    follow(shards, Failures.NONE);
+  }
+
+  private void follow(List<Integer> shards, Failures failures) {
+    if (!sink.hasRoom()) {
+      held.addAll(shards);
+    } else if (!isOver) {
+      client.routes().byOwner(shards).forEach((gid, owned) -> pollOwner(gid, owned, failures));
+    }
+  }
+
+  private void pollOwner(int gid, List<Integer> shards, Failures failures) {
+    Sent running = polls.remove(gid);
+    if (running != null) {
+      running.cancel().run();
+      shards.addAll(running.shards());
+    }
+    Collections.sort(shards);
+    // A leader's prompt answer ends a series of failures.
+    PollRequest.Mode mode = failures.count() == 0 ? PollRequest.Mode.WAIT : PollRequest.Mode.READ;
+    Runnable cancel =
+        askLeader(
+            poll(mode, gid, shards),
+            response -> {
+              polls.remove(gid);
+              answered(shards, response, failures);
+            });
+    polls.put(gid, new Sent(shards, cancel));
+  }
+
+  private void answered(List<Integer> shards, PollResponse response, Failures failures) {
+    if (!deliver(shards, response)) {
+      follow(shards);
+    } else if (!response.getIsLeader()) {
+      retry(shards, failures);
+    } else {
+      Set<Integer> absent = new TreeSet<>();
+      response.getAbsentList().forEach(each -> absent.add(each.getShard()));
+      Set<Integer> missing = new TreeSet<>(response.getMissingList());
+      missing.removeAll(absent);
+      follow(
+          shards.stream()
+              .filter(shard -> !absent.contains(shard) && !missing.contains(shard))
+              .toList());
+      if (!absent.isEmpty()) {
+        retry(List.copyOf(absent), failures);
+      }
+      if (!missing.isEmpty() && !isOver) {
+        new HistorySearch(client, this, List.copyOf(missing), deadlineNanos).askAll();
+      }
+    }
+  }
+
+  /** Gives a response to the sink. Without room it is dropped, and must be polled again. */
+  boolean deliver(List<Integer> shards, PollResponse response) {
+    if (!sink.hasRoom()) {
+      return false;
+    }
+    List<KeyChange> changes = positions().advance(shards, response);
+    sink.advanced(changes, positions().token());
+    return true;
+  }
+
+  private void retry(List<Integer> shards, Failures before) {
+    long now = client.loop().nanoTime();
+    Failures failures =
+        new Failures(before.count() + 1, before.count() == 0 ? now : before.sinceNanos());
+    if (now - failures.sinceNanos() > deadlineNanos) {
+      sink.stalled("no leader of shard " + shards.get(0) + " answers");
+    }
+    later(before.count(), () -> follow(shards, failures));
+  }
+
+  PollRequest.Builder poll(PollRequest.Mode mode, int gid, List<Integer> shards) {
+    PollRequest.Builder poll = spec.poll(mode, gid, shards);
+    shards.forEach(shard -> poll.addPositions(positions().of(shard)));
+    return poll;
+  }
+
+  /** Like {@link #ask}, at the likely leader of the poll's group. */
+  Runnable askLeader(PollRequest.Builder poll, Consumer<PollResponse> then) {
+    int gid = poll.getGroup();
+    Optional<NodeAddress> leader = client.routes().leaderOf(gid);
+    if (leader.isEmpty()) {
+      client.routes().maps().refresh();
+      PollResponse failure =
+          PollLinks.failure(
+              RpcFailure.Code.UNAVAILABLE, "no group serves shard " + poll.getShards(0));
+      return client.loop().schedule(0, unlessOver(() -> then.accept(failure)))::cancel;
+    }
+    return ask(
+        leader.get().client(),
+        poll,
+        response -> {
+          client.routes().learn(gid, leader.get(), response);
+          then.accept(response);
+        });
+  }
+
+  /** Sends a poll, and ends the watch if it is refused for good. The result cancels the poll. */
+  Runnable ask(String address, PollRequest.Builder poll, Consumer<PollResponse> then) {
+    return client
+        .links()
+        .send(
+            address,
+            poll.setCluster(client.routes().maps().cluster()),
+            response -> {
+              switch (response.getFailure()) {
+                case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED" ->
+                    fail(
+                        FlotillaException.Code.valueOf(response.getFailure()),
+                        response.getMessage());
+                default -> unlessOver(() -> then.accept(response)).run();
+              }
+            });
+  }
+
+  void later(int attempts, Runnable retry) {
+    client.later(attempts, unlessOver(retry));
+  }
+
+  private Runnable unlessOver(Runnable step) {
+    return () -> {
+      if (!isOver) {
+        step.run();
+      }
+    };
+  }
+}

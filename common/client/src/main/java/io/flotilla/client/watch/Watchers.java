@@ -1,0 +1,114 @@
+package io.flotilla.client.watch;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.MapWatch;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The watches of one client or node, and what they share. Not for applications. */
+public final class Watchers {
+  private static final int WATCHES_MAX = 65_536;
+  private static final long FIRST_RETRY_NANOS = 1_000_000;
+  private static final int DOUBLINGS_MAX = 8;
+
+  private final ClientSeams seams;
+  private final Routes routes;
+  private final PollLinks links;
+  private final Set<Watcher> open = new LinkedHashSet<>();
+  private final ConcurrentLinkedQueue<Watcher> arriving = new ConcurrentLinkedQueue<>();
+  private volatile Optional<String> closedBy = Optional.empty();
+
+  /** Routes by the maps of {@code maps}, which the caller passes to {@link #mapChanged}. */
+  public Watchers(ClientSeams seams, List<String> endpoints, MapWatch maps) {
+    this.seams = seams;
+    this.routes = new Routes(seams.loop(), maps);
+    this.links = new PollLinks(seams, endpoints);
+  }
+
+  /** Starts a watch for an application. Any thread. */
+  public CompletableFuture<Watch> watch(WatchSpec spec, long deadlineNanos) {
+    return new BufferedWatch(this, spec, deadlineNanos).open();
+  }
+
+  /** Adopts a newer map. On the loop. */
+  public void mapChanged(ShardMap map) {
+    routes.update(map);
+  }
+
+  /** Fails all watches, because their positions mean nothing in another cluster. On the loop. */
+  public void forgetCluster() {
+    routes.forget();
+    failAll("a different cluster took over the endpoints");
+  }
+
+  /** Fails all present and future watches. On the loop. */
+  public void close(String cause) {
+    closedBy = Optional.of(cause);
+    refuseArriving(cause);
+    failAll(cause);
+    links.close();
+  }
+
+  /** The streams to the nodes. */
+  public PollLinks links() {
+    return links;
+  }
+
+  EventLoop loop() {
+    return seams.loop();
+  }
+
+  Routes routes() {
+    return routes;
+  }
+
+  /** Runs {@code retry} after a jittered pause that grows with {@code attempts}. */
+  void later(int attempts, Runnable retry) {
+    long half = (FIRST_RETRY_NANOS << Math.min(attempts, DOUBLINGS_MAX)) / 2;
+    loop().schedule(half + seams.random().nextLong(half), retry);
+  }
+
+  /** Starts or refuses a watcher, even if the loop ends meanwhile. Any thread. */
+  void add(Watcher watcher) {
+    arriving.add(watcher);
+    closedBy.ifPresentOrElse(this::refuseArriving, () -> loop().execute(this::admit));
+  }
+
+  void remove(Watcher watcher) {
+    open.remove(watcher);
+  }
+
+  private void admit() {
+    Watcher watcher = arriving.poll();
+    if (watcher == null) {
+      return;
+    }
+    if (open.size() >= WATCHES_MAX) {
+      watcher.refuse(FlotillaException.Code.BUSY, WATCHES_MAX + " watches are open already");
+    } else if (watcher.findStart()) {
+      open.add(watcher);
+    }
+  }
+
+  private void refuseArriving(String cause) {
+    for (Watcher watcher = arriving.poll(); watcher != null; watcher = arriving.poll()) {
+      watcher.refuse(FlotillaException.Code.UNAVAILABLE, cause);
+    }
+  }
+
+  /** Fails all present watches. On the loop. */
+  public void failAll(FlotillaException failure) {
+    List.copyOf(open).forEach(watcher -> watcher.fail(failure));
+  }
+
+  private void failAll(String cause) {
+    failAll(new FlotillaException(FlotillaException.Code.UNAVAILABLE, cause));
+  }
+}

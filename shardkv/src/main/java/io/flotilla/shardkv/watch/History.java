@@ -1,0 +1,117 @@
+package io.flotilla.shardkv.watch;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The latest changes that this node has applied, in a ring of pages. A change outlives the move of
+ * its shard and the removal of its replica. Owned by the loop.
+ *
+ * <p>An address is a page's number in the high half and an offset in the low half.
+ */
+final class History {
+  private static final int PAGE_BYTES_MAX = 256 << 10;
+  private static final int PAGES_MIN = 16;
+
+  private final long bytesMax;
+  private final int pageBytes;
+  private final Runnable onQuarter;
+  private final List<HistoryPage> pages = new ArrayList<>(List.of(new HistoryPage(0)));
+  private final TreeMap<Integer, List<Segment>> segments = new TreeMap<>();
+  private long firstPage;
+  private long bytes;
+  private long bytesOfQuarter;
+
+  /** {@code onQuarter} runs whenever a quarter of the history has been replaced. */
+  History(long bytesMax, Runnable onQuarter) {
+    this.bytesMax = bytesMax;
+    this.pageBytes = (int) Math.min(PAGE_BYTES_MAX, bytesMax / PAGES_MIN);
+    this.onQuarter = onQuarter;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  Segment open(int shard, long counter) {
+    Segment segment = new Segment(shard, counter);
+    segments.computeIfAbsent(shard, any -> new ArrayList<>()).add(segment);
+    return segment;
+  }
+
+  void close(Segment segment) {
+    segment.close();
+    removeIfSpent(segment);
+  }
+
+  /** The segments of a shard. They may overlap and have gaps between them. */
+  List<Segment> of(int shard) {
+    return segments.getOrDefault(shard, List.of());
+  }
+
+  /** A segment that holds the change after {@code position}. */
+  Optional<Segment> continuing(int shard, long position) {
+    for (Segment segment : of(shard)) {
+      if (segment.continues(position)) {
+        return Optional.of(segment);
+      }
+    }
+    return Optional.empty();
+  }
+
+  HistoryPage page(long address) {
+    return pages.get((int) ((address >>> Integer.SIZE) - firstPage));
+  }
+
+  void append(
+      Segment segment, ByteString key, long previous, Optional<Row> after, boolean isExpired) {
+    int size = HistoryPage.sizeOf(key, after);
+    if (pages.get(pages.size() - 1).remaining() < size) {
+      addPage(Math.max(size, pageBytes));
+    }
+    HistoryPage page = pages.get(pages.size() - 1);
+    long start = (firstPage + pages.size() - 1) << Integer.SIZE;
+    if (segment.from() == segment.to() || segment.addressOf(segment.to()) < start) {
+      page.segments.add(segment);
+    }
+    segment.add(start + page.add(key, previous, after, isExpired));
+  }
+
+  private void addPage(int capacity) {
+    Optional<HistoryPage> free = Optional.empty();
+    while (!pages.isEmpty() && bytes + capacity > bytesMax) {
+      free = Optional.of(evict());
+    }
+    pages.add(
+        free.filter(page -> page.capacity() == capacity)
+            .orElseGet(() -> new HistoryPage(capacity)));
+    bytes += capacity;
+    bytesOfQuarter += capacity;
+    if (bytesOfQuarter >= bytesMax / 4) {
+      bytesOfQuarter = 0;
+      onQuarter.run();
+    }
+  }
+
+  private HistoryPage evict() {
+    HistoryPage oldest = pages.remove(0);
+    firstPage++;
+    bytes -= oldest.capacity();
+    for (Segment segment : oldest.segments) {
+      segment.dropBelow(firstPage << Integer.SIZE);
+      removeIfSpent(segment);
+    }
+    oldest.clear();
+    return oldest;
+  }
+
+  private void removeIfSpent(Segment segment) {
+    if (segment.isSpent()) {
+      of(segment.shard).remove(segment);
+    }
+  }
+}

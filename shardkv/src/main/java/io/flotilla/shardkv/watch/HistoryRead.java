@@ -1,0 +1,104 @@
+package io.flotilla.shardkv.watch;
+
+import io.flotilla.v1.KeyEvent;
+import io.flotilla.v1.PollResponse;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.stream.LongStream;
+
+/** Reads a poll's changes, oldest first across its shards, and advances its positions. */
+final class HistoryRead {
+  /** A response ends with the change that exceeds this. */
+  private static final int RESPONSE_BYTES = 128 << 10;
+
+  /** About a millisecond of work. */
+  static final int STEPS_MAX = 16_384;
+
+  private final History history;
+  private final Poll poll;
+  private final WatchStats stats;
+  private final byte[] key;
+  private final PollResponse.Builder response;
+  private int bytes;
+
+  /** The next change of the poll's shard number {@code index}. */
+  private record Next(int index, long address) {}
+
+  HistoryRead(History history, Poll poll, WatchStats stats, PollResponse.Builder response) {
+    this.history = history;
+    this.poll = poll;
+    this.stats = stats;
+    this.key = poll.request.getKey().toByteArray();
+    this.response = response;
+  }
+
+  /** Reads the versions that a key's topic lists, without comparing any key. */
+  void readListed(Topic topic, Segment head) {
+    while (bytes < RESPONSE_BYTES && poll.positions[0] < head.to()) {
+      long version = topic.versionAfter(poll.positions[0]);
+      if (version <= head.from()) {
+        poll.raise(0, version - 1);
+        return;
+      } else if (version <= head.to()) {
+        add(head.addressOf(version), version);
+      }
+      poll.raise(0, Math.min(version, head.to()));
+    }
+  }
+
+  /** Compares each change after the positions with the poll's key or prefix. */
+  void readAll() {
+    PriorityQueue<Next> queue = new PriorityQueue<>(Comparator.comparingLong(Next::address));
+    for (int index = 0; index < poll.positions.length; index++) {
+      next(index).ifPresent(queue::add);
+    }
+    for (int step = 0; step < STEPS_MAX && bytes < RESPONSE_BYTES && !queue.isEmpty(); step++) {
+      Next next = queue.remove();
+      long version = ++poll.positions[next.index()];
+      if (matches(next.address())) {
+        add(next.address(), version);
+      }
+      next(next.index()).ifPresent(queue::add);
+    }
+  }
+
+  /**
+   * Passes a gap in the history if the key's first change after it replaced a version from before.
+   */
+  void passGap() {
+    for (Segment segment : history.of(poll.shard(0))) {
+      if (segment.from() > poll.positions[0]) {
+        LongStream.rangeClosed(segment.from() + 1, segment.to())
+            .filter(version -> matches(segment.addressOf(version)))
+            .findFirst()
+            .ifPresent(version -> passTo(segment.addressOf(version), version));
+      }
+    }
+  }
+
+  private void passTo(long address, long version) {
+    if (poll.hasSeen(history.page(address).previous((int) address), version)) {
+      poll.raise(0, version - 1);
+    }
+  }
+
+  private Optional<Next> next(int index) {
+    long position = poll.positions[index];
+    return history
+        .continuing(poll.shard(index), position)
+        .map(segment -> new Next(index, segment.addressOf(position + 1)));
+  }
+
+  private boolean matches(long address) {
+    stats.evaluations++;
+    return history.page(address).matches((int) address, key, poll.request.getIsPrefix());
+  }
+
+  private void add(long address, long version) {
+    KeyEvent event = history.page(address).event((int) address, version);
+    bytes += event.getSerializedSize();
+    stats.changesSent++;
+    response.addChanges(event);
+  }
+}

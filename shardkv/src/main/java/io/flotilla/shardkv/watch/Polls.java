@@ -1,0 +1,206 @@
+package io.flotilla.shardkv.watch;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.watch.PollLinks;
+import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.PollRequest;
+import io.flotilla.v1.PollResponse;
+import java.util.Map;
+import java.util.Optional;
+
+/** Decides how each poll is answered: from the history, by a read index, or by another node. */
+final class Polls {
+  private final String cluster;
+  private final Operations operations;
+  private final Map<Integer, WatchedReplica> replicas;
+  private final History history;
+  private final PollLinks links;
+  private final WatchStats stats;
+
+  Polls(
+      String cluster,
+      Operations operations,
+      Map<Integer, WatchedReplica> replicas,
+      History history,
+      PollLinks links,
+      WatchStats stats) {
+    this.cluster = cluster;
+    this.operations = operations;
+    this.replicas = replicas;
+    this.history = history;
+    this.links = links;
+    this.stats = stats;
+  }
+
+  /** Takes a new poll, which becomes due now or later. */
+  void begin(Poll poll) {
+    if (operations.map().isEmpty() || !poll.request.getCluster().equals(cluster)) {
+      poll.refuse(RpcFailure.Code.UNAVAILABLE, "this node has no map of the cluster");
+      return;
+    }
+    Optional<String> problem = poll.problem(operations.map().get().shardCount());
+    Optional<WatchedReplica> replica = replicaOf(poll);
+    if (problem.isPresent()) {
+      poll.refuse(RpcFailure.Code.INVALID_ARGUMENT, problem.get());
+    } else if (!poll.request.getForwardTo().isEmpty()) {
+      forward(poll, operations.map().get());
+    } else if (poll.request.getMode() == PollRequest.Mode.HEAD) {
+      replica.ifPresentOrElse(
+          here -> readHeads(poll, here.group),
+          () -> poll.answer(PollResponse.getDefaultInstance()));
+    } else if (replica.isPresent() && isKeyAtGap(poll)) {
+      passGapByRow(poll, replica.get().group.machine());
+    } else {
+      poll.wake();
+    }
+  }
+
+  /** The response to a due poll; empty if the poll now waits for a change. */
+  Optional<PollResponse> respond(Poll poll) {
+    Optional<WatchedReplica> replica = replicaOf(poll);
+    PollResponse.Builder response = PollResponse.newBuilder();
+    replica
+        .map(here -> here.group.raft().status())
+        .ifPresent(status -> response.setIsLeader(status.isLeader()).setLeader(status.leader()));
+    Optional<Topic> topic =
+        replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
+    HistoryRead read = new HistoryRead(history, poll, stats, response);
+    if (!poll.request.getIsPrefix() && topic.isPresent() && topic.get().lists(poll.positions[0])) {
+      read.readListed(topic.get(), replica.orElseThrow().head(poll.shard(0)).orElseThrow());
+    } else {
+      if (isKeyAtGap(poll)) {
+        read.passGap();
+      }
+      read.readAll();
+    }
+    boolean isAtHead = true;
+    for (int i = 0; i < poll.positions.length; i++) {
+      isAtHead &= describe(poll.shard(i), poll.positions[i], replica, response);
+    }
+    // SAFETY wait-only-at-the-head: waking skips everything that is recorded
+    if (isAtHead && response.getChangesCount() == 0 && poll.mayWait() && topic.isPresent()) {
+      poll.waitIn(topic.get());
+      return Optional.empty();
+    }
+    return Optional.of(response.build());
+  }
+
+  /** Adds a shard to a response. Returns whether its position is at the head of its owner. */
+  private boolean describe(
+      int shard, long position, Optional<WatchedReplica> replica, PollResponse.Builder response) {
+    response.addPositions(position);
+    Optional<Segment> head = replica.flatMap(here -> here.head(shard));
+    if (head.isPresent() && position >= head.get().to()) {
+      return true;
+    }
+    if (head.isEmpty()) {
+      replica.ifPresent(here -> response.addAbsent(absent(here.group.machine(), shard)));
+    }
+    // A leader always reports its gap, which starts the client's search.
+    boolean isFinal =
+        (response.getIsLeader() && head.isPresent()) || !mayStillApply(shard, position);
+    if (isFinal && history.continuing(shard, position).isEmpty()) {
+      response.addMissing(shard);
+      stats.misses += head.isPresent() ? 1 : 0;
+    }
+    return false;
+  }
+
+  /** Whether a replica here lags, and may yet apply the change after {@code position}. */
+  private boolean mayStillApply(int shard, long position) {
+    return replicas.values().stream()
+        .map(replica -> replica.group.machine().shard(shard))
+        .anyMatch(state -> state.phase() != Phase.ABSENT && state.tally().counter() <= position);
+  }
+
+  private void readHeads(Poll poll, OpenGroup group) {
+    // SAFETY watch-starts-linearizably: a deposed leader would call a real version a future one
+    group
+        .raft()
+        .readIndex(result -> poll.answer(heads(poll, group, result instanceof ReadResult.Ready)));
+  }
+
+  private static PollResponse heads(Poll poll, OpenGroup group, boolean isConfirmed) {
+    PollResponse.Builder response =
+        PollResponse.newBuilder()
+            .setIsLeader(isConfirmed)
+            .setLeader(group.raft().status().leader());
+    for (int shard : poll.request.getShardsList()) {
+      ShardState state = group.machine().shard(shard);
+      response.addPositions(state.tally().counter());
+      if (!state.phase().serves()) {
+        response.addAbsent(absent(group.machine(), shard));
+      }
+    }
+    return response.build();
+  }
+
+  private boolean isKeyAtGap(Poll poll) {
+    return !poll.request.getIsPrefix()
+        && history.continuing(poll.shard(0), poll.positions[0]).isEmpty()
+        && history.of(poll.shard(0)).stream()
+            .anyMatch(segment -> segment.from() > poll.positions[0]);
+  }
+
+  /** A key whose row has a version that the watcher has seen needs no history. */
+  private static void passGapByRow(Poll poll, KvMachine machine) {
+    ShardState state = machine.shard(poll.shard(0));
+    KvStore.RowReader reader =
+        new KvStore.RowReader() {
+          @Override
+          public void found(Optional<Row> row) {
+            long counter = state.tally().counter();
+            if (poll.hasSeen(
+                row.filter(any -> !any.isTombstone()).map(Row::counter).orElse(0L), counter)) {
+              poll.raise(0, counter);
+            }
+            poll.wake();
+          }
+
+          @Override
+          public void lost() {
+            poll.refuse(RpcFailure.Code.UNAVAILABLE, "the key cannot be read now");
+          }
+        };
+    if (state.phase() == Phase.ABSENT) {
+      poll.wake();
+    } else if (!state.phase().serves()
+        || !machine.reads().read(poll.shard(0), poll.request.getKey(), reader)) {
+      reader.lost();
+    }
+  }
+
+  private void forward(Poll poll, ShardMap map) {
+    String address = poll.request.getForwardTo();
+    // SAFETY polls-stay-in-the-cluster: a caller must not choose where this node connects
+    if (map.groups().values().stream()
+        .flatMap(group -> group.nodes().stream())
+        .anyMatch(node -> node.client().equals(address))) {
+      poll.onWithdrawn(
+          links.send(address, poll.request.toBuilder().clearForwardTo(), poll::answer));
+    } else {
+      poll.refuse(RpcFailure.Code.UNAVAILABLE, "forward_to names no node of the map");
+    }
+  }
+
+  private Optional<WatchedReplica> replicaOf(Poll poll) {
+    return Optional.ofNullable(replicas.get(poll.request.getGroup()));
+  }
+
+  private static PollResponse.Absent absent(KvMachine machine, int shard) {
+    ShardState.Forward forward = machine.shard(shard).forward();
+    return PollResponse.Absent.newBuilder()
+        .setShard(shard)
+        .setOwner(forward.gid())
+        .setOwnerEpoch(forward.epoch())
+        .build();
+  }
+}

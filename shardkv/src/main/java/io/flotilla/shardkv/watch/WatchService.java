@@ -1,0 +1,141 @@
+package io.flotilla.shardkv.watch;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.MapWatch;
+import io.flotilla.client.watch.PollLinks;
+import io.flotilla.client.watch.Watchers;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The watches of a data node: its history, its two gRPC methods and their clock. Owned by the loop.
+ */
+public final class WatchService {
+  private static final long TICK_NANOS = 1_000_000_000L;
+
+  /** About 75,000 polls of one key each. */
+  private static final long POLL_BYTES_MAX = 36L << 20;
+
+  private final EventLoop loop;
+  private final Meter meter;
+  private final Operations operations;
+  private final WatchStats stats = new WatchStats();
+  private final TreeMap<Integer, WatchedReplica> replicas = new TreeMap<>();
+  private final Set<PollConnection> connections = new LinkedHashSet<>();
+  private final History history;
+  private final Watchers watchers;
+  private final Polls polls;
+  private final LeaderProbe probe;
+  private long pollBytes;
+  private boolean isStopped;
+
+  /** Keeps the latest {@code historyBytes} of changes. */
+  public WatchService(
+      ClientSeams seams, Meter meter, Operations operations, MapWatch maps, long historyBytes) {
+    this.loop = seams.loop();
+    this.meter = meter;
+    this.operations = operations;
+    this.history =
+        new History(historyBytes, () -> replicas.values().forEach(WatchedReplica::wakeOutdated));
+    this.watchers = new Watchers(seams, List.of(), maps);
+    this.polls = new Polls(maps.cluster(), operations, replicas, history, watchers.links(), stats);
+    this.probe = new LeaderProbe(maps.cluster(), watchers.links());
+  }
+
+  /** Binds the methods and starts the clock. */
+  public void start(RpcServer server) {
+    server.bindStream(
+        "flotilla.v1.Watches/Watch", stream -> new PlainWatch(loop, stream, watchers, stats));
+    server.bindStream(
+        PollLinks.METHOD,
+        stream -> {
+          PollConnection connection = new PollConnection(loop, stream, this);
+          loop.execute(() -> connections.add(connection));
+          return connection;
+        });
+    tick();
+  }
+
+  /** Gives waiting polls their latest positions, because the history ends with this process. */
+  public void stop() {
+    isStopped = true;
+    replicas.values().forEach(WatchedReplica::wakeAll);
+    for (PollConnection connection : List.copyOf(connections)) {
+      connection.flush();
+      connection.fail(RpcFailure.Code.UNAVAILABLE, "the node is stopping");
+    }
+    watchers.close("the node is stopping");
+  }
+
+  /** Adopts a newer map. */
+  public void mapChanged(ShardMap map) {
+    watchers.mapChanged(map);
+  }
+
+  /** A replica was opened here. */
+  public void opened(OpenGroup group) {
+    closed(group.raft().id().gid());
+    WatchedReplica replica = new WatchedReplica(group, history, stats);
+    replicas.put(group.raft().id().gid(), replica);
+    replica.start();
+  }
+
+  /** Sends a former leader's polls on to its successor. */
+  public void roleChanged(int gid) {
+    Optional.ofNullable(replicas.get(gid))
+        .filter(replica -> !replica.group.isLedHere())
+        .ifPresent(WatchedReplica::wakeAll);
+  }
+
+  /** A replica was removed from here. Its history stays. */
+  public void closed(int gid) {
+    Optional.ofNullable(replicas.remove(gid)).ifPresent(WatchedReplica::close);
+  }
+
+  Polls polls() {
+    return polls;
+  }
+
+  WatchStats stats() {
+    return stats;
+  }
+
+  /** Accounts for a new poll; false if the node has no room for it. */
+  boolean reserve(Poll poll) {
+    if (pollBytes + poll.sizeBytes() > POLL_BYTES_MAX) {
+      return false;
+    }
+    pollBytes += poll.sizeBytes();
+    stats.polls++;
+    return true;
+  }
+
+  void release(Poll poll) {
+    pollBytes -= poll.sizeBytes();
+    stats.polls--;
+  }
+
+  void disconnected(PollConnection connection) {
+    connections.remove(connection);
+  }
+
+  private void tick() {
+    if (!isStopped) {
+      stats.report(meter, history.bytes());
+      List.copyOf(connections).forEach(PollConnection::heartbeat);
+      replicas.values().forEach(WatchedReplica::tick);
+      operations.map().ifPresent(map -> probe.tick(replicas.values(), map));
+      loop.schedule(TICK_NANOS, this::tick);
+    }
+  }
+}

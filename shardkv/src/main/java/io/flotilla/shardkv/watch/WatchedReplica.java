@@ -1,0 +1,133 @@
+package io.flotilla.shardkv.watch;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Records one replica's changes, and wakes the polls that wait for them. Owned by the loop. */
+final class WatchedReplica {
+  private static final int WAIT_TICKS = 3;
+
+  final OpenGroup group;
+  private final History history;
+  private final WatchStats stats;
+  private final Topics topics = new Topics();
+
+  /** The open segment of each shard that the replica owns; null for the others. */
+  private Segment[] open = new Segment[0];
+
+  WatchedReplica(OpenGroup group, History history, WatchStats stats) {
+    this.group = group;
+    this.history = history;
+    this.stats = stats;
+  }
+
+  void start() {
+    group.machine().listenToKeys(this::changed);
+    group.machine().listen((shard, before, after) -> align(shard));
+    // SAFETY snapshot-breaks-history: the replica has not seen the changes that it contains
+    group.machine().onRestored(this::alignAll);
+    alignAll();
+  }
+
+  void close() {
+    wakeAll();
+    Arrays.stream(open).filter(Objects::nonNull).forEach(history::close);
+    open = new Segment[0];
+  }
+
+  /** The segment that gets the shard's next change; empty if the shard is not owned here. */
+  Optional<Segment> head(int shard) {
+    return shard < open.length ? Optional.ofNullable(open[shard]) : Optional.empty();
+  }
+
+  /** The topic of a poll; empty if its first shard is not owned here. */
+  Optional<Topic> topic(Poll poll) {
+    return head(poll.shard(0)).map(head -> topics.of(poll.request, head.to()));
+  }
+
+  boolean isWatched() {
+    return !topics.isEmpty();
+  }
+
+  /** Answers the polls that have waited long enough, which advances their positions. */
+  void tick() {
+    topics.tick();
+    wakeIf(poll -> ++poll.waitedTicks >= WAIT_TICKS);
+  }
+
+  /** Answers the polls whose positions would otherwise fall out of the other replicas' history. */
+  void wakeOutdated() {
+    wakeIf(
+        poll ->
+            IntStream.range(0, poll.positions.length)
+                .anyMatch(i -> poll.positions[i] < open[poll.shard(i)].to()));
+  }
+
+  void wakeAll() {
+    wakeIf(poll -> true);
+  }
+
+  private void wakeIf(Predicate<Poll> isDue) {
+    topics
+        .all()
+        .forEach(topic -> topic.waiting.stream().filter(isDue).toList().forEach(this::wake));
+  }
+
+  private void wake(Poll poll) {
+    for (int i = 0; i < poll.positions.length; i++) {
+      // No change so far has matched, or the poll would not be waiting.
+      poll.raise(i, open[poll.shard(i)].to());
+    }
+    poll.wake();
+  }
+
+  private void changed(
+      int shard,
+      ByteString key,
+      long version,
+      long previous,
+      Optional<Row> after,
+      boolean isExpired) {
+    Segment head = open[shard];
+    Check.that(version == head.to() + 1, "a version was taken without a change of a key");
+    if (!topics.isEmpty()) {
+      stats.evaluations++;
+      // SAFETY wake-before-append: waking moves a poll past all recorded changes
+      topics.changed(key, version, topic -> List.copyOf(topic.waiting).forEach(this::wake));
+    }
+    history.append(head, key, previous, after, isExpired);
+  }
+
+  private void alignAll() {
+    IntStream.range(0, Math.max(open.length, group.machine().shardBound())).forEach(this::align);
+  }
+
+  /** Ends or begins a segment if the shard has left, arrived or skipped versions. */
+  private void align(int shard) {
+    ShardState state = group.machine().shard(shard);
+    boolean isOwned = state.phase().serves() || state.phase() == Phase.FROZEN;
+    if (head(shard).filter(head -> !isOwned || head.to() != state.tally().counter()).isPresent()) {
+      wakeAll();
+      // SAFETY topics-end-with-the-segment: their lists would lack the changes made elsewhere
+      topics.clear();
+      history.close(open[shard]);
+      open[shard] = null;
+    }
+    if (isOwned && head(shard).isEmpty()) {
+      if (shard >= open.length) {
+        open = Arrays.copyOf(open, group.machine().shardBound());
+      }
+      open[shard] = history.open(shard, state.tally().counter());
+    }
+  }
+}

@@ -1,0 +1,15 @@
+/**
+ * Serves watches. Nothing here is replicated or stored: every replica derives the same changes from
+ * its log, and the client holds the positions.
+ *
+ * <ul>
+ *   <li>History: a {@code WatchedReplica} appends each change to the node's {@code History}, whose
+ *       bytes are in {@code HistoryPage}s. A {@code Segment} indexes a run of one shard's changes.
+ *   <li>Polls: {@code PollConnection} receives a {@code Poll}, {@code Polls} decides what to do
+ *       with it, and {@code HistoryRead} builds the response. Without a change it waits in a {@code
+ *       Topic}.
+ *   <li>{@code WatchService} binds the methods and keeps time. {@code LeaderProbe} detects a
+ *       cut-off leader, and {@code PlainWatch} runs the client's watcher for a plain gRPC caller.
+ * </ul>
+ */
+package io.flotilla.shardkv.watch;
