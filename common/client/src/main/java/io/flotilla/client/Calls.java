@@ -266,7 +266,12 @@ final class Calls {
    */
   private void sessionExpired(PendingCall call) {
     call.id().ifPresent(id -> sessions.expired(id.session()));
-    if (call.mayHaveHappened()) {
+    if (call.request.hasPrepare()) {
+      // It names its transaction's session. Without a vote that try aborts, which renews the
+      // session.
+      finish(call);
+      call.completion.answered(Outcome.getDefaultInstance());
+    } else if (call.mayHaveHappened()) {
       fail(call, call.failure("its session has expired"));
     } else {
       call.forgetId();

@@ -6,9 +6,11 @@ import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.TransactRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,6 +32,8 @@ final class ClientCore {
   private final Runnable onClosed;
   private final Inbox<PendingCall> inbox;
   private final Inbox<Scan> scanInbox;
+  private final Inbox<TransactionRun> transactionInbox;
+  private final Map<TransactionRun, Boolean> transactions = new LinkedHashMap<>();
   private final Map<Scan, Boolean> scans = new LinkedHashMap<>();
 
   ClientCore(ClientSeams seams, ClientConfig config, Runnable onClosed) {
@@ -52,6 +56,7 @@ final class ClientCore {
     endpoints.onDenied(this::deny);
     issuers.onDenied(this::deny);
     this.watchers = new Watchers(seams, config.endpoints(), watch);
+    this.transactionInbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
@@ -95,6 +100,41 @@ final class ClientCore {
     return page;
   }
 
+  CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
+    CompletableFuture<TransactionResult> result = seams.loop().newFuture();
+    int bytes = request.getSerializedSize();
+    try {
+      Optional<String> problem = TransactionLimits.problemOf(request);
+      if (problem.isPresent()) {
+        throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
+      }
+      enter(bytes);
+    } catch (FlotillaException refused) {
+      result.completeExceptionally(refused);
+      return result;
+    }
+    TransactionRun run =
+        new TransactionRun(
+            new TransactionRun.Context(seams, router, watch, sessions, calls),
+            request,
+            seams.loop().nanoTime() + options.deadlineNanos(),
+            result,
+            over -> {
+              transactions.remove(over);
+              pending.release(bytes);
+            });
+    transactionInbox.add(run);
+    Futures.onCancel(result, () -> seams.loop().execute(run::end));
+    return result;
+  }
+
+  private void begin(TransactionRun run) {
+    if (!run.isOver()) {
+      transactions.put(run, true);
+      run.start();
+    }
+  }
+
   void close() {
     refuse();
     seams.loop().execute(this::disconnect);
@@ -103,19 +143,21 @@ final class ClientCore {
   private void forgetCluster() {
     calls.forgetCluster();
     watchers.forgetCluster();
-    failScans(
+    failRuns(
         new FlotillaException(
             FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
   }
 
   private void deny(FlotillaException denial) {
     calls.denyWaiting(denial);
-    failScans(denial);
     watchers.failAll(denial);
+    failRuns(denial);
   }
 
-  private void failScans(FlotillaException failure) {
+  private void failRuns(FlotillaException failure) {
     List.copyOf(scans.keySet()).forEach(scan -> scan.fail(failure));
+
+    List.copyOf(transactions.keySet()).forEach(run -> run.interrupt(failure));
   }
 
   private void disconnect() {
@@ -123,7 +165,7 @@ final class ClientCore {
     sessions.close();
     calls.close();
     watchers.close("the client is closed");
-    failScans(Calls.closed());
+    failRuns(Calls.closed());
     admin.close();
     replicas.close();
     onClosed.run();
@@ -138,6 +180,7 @@ final class ClientCore {
   private void refuse() {
     inbox.close();
     scanInbox.close();
+    transactionInbox.close();
     admin.refuse();
     replicas.refuse();
   }

@@ -107,6 +107,11 @@ public final class FlotillaClient implements KeyValueStore {
     return core.watchers.watch(spec, options.deadlineNanos());
   }
 
+  @Override
+  public CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    return core.transact(options, transaction.request());
+  }
+
   /** The controller's operations. */
   public AdminClient admin() {
     return core.admin;

@@ -41,6 +41,12 @@ public interface KeyValueStore extends AutoCloseable {
    */
   KeyValueStore withDeadline(Duration deadline);
 
+  /**
+   * Executes a transaction over keys of any shards: atomically, at most once, and strictly
+   * serializably. Conflicts are retried until the deadline. See {@link TransactionLimits}.
+   */
+  CompletableFuture<TransactionResult> transact(Transaction transaction);
+
   /** Fails all pending and future calls. Idempotent. */
   @Override
   void close();

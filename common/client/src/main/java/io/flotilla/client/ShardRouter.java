@@ -141,6 +141,11 @@ final class ShardRouter {
     return ownerOf(shard) != refusedBy;
   }
 
+  /** Whether a leader of {@code gid} is known and has not failed since. */
+  boolean knowsLeader(int gid) {
+    return leaders.containsKey(gid);
+  }
+
   /** The members of {@code gid} in the map. */
   Optional<GroupMembers> members(int gid) {
     return map.map(known -> known.groups().get(gid));

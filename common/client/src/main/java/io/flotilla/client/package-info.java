@@ -29,6 +29,9 @@
  * ├ ReplicaState                          the status of one replica
  * ├ Verification, ReplicaDigest           compare the data of replicas
  * └ GroupBackup, BackupPage               a group's backup and its rows
+ * TransactionRun, CommitTry    coordinate a transaction; one try of it
+ * ├ TransactionParts           divides it among shards
+ * └ TransactionLimits          validates it
  * </pre>
  */
 package io.flotilla.client;

@@ -13,6 +13,7 @@ import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardkv.service.OperationRights;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.UserChange;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,6 +71,13 @@ public final class MethodRights {
           .forEach(field -> add(operation(field), PUBLIC + "Kv", method.getName()));
     }
     add(this::lookup, PUBLIC + "Kv", "OpenSession");
+    add(
+        (access, request) ->
+            OperationRights.checkKeys(TransactRequest.parseFrom(request), access)
+                .or(() -> access.charge(1)),
+        PUBLIC + "Kv",
+        "Transact");
+    add(MethodRights::node, INTERNAL + "Transactions", "Settle");
     // The stream checks each of its operations.
     rules.put(BATCH, (access, request) -> access.checkLogin());
     // These check each request, and again before each response.

@@ -3,6 +3,8 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -121,6 +123,11 @@ public final class FlotillaCluster
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
     return client().call(key, request, result);
+  }
+
+  @Override
+  public CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    return client().transact(transaction);
   }
 
   @Override

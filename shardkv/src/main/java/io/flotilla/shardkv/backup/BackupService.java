@@ -28,6 +28,7 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.PageRow;
@@ -55,6 +56,9 @@ public final class BackupService {
   private static final int LEADER_CHECKS = 10;
 
   private static final long LEADER_CHECK_NANOS = 500_000_000L;
+
+  /** The wait for locks ends, so that a healthy group can be saved while another is lost. */
+  private static final long LOCKS_NANOS = 5_000_000_000L;
 
   private final NodeAccess node;
   private final Operations operations;
@@ -147,8 +151,36 @@ public final class BackupService {
     } else if (read instanceof ReadResult.Busy) {
       fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
     } else {
-      written(group, reply, pinned -> keep(pinned, pinned.served(), reply));
+      awaitLocks(group, reply);
     }
+  }
+
+  /** A locked write may already be acknowledged, so the checkpoint waits for it. */
+  private void awaitLocks(OpenGroup group, RpcReply reply) {
+    TransactionRows rows = group.machine().transactions();
+    long arrivals = rows.arrivals();
+    Consumer<PinnedGroup> opened =
+        pinned -> {
+          if (rows.arrivals() == arrivals) {
+            keep(pinned, pinned.served(), reply);
+          } else {
+            pinned.close();
+            awaitLocks(group, reply);
+          }
+        };
+    operations
+        .lockedReads()
+        .await(
+            group,
+            List.copyOf(rows.locks()),
+            node.seams().loop().nanoTime() + LOCKS_NANOS,
+            ending -> {
+              switch (ending) {
+                case FREED, LATE -> written(group, reply, opened);
+                case DEPOSED -> reply.answer(notLeader(0));
+                case BUSY -> fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
+              }
+            });
   }
 
   /** Checkpoints at least the applied state and, on success, passes it to {@code then}. */

@@ -16,6 +16,8 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.txn.TransactionReader;
+import io.flotilla.shardkv.rules.txn.TransactionWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -24,7 +26,8 @@ import java.util.Optional;
  * Encodes commands for the log. Each starts with a version byte and a tag byte. A client operation
  * continues with the shard (varint), the session (eight bytes), seq and firstIncomplete (varints,
  * omitted for session 0), the key and the change's arguments. Byte strings have a varint length
- * prefix. All other commands continue with a protobuf message.
+ * prefix. {@link TransactionWriter} encodes the commands of transactions. All other commands
+ * continue with a protobuf message.
  *
  * <p>Decoding accepts any bytes and never throws. Stateless; any thread.
  */
@@ -42,6 +45,9 @@ public final class KvCommandCodec {
   private static final byte FREEZE = 18;
   private static final byte TRIM = 19;
   private static final byte DIGEST = 20;
+  private static final byte PREPARE = 40;
+  private static final byte DECIDE = 41;
+  private static final byte SETTLE = 42;
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
@@ -52,6 +58,12 @@ public final class KvCommandCodec {
   public static ByteString encode(KvCommand command) {
     if (command instanceof KvCommand.Mutate operation) {
       return mutate(operation);
+    } else if (command instanceof KvCommand.Decide decide) {
+      return tagged(DECIDE, TransactionWriter.encode(decide));
+    } else if (command instanceof KvCommand.Prepare prepare) {
+      return tagged(PREPARE, TransactionWriter.encode(prepare));
+    } else if (command instanceof KvCommand.Settle settle) {
+      return tagged(SETTLE, TransactionWriter.encode(settle));
     } else if (command instanceof KvCommand.Piece piece) {
       return encodePiece(MoveMessages.toProto(piece).toByteString());
     } else if (command instanceof KvCommand.Freeze freeze) {
@@ -88,7 +100,8 @@ public final class KvCommandCodec {
     byte tag = bytes.byteAt(1);
     boolean isOperation = tag >= PUT && tag <= PUT_IF_VERSION;
     boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
-    return bytes.byteAt(0) == VERSION && (isOperation || isOfGroup);
+    boolean isOfTransaction = tag >= PREPARE && tag <= SETTLE;
+    return bytes.byteAt(0) == VERSION && (isOperation || isOfTransaction || isOfGroup);
   }
 
   /** Decodes a command; empty if the bytes are malformed. */
@@ -104,6 +117,9 @@ public final class KvCommandCodec {
         case PIECE -> MoveMessages.piece(PieceRequest.parseFrom(body)).map(KvCommand.class::cast);
         case FREEZE -> MoveMessages.stamp(MoveStamp.parseFrom(body)).map(KvCommand.Freeze::new);
         case TRIM -> MoveMessages.trim(Trim.parseFrom(body)).map(KvCommand.class::cast);
+        case PREPARE -> TransactionReader.prepare(body).map(KvCommand.class::cast);
+        case DECIDE -> TransactionReader.decide(body).map(KvCommand.class::cast);
+        case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
         case DIGEST -> {
           DigestStep step = DigestStep.parseFrom(body);
           yield step.getFrom().size() <= DigestCursor.BYTES_MAX
@@ -124,7 +140,10 @@ public final class KvCommandCodec {
    * operations and the pieces of a shard that its source still serves.
    */
   static boolean isUrgent(ByteString bytes) {
-    if (bytes.size() < HEAD_BYTES || bytes.byteAt(1) < CONTROL) {
+    if (bytes.size() < HEAD_BYTES
+        || bytes.byteAt(1) < CONTROL
+        || bytes.byteAt(1) == PREPARE
+        || bytes.byteAt(1) == DECIDE) {
       return false;
     }
     return bytes.byteAt(1) != PIECE

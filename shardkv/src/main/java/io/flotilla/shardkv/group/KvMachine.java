@@ -24,10 +24,13 @@ import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
+import io.flotilla.shardkv.rules.PartRules;
 import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.ShardStatus;
+import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.StoreStats;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -58,6 +61,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final List<OperationListener> operationListeners = new ArrayList<>();
   private final List<KeyListener> keyListeners = new ArrayList<>();
   private final List<Runnable> restoreListeners = new ArrayList<>();
+  private final List<TransactionRows.Listener> transactionListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
   private final CommandQueue queue = new CommandQueue();
@@ -78,6 +82,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     this.isWhole = store.lost().isEmpty();
     this.states = load();
     this.rules = new GroupRules(states, rows, sizes, this::keyChanged);
+    rules.transactions().listen(this::transactionsChanged);
   }
 
   /** Adds a listener, for as long as this machine lives. */
@@ -244,6 +249,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     queue.clear();
     states = load();
     rules = new GroupRules(states, rows, sizes, this::keyChanged);
+    rules.transactions().listen(this::transactionsChanged);
     for (int shard = 0; shard < Math.max(old.bound(), states.bound()); shard++) {
       if (!old.get(shard).standsLike(states.get(shard))) {
         events.changed(shard, old.get(shard), states.get(shard));
@@ -322,6 +328,42 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** The group's watermark: sessions of lower blocks have expired. */
   public long expireBefore() {
     return states.expireBefore();
+  }
+
+  /**
+   * The locks and decisions. They are incomplete if the store is damaged or closed; reads then
+   * fail.
+   */
+  public TransactionRows transactions() {
+    try {
+      if (!isClosed) {
+        rules.transactions().load();
+      }
+    } catch (StoreDamage found) {
+      guard.lost(found);
+    }
+    return rules.transactions();
+  }
+
+  /** Adds a listener to locks and decisions, for as long as this machine lives. */
+  public void listenToTransactions(TransactionRows.Listener listener) {
+    transactionListeners.add(listener);
+  }
+
+  private void transactionsChanged(int shard) {
+    transactionListeners.forEach(listener -> listener.changed(shard));
+  }
+
+  /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
+  public void fetch(Part part, Runnable then) {
+    if (!store.fetch(Prefetch.rowsOf(part, states), then)) {
+      then.run();
+    }
+  }
+
+  /** See {@link PartRules#look}. */
+  public Optional<PartRules.Look> look(Part part) throws StoreDamage {
+    return guard.ask(() -> rules.parts().look(part));
   }
 
   /** Read access to the rows. */

@@ -258,7 +258,7 @@ public final class MoveMessages {
     return switch (row.getKind()) {
       case DATA -> isKey && value <= KeyLimits.VALUE_BYTES_MAX;
       case DELETED -> isKey && value == 0;
-      case SESSION -> key == SessionRows.KEY_BYTES && value <= KvStore.VALUE_BYTES_MAX;
+      case SESSION -> SessionRows.isKeyLength(key) && value <= KvStore.VALUE_BYTES_MAX;
       case UNRECOGNIZED -> false;
     };
   }

@@ -6,6 +6,7 @@ import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKey;
@@ -56,7 +57,13 @@ final class Prefetch {
       need(operation);
       return;
     }
-    if (command instanceof KvCommand.Piece piece) {
+    if (command instanceof KvCommand.Prepare prepare) {
+      rows.addAll(rowsOf(prepare.part(), states));
+    } else if (command instanceof KvCommand.Decide decide) {
+      rows.addAll(rowsOf(decide.part(), states));
+      Namespace home = states.get(decide.shard()).namespace(decide.shard());
+      rows.add(new RowKey(home, RowKind.SESSION, SessionRows.key(decide.id().session())));
+    } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);
       piece.rows().stream()
@@ -76,6 +83,18 @@ final class Prefetch {
         rows.add(new RowKey(namespace, RowKind.SESSION, session));
       }
     }
+  }
+
+  /** The rows of those keys of {@code part} that are served here. */
+  static List<RowKey> rowsOf(Part part, ShardStates states) {
+    List<RowKey> keys = new ArrayList<>();
+    for (Part.Claim claim : part.claims()) {
+      int shard = claim.key().shard();
+      if (states.get(shard).phase().serves()) {
+        keys.add(new RowKey(states.get(shard).namespace(shard), RowKind.DATA, claim.key().bytes()));
+      }
+    }
+    return keys;
   }
 
   private void walk(KvStore.AheadReader reader) {

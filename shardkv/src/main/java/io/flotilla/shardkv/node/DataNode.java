@@ -18,6 +18,7 @@ import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.KvService;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.settle.Settler;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
 import io.flotilla.shardkv.watch.WatchService;
@@ -37,6 +38,7 @@ public final class DataNode {
   private final SessionIssuer sessions;
   private final ChainWatch chains;
   private final WatchService watches;
+  private final Settler settler;
 
   private DataNode(NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes) {
     this.seams = node.seams();
@@ -55,6 +57,7 @@ public final class DataNode {
             controllers,
             node.level(),
             watch::refresh);
+    this.settler = new Settler(seams.loop(), seams.rpc(), operations, seams.meter());
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
@@ -68,6 +71,7 @@ public final class DataNode {
     moves.bind(seams.server());
     sessions.bind(seams.server());
     chains.bind(seams.server());
+    settler.bind(seams.server());
     new DigestService(seams.loop(), operations).bind(seams.server());
     new BackupService(node, operations).bind(seams.server());
   }
@@ -95,6 +99,7 @@ public final class DataNode {
     sessions.stop();
     chains.stop();
     watches.stop();
+    settler.stop();
     operations.traffic().stop();
     memory.stop();
     groups.stop();
@@ -178,6 +183,7 @@ public final class DataNode {
       operations.opened(group);
       moves.opened(group);
       watches.opened(group);
+      settler.opened(group);
     }
 
     @Override
@@ -185,6 +191,7 @@ public final class DataNode {
       operations.roleChanged(gid);
       moves.roleChanged(gid);
       watches.roleChanged(gid);
+      settler.review(gid);
     }
 
     @Override

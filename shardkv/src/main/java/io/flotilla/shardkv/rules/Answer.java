@@ -27,7 +27,13 @@ public record Answer(Kind kind, long version) {
     /** The key is empty or too long. */
     KEY_LIMIT(8),
     /** The value, or the result of an append, is too long. */
-    VALUE_LIMIT(9);
+    VALUE_LIMIT(9),
+    /** A transaction's compares held. */
+    TOOK_THEN(10),
+    /** A compare of a transaction did not hold. */
+    TOOK_OTHERWISE(11),
+    /** This try of a transaction never has an effect. */
+    ABORTED(12);
 
     private static final Kind[] BY_CODE = byCode();
 

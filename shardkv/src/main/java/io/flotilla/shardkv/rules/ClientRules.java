@@ -17,15 +17,34 @@ final class ClientRules {
   private final ShardStates states;
   private final SessionRows sessions;
   private final ChangeRules changes;
+  private final TransactionRows transactions;
+  private final Effect<KvCommand.Mutate> mutation = this::execute;
 
-  ClientRules(ShardStates states, ShardRows rows, KeyRules keys) {
+  /**
+   * Executes an operation whose id is new. Only an {@link KvResult.Answered} result is recorded.
+   */
+  interface Effect<T> {
+    KvResult execute(T operation) throws StoreDamage;
+  }
+
+  ClientRules(
+      ShardStates states, ShardRows rows, ChangeRules changes, TransactionRows transactions) {
     this.states = states;
     this.sessions = new SessionRows(rows);
-    this.changes = new ChangeRules(keys);
+    this.changes = changes;
+    this.transactions = transactions;
   }
 
   KvResult apply(KvCommand.Mutate operation) throws StoreDamage {
-    ShardState state = states.get(operation.shard());
+    return apply(operation.shard(), operation.id(), operation, mutation, true);
+  }
+
+  /**
+   * @param isBounded false for an operation that must succeed even if the session table is full
+   */
+  <T> KvResult apply(int shard, OpId id, T operation, Effect<T> effect, boolean isBounded)
+      throws StoreDamage {
+    ShardState state = states.get(shard);
     if (state.phase().parks()) {
       return new KvResult.Parked();
     }
@@ -33,25 +52,32 @@ final class ClientRules {
     if (!state.phase().serves()) {
       return new KvResult.WrongOwner(state.forward());
     }
-    OpId id = operation.id();
     if (!id.isWellFormed()) {
       return new KvResult.Refused(Reason.MALFORMED);
     }
     // Outside a session nothing is retried, so the answer is not recorded.
-    return id.hasSession() ? once(operation, state) : new KvResult.Answered(execute(operation));
+    return id.hasSession()
+        ? once(shard, id, operation, effect, isBounded)
+        : effect.execute(operation);
   }
 
-  private Answer execute(KvCommand.Mutate operation) throws StoreDamage {
-    return changes.apply(operation.shard(), operation.key(), operation.change());
+  private KvResult execute(KvCommand.Mutate operation) throws StoreDamage {
+    // SAFETY writes-respect-locks: a transaction has voted on this key
+    if (transactions.isLocked(operation.key())) {
+      return new KvResult.Locked();
+    }
+    return new KvResult.Answered(
+        changes.apply(operation.shard(), operation.key(), operation.change()));
   }
 
-  private KvResult once(KvCommand.Mutate operation, ShardState state) throws StoreDamage {
-    OpId id = operation.id();
+  private <T> KvResult once(int shard, OpId id, T operation, Effect<T> effect, boolean isBounded)
+      throws StoreDamage {
+    ShardState state = states.get(shard);
     // SAFETY expired-stays-expired: a missing row of an old session is not new
     if (id.block() < state.tally().expireBefore()) {
       return new KvResult.Refused(Reason.SESSION_EXPIRED);
     }
-    Namespace namespace = state.namespace(operation.shard());
+    Namespace namespace = state.namespace(shard);
     Optional<SessionRow> found = sessions.get(namespace, id.session());
     SessionRow row = found.orElse(SessionRow.NEW);
     // SAFETY first-incomplete-grows: a late attempt must not lower it
@@ -67,14 +93,17 @@ final class ClientRules {
       return new KvResult.Answered(known.get());
     }
     if (id.seq() - firstIncomplete >= Limits.OUTSTANDING_MAX
-        || (found.isEmpty() && states.sessionRows() >= Limits.SESSION_ROWS_MAX)) {
+        || (isBounded && found.isEmpty() && states.sessionRows() >= Limits.SESSION_ROWS_MAX)) {
       return new KvResult.Refused(Reason.BUSY);
     }
-    Answer answer = execute(operation);
-    sessions.put(namespace, id.session(), row.record(firstIncomplete, id.seq(), answer));
-    if (found.isEmpty()) {
-      states.countSessions(operation.shard(), 1);
+    KvResult result = effect.execute(operation);
+    if (!(result instanceof KvResult.Answered answered)) {
+      return result;
     }
-    return new KvResult.Answered(answer);
+    sessions.put(namespace, id.session(), row.record(firstIncomplete, id.seq(), answered.answer()));
+    if (found.isEmpty()) {
+      states.countSessions(shard, 1);
+    }
+    return result;
   }
 }

@@ -13,6 +13,10 @@ public final class GroupRules {
   private final ExpiryRules expiry;
   private final MoveRules moves;
   private final PieceRules pieces;
+  private final TransactionRows transactions;
+  private final PartRules parts;
+  private final LockRules locks;
+  private final DecisionRules decisions;
 
   /** Rules that read and change {@code states} and {@code rows} and nothing else. */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes) {
@@ -23,16 +27,39 @@ public final class GroupRules {
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes, KeyListener listener) {
     ChangedKeys changes = new ChangedKeys(rows, sizes.changeBytes());
     KeyRules keys = new KeyRules(states, rows, changes, listener);
-    this.client = new ClientRules(states, rows, keys);
+    ChangeRules writes = new ChangeRules(keys);
+    this.transactions = new TransactionRows(states, rows);
+    this.client = new ClientRules(states, rows, writes, transactions);
+    this.parts = new PartRules(states, keys, writes, transactions);
+    this.locks = new LockRules(states, transactions, parts);
+    this.decisions = new DecisionRules(states, transactions, parts, locks, client);
     this.expiry = new ExpiryRules(states, rows);
     this.moves = new MoveRules(states, rows, expiry, changes);
     this.pieces = new PieceRules(states, rows);
   }
 
+  /** The locks and decisions, once {@link TransactionRows#load} or a command has run. */
+  public TransactionRows transactions() {
+    return transactions;
+  }
+
+  /** Reads for transactions. */
+  public PartRules parts() {
+    return parts;
+  }
+
   /** Applies one committed command. */
   public KvResult apply(KvCommand command) throws StoreDamage {
+    // SAFETY locks-survive-a-restart: the index is not stored, only the rows
+    transactions.load();
     if (command instanceof KvCommand.Mutate operation) {
       return client.apply(operation);
+    } else if (command instanceof KvCommand.Decide decide) {
+      return decisions.decide(decide);
+    } else if (command instanceof KvCommand.Prepare prepare) {
+      return locks.prepare(prepare);
+    } else if (command instanceof KvCommand.Settle settle) {
+      return decisions.settle(settle);
     } else if (command instanceof KvCommand.Piece piece) {
       return pieces.apply(piece);
     } else if (command instanceof KvCommand.ExpireBefore expire) {
@@ -63,6 +90,10 @@ public final class GroupRules {
       statuses.add(moves.end(end.stamp()));
     } else if (command instanceof KvCommand.Drop drop) {
       statuses.add(moves.drop(drop.stamp()));
+    }
+    for (ShardStatus status : statuses) {
+      // SAFETY locks-follow-their-shard: the new owner must respect the rows that it imported
+      transactions.follow(status.stamp().shard());
     }
     return statuses;
   }

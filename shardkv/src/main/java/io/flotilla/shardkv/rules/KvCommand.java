@@ -1,13 +1,21 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A command in the log of a data group. Immutable. {@link Mutate} comes from clients; {@link
- * Freeze}, {@link Trim} and {@link Piece} from the leader of a move's source; {@link Digest} from
- * an operator; all others from the controller.
+ * A command in the log of a data group. Immutable. {@link Mutate}, {@link Prepare} and {@link
+ * Decide} come from clients; {@link Freeze}, {@link Trim} and {@link Piece} from the leader of a
+ * move's source; {@link Digest} from an operator; all others but {@link Settle} from the
+ * controller.
  */
 public sealed interface KvCommand {
   /** Changes one key of a shard, once. */
@@ -88,6 +96,51 @@ public sealed interface KvCommand {
    * @param from the position that the previous step returned; empty for the first step
    */
   record Digest(long run, ByteString from) implements KvCommand {}
+
+  /**
+   * Locks a transaction's keys in one shard.
+   *
+   * @param home the shard that decides the transaction
+   * @param id the transaction's operation id there
+   * @param holdMillis how long leaders wait before they ask home to end the transaction
+   */
+  record Prepare(int shard, int home, OpId id, long holdMillis, Part part) implements KvCommand {
+    public Lock.Id lock() {
+      return new Lock.Id(shard, TransactionId.of(home, id));
+    }
+  }
+
+  /**
+   * Decides a transaction whose home is {@code shard}, once, and applies its part in this group.
+   *
+   * @param readVersions the versions in which the client has seen the keys that the part reads
+   * @param votes the branch according to the participants; {@link Branch#NONE} aborts
+   * @param mayWait whether a lock in the way delays the transaction, or aborts it
+   */
+  record Decide(
+      int shard,
+      OpId id,
+      Part part,
+      List<Long> readVersions,
+      Branch votes,
+      List<Decision.Participant> participants,
+      boolean mayWait)
+      implements KvCommand {
+    TransactionId transaction() {
+      return TransactionId.of(shard, id);
+    }
+
+    List<Part.Compare> unchangedReads() {
+      List<Part.Compare> compares = new ArrayList<>();
+      for (int i = 0; i < readVersions.size(); i++) {
+        compares.add(new Part.HasVersion(part.reads().get(i), readVersions.get(i)));
+      }
+      return compares;
+    }
+  }
+
+  /** Finishes transactions; comes from the leaders of data groups. */
+  record Settle(List<Step> steps) implements KvCommand {}
 
   /** A row in a piece. */
   record MovedRow(Kind kind, ByteString key, ByteString value, long counter) {

@@ -1,11 +1,14 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.rules.txn.Vote;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The result of applying a command. A client operation that is not {@link Answered} had no effect
- * on any row.
+ * The result of applying a command. A client operation that is not {@link Answered} or {@link
+ * Prepared} had no effect on any row.
  */
 public sealed interface KvResult {
   /** The operation took effect, now or when it was first applied; this is its recorded answer. */
@@ -16,6 +19,18 @@ public sealed interface KvResult {
 
   /** The shard is in transit: the call waits and is proposed again, or dropped unproposed. */
   record Parked() implements KvResult {}
+
+  /** A transaction has locked a key. Nothing was recorded, so the call may be proposed again. */
+  record Locked() implements KvResult {}
+
+  /** The part of a transaction is locked under {@code ticket}. */
+  record Prepared(Vote vote, long ticket) implements KvResult {}
+
+  /**
+   * A reply for each step; empty if its shard is not served here. Only an end's verdict has a
+   * meaning.
+   */
+  record Settled(List<Optional<Verdict>> replies) implements KvResult {}
 
   /** Never executed, and this attempt never will be. */
   record Refused(Reason reason) implements KvResult {}
@@ -49,6 +64,10 @@ public sealed interface KvResult {
   enum Reason {
     /** A bound on sessions is reached. */
     BUSY,
+    /** A bound on locks or decisions is reached. */
+    TRANSACTIONS_FULL,
+    /** The values that a transaction reads are too large. */
+    READ_LIMIT,
     /** The client has already given this call up. */
     STALE,
     /** The session has expired. */

@@ -24,5 +24,14 @@ public final class Limits {
   /** Bytes of one page of a scan; a single row may be larger. */
   public static final int SCAN_BYTES_MAX = 1 << 20;
 
+  /** Bytes of the locks in one shard. A move sends them while the shard is frozen. */
+  public static final int LOCK_BYTES_MAX = 4 << 20;
+
+  /** What a small lock counts for, so that a shard has at most 1,024. */
+  public static final int LOCK_BYTES_MIN = LOCK_BYTES_MAX / 1024;
+
+  /** Decisions of one group that not all participants have applied. */
+  public static final int DECISIONS_MAX = 4096;
+
   private Limits() {}
 }

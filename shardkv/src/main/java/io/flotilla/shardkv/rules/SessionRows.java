@@ -63,10 +63,18 @@ public final class SessionRows {
       throws StoreDamage {
     List<ByteString> over = new ArrayList<>();
     RowCursor cursor = rows.scan(namespace, RowKind.SESSION, ByteString.EMPTY);
-    while (over.size() < max && cursor.next() && block(cursor.key()) < block) {
+    while (over.size() < max
+        && cursor.next()
+        && cursor.key().size() == KEY_BYTES
+        && block(cursor.key()) < block) {
       over.add(cursor.key());
     }
     return over;
+  }
+
+  /** Whether a row of the session table can have a key of this length. */
+  public static boolean isKeyLength(int bytes) {
+    return bytes == KEY_BYTES || bytes == TransactionRows.KEY_BYTES;
   }
 
   public static ByteString key(long session) {

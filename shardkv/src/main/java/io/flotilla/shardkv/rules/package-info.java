@@ -9,6 +9,8 @@
  * │ ├ SessionRows, SessionRow, Answer  the recorded answers of sessions
  * │ └ ChangeRules, Change              change the row of one key
  * ├ KeyRules, KeyListener              read, write and remove keys; observe that
+ * ├ LockRules, DecisionRules           a transaction at a participant, and at home
+ * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
  * ├ ExpiryRules                        expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export

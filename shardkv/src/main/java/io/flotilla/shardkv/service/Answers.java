@@ -15,6 +15,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.TransactionOutcome;
 import java.util.Optional;
 
 /** Converts the state machine's answers to client outcomes. Pure. */
@@ -30,6 +31,9 @@ final class Answers {
       case NOT_SWAPPED -> swapped(false, answer.version());
       case STORED -> stored(true, answer.version());
       case NOT_STORED -> stored(false, answer.version());
+      case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
+      case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
+      case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);
       case KEY_LIMIT -> Refusals.invalid("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
       case VALUE_LIMIT ->
           Refusals.invalid("a value has at most " + KeyLimits.VALUE_BYTES_MAX + " bytes");

@@ -183,7 +183,8 @@ final class BatchConnection implements RpcStream.Listener {
    * write on it, and the reads would all come again at once.
    */
   private boolean fits(Outcome outcome) {
-    boolean isRead = outcome.hasGet() || outcome.hasScan();
+    boolean isRead =
+        outcome.hasGet() || outcome.hasScan() || outcome.hasLook() || outcome.hasPrepare();
     return !isRead || outboxBytes + outcome.getSerializedSize() <= UNSENT_READ_BYTES_MAX;
   }
 

@@ -44,6 +44,9 @@ final class Intake {
     if (operation.hasScan()) {
       return scanProblem(operation, shardCount);
     }
+    if (TransactionIntake.covers(operation)) {
+      return TransactionIntake.problemOf(operation).or(() -> opProblem(operation));
+    }
     ByteString key = keyOf(operation);
     if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return Optional.of(
@@ -82,7 +85,7 @@ final class Intake {
   }
 
   static boolean isRead(Operation operation) {
-    return operation.hasGet() || operation.hasScan();
+    return operation.hasGet() || operation.hasScan() || operation.hasLook();
   }
 
   /** Whether any replica may answer. */
@@ -98,7 +101,7 @@ final class Intake {
       case DELETE -> operation.getDelete().getKey();
       case COMPARE_AND_SET -> operation.getCompareAndSet().getKey();
       case PUT_IF_VERSION -> operation.getPutIfVersion().getKey();
-      case SCAN, REQUEST_NOT_SET -> ByteString.EMPTY;
+      case SCAN, PREPARE, DECIDE, LOOK, REQUEST_NOT_SET -> ByteString.EMPTY;
     };
   }
 

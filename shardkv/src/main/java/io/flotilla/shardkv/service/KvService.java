@@ -37,7 +37,7 @@ public final class KvService {
   private final Leaders leaders = new Leaders();
 
   /**
-   * @param scans merges plain scans over the cluster; reads only
+   * @param scans merges plain scans over the cluster, and coordinates plain transactions
    */
   public KvService(EventLoop loop, Rpc rpc, Operations operations, FlotillaClient scans) {
     this.loop = loop;
@@ -59,6 +59,7 @@ public final class KvService {
     bindUnary(server, "CompareAndSet", Operation.RequestCase.COMPARE_AND_SET);
     bindUnary(server, "PutIfVersion", Operation.RequestCase.PUT_IF_VERSION);
     new PlainScan(loop, scans).bind(server);
+    new PlainTransact(loop, scans, operations).bind(server);
     server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
   }
 

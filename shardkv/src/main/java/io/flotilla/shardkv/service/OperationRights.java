@@ -4,9 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.util.List;
 import java.util.Optional;
 
 /** The rights that each operation needs. The first node checks them, and other nodes trust it. */
@@ -19,7 +23,10 @@ public final class OperationRights {
     if (refusal.isPresent()) {
       return refusal;
     }
-    long session = operation.getOp().getSession();
+    // The lock of a prepare can abort the operation that it names.
+    long session =
+        (operation.hasPrepare() ? operation.getPrepare().getTransaction() : operation.getOp())
+            .getSession();
     // SAFETY sessions-have-one-user: another user could read recorded answers or suppress writes
     if (session != 0 && access.number() != 0 && OpId.userOf(session) != access.number()) {
       // The client opens a new session, as it must for one from before the first user.
@@ -36,10 +43,25 @@ public final class OperationRights {
       case GET -> access.check(Role.READ, Intake.keyOf(operation));
       case PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION ->
           access.check(Role.WRITE, Intake.keyOf(operation));
+      case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
       // It may be an operation of a newer release, which another node would execute.
       case REQUEST_NOT_SET -> access.check(Role.ADMIN, ByteString.EMPTY);
     };
+  }
+
+  /** A transaction needs the rights for both its branches. */
+  public static Optional<RpcFailure> checkKeys(TransactRequest request, Access access) {
+    Optional<RpcFailure> refusal = access.checkLogin();
+    for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
+      for (Write write : branch) {
+        refusal = refusal.or(() -> access.check(Role.WRITE, write.getKey()));
+      }
+    }
+    for (ByteString key : TransactionLimits.keys(request)) {
+      refusal = refusal.or(() -> access.check(Role.READ, key));
+    }
+    return refusal;
   }
 
   /** The longest prefix of all keys that a scan can return. */

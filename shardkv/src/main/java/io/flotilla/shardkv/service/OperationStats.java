@@ -99,7 +99,7 @@ public final class OperationStats {
     if (request.hasScan()) {
       return scans;
     }
-    return request.hasGet() ? reads : writes;
+    return Intake.isRead(request) ? reads : writes;
   }
 
   private void report(PendingOperation operation, long now) {

@@ -27,6 +27,8 @@ public final class Operations {
   private final OperationStats stats;
   private final Reads reads;
   private final Writes writes;
+  private final LockQueues locks;
+  private final LockedReads lockedReads;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
 
@@ -47,14 +49,23 @@ public final class Operations {
     this.gate = new ShardGate(parkedCalls, this::map);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter);
-    this.reads = new Reads(loop, gate, traffic);
-    this.writes = new Writes(loop, this::admit);
+    this.locks = new LockQueues(loop, meter, this::admit);
+    this.lockedReads = new LockedReads(loop, meter);
+    this.reads = new Reads(loop, gate, traffic, lockedReads);
+    this.writes = new Writes(loop, this::admit, locks, meter);
   }
 
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     int gid = group.raft().id().gid();
     groups.put(gid, group);
+    group
+        .machine()
+        .listenToTransactions(
+            shard -> {
+              locks.changed(group, shard);
+              lockedReads.changed(shard);
+            });
     group.machine().listen((shard, before, after) -> loop.execute(() -> release(gid, shard)));
   }
 
@@ -108,6 +119,16 @@ public final class Operations {
   /** Calls waiting for a move, for metrics. */
   public int parkedCalls() {
     return parkedCalls.calls();
+  }
+
+  /** The writes that wait for locks. */
+  public LockQueues locks() {
+    return locks;
+  }
+
+  /** The reads that wait for locks. */
+  public LockedReads lockedReads() {
+    return lockedReads;
   }
 
   /** The recent client load. */

@@ -13,6 +13,8 @@ final class PendingOperation {
   private final long deadlineNanos;
   private final Caller caller;
   private final OperationStats stats;
+  private short lockQueues;
+  private short lockShard = -1;
   private long admittedNanos = RoundTiming.NEVER;
   private Optional<? extends RoundTiming> round = Optional.empty();
   private Refusal.Code refusal = Refusal.Code.CODE_UNSPECIFIED;
@@ -71,6 +73,19 @@ final class PendingOperation {
   /** Names the Raft round that carries the call. Earlier rounds count as time in the queue. */
   void joined(Optional<? extends RoundTiming> next) {
     round = next;
+  }
+
+  /** The call waits for a lock in {@code shard}. */
+  void queuedAt(int shard) {
+    if (shard != lockShard) {
+      lockShard = (short) shard;
+      lockQueues++;
+    }
+  }
+
+  /** In how many queues the call has waited for a lock. */
+  int lockQueues() {
+    return lockQueues;
   }
 
   boolean isRefused() {

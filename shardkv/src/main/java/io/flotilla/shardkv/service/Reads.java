@@ -3,10 +3,16 @@ package io.flotilla.shardkv.service;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.LockIndex;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -16,8 +22,10 @@ final class Reads {
   private final ShardGate gate;
   private final Traffic traffic;
   private final Scans scans;
+  private final LockedReads locked;
 
-  Reads(EventLoop loop, ShardGate gate, Traffic traffic) {
+  Reads(EventLoop loop, ShardGate gate, Traffic traffic, LockedReads locked) {
+    this.locked = locked;
     this.loop = loop;
     this.gate = gate;
     this.traffic = traffic;
@@ -60,7 +68,8 @@ final class Reads {
               boolean isServed =
                   result instanceof ReadResult.Ready
                       && group.machine().shard(get.getShard()).phase().serves();
-              if (isServed) {
+              // SAFETY follower-reads-respect-locks: the leader makes the get wait
+              if (isServed && writersOf(group, get).isEmpty()) {
                 traffic.count(get.getShard());
                 lookUp(group, get, found -> answer.accept(Optional.of(found)));
               } else {
@@ -82,7 +91,9 @@ final class Reads {
     } else if (operation.isOver(loop.nanoTime())) {
       operation.complete(Refusals.outOfTime());
     } else if (operation.request().hasScan()) {
-      scans.read(group, operation, found -> recheck(group, operation, false, found));
+      scan(group, operation);
+    } else if (operation.request().hasLook()) {
+      look(group, operation);
     } else if (gate.pass(group, operation)) {
       get(group, operation, false);
     }
@@ -92,7 +103,79 @@ final class Reads {
    * @param isByLease whether the leader's lease allowed this read
    */
   private void get(OpenGroup group, PendingOperation operation, boolean isByLease) {
+    List<Lock> writers = writersOf(group, operation.request());
+    // SAFETY gets-wait-for-locks: the locked write may already be acknowledged
+    if (writers.isEmpty()) {
+      getNow(group, operation, isByLease);
+    } else {
+      locked.await(
+          group,
+          writers,
+          operation,
+          () -> {
+            if (gate.pass(group, operation)) {
+              getNow(group, operation, isByLease);
+            }
+          });
+    }
+  }
+
+  private void getNow(OpenGroup group, PendingOperation operation, boolean isByLease) {
     lookUp(group, operation.request(), found -> recheck(group, operation, isByLease, found));
+  }
+
+  private static List<Lock> writersOf(OpenGroup group, Operation get) {
+    LockIndex locks = group.machine().transactions().index();
+    return locks.isEmpty()
+        ? List.of()
+        : locks.blocking(
+            new Part.Claim(new Part.Key(get.getShard(), get.getGet().getKey()), false));
+  }
+
+  private void scan(OpenGroup group, PendingOperation operation) {
+    TransactionRows rows = group.machine().transactions();
+    long arrivals = rows.arrivals();
+    Consumer<Outcome> answer =
+        found -> {
+          // A shard that has arrived meanwhile may have brought locks that the scan has not waited
+          // for.
+          if (group.machine().transactions() == rows && rows.arrivals() == arrivals) {
+            recheck(group, operation, false, found);
+          } else {
+            readByIndex(group, operation);
+          }
+        };
+    List<Lock> writers = rows.index().writing(Scans.query(operation.request().getScan()).range());
+    locked.await(group, writers, operation, () -> scans.read(group, operation, answer));
+  }
+
+  private void look(OpenGroup group, PendingOperation operation) {
+    Part part = TransactionIntake.part(operation.request());
+    LockIndex locks = group.machine().transactions().index();
+    List<Lock> writers =
+        part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();
+    locked.await(
+        group,
+        writers,
+        operation,
+        () ->
+            group
+                .machine()
+                .fetch(
+                    part,
+                    () ->
+                        recheck(
+                            group, operation, false, lookNow(group, operation.request(), part))));
+  }
+
+  private static Outcome lookNow(OpenGroup group, Operation look, Part part) {
+    try {
+      return group.machine().isOpen()
+          ? TransactionAnswers.looked(look.getLook().getPart(), group.machine().look(part))
+          : Refusals.notLeader(0);
+    } catch (StoreDamage damage) {
+      return Refusals.notLeader(0);
+    }
   }
 
   /** Rechecks the lease, leadership and ownership, which may have changed during the read. */

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.Outcome;
@@ -72,6 +73,8 @@ final class Refusals {
   static Outcome refused(KvResult.Reason reason) {
     return switch (reason) {
       case BUSY -> of(Refusal.Code.BUSY, "the session table is full");
+      case TRANSACTIONS_FULL -> of(Refusal.Code.BUSY, "too many transactions are unfinished");
+      case READ_LIMIT -> invalid(TransactionLimits.READS_TOO_LARGE);
       case STALE -> of(Refusal.Code.STALE, "seq is below first_incomplete");
       case SESSION_EXPIRED -> of(Refusal.Code.SESSION_EXPIRED, "the session has expired");
       case MALFORMED -> invalid("the operation is malformed");

@@ -78,7 +78,7 @@ final class Scans {
     }
   }
 
-  private static PageQuery query(ScanRequest scan) {
+  static PageQuery query(ScanRequest scan) {
     KeyRange range = KeyRange.ofPrefix(scan.getPrefix());
     if (!scan.getAfter().isEmpty()) {
       range = range.after(scan.getAfter());

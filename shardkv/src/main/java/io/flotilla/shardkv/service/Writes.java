@@ -1,10 +1,17 @@
 package io.flotilla.shardkv.service;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import java.util.Optional;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
@@ -16,8 +23,12 @@ final class Writes {
 
   private final WriteBrake brake;
   private final Admission admission;
+  private final LockQueues locks;
+  private final Meter meter;
 
-  Writes(EventLoop loop, Admission admission) {
+  Writes(EventLoop loop, Admission admission, LockQueues locks, Meter meter) {
+    this.locks = locks;
+    this.meter = meter;
     this.brake = new WriteBrake(loop);
     this.admission = admission;
   }
@@ -35,6 +46,13 @@ final class Writes {
   private boolean isDelayed(OpenGroup group, PendingOperation operation) {
     ShardState state = group.machine().shard(operation.request().getShard());
     long delay = WriteBrake.delayNanos(state, group.machine().sizes());
+    if (operation.request().hasDecide()) {
+      for (ByteString key : TransactionLimits.keys(operation.request().getDecide().getPart())) {
+        ShardState other =
+            group.machine().shard(KeySlot.shard(key, operation.request().getShardCount()));
+        delay = Math.max(delay, WriteBrake.delayNanos(other, group.machine().sizes()));
+      }
+    }
     if (delay == 0) {
       return false;
     }
@@ -45,12 +63,33 @@ final class Writes {
   }
 
   private void propose(OpenGroup group, PendingOperation operation) {
-    group
-        .raft()
-        .propose(
-            KvCommandCodec.encode(Intake.command(operation.request())),
-            result -> proposed(operation, result));
+    KvCommand command = command(operation);
+    if (!locks.pass(group, operation, command)) {
+      return;
+    }
+    ByteString entry = KvCommandCodec.encode(command);
+    if (command instanceof KvCommand.Prepare prepare) {
+      Runnable unreserve = locks.reserve(group, prepare);
+      group
+          .raft()
+          .propose(
+              entry,
+              result -> {
+                unreserve.run();
+                proposed(operation, result);
+              });
+    } else {
+      group.raft().propose(entry, result -> proposed(operation, result));
+    }
     operation.joined(group.raft().proposalRound());
+  }
+
+  private static KvCommand command(PendingOperation operation) {
+    Operation request = operation.request();
+    if (request.hasDecide()) {
+      return TransactionIntake.decide(request, LockQueues.mayWait(operation));
+    }
+    return request.hasPrepare() ? TransactionIntake.prepare(request) : Intake.command(request);
   }
 
   private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {
@@ -67,13 +106,20 @@ final class Writes {
 
   private void applied(PendingOperation operation, KvResult result) {
     if (result instanceof KvResult.Answered answered) {
-      operation.complete(Answers.of(operation.request(), answered.answer()));
+      Outcome outcome = Answers.of(operation.request(), answered.answer());
+      if (outcome.hasDecide()) {
+        meter.count("flotilla_txn_outcomes_total", outcome.getDecide().getOutcome().name(), 1);
+      }
+      operation.complete(outcome);
+    } else if (result instanceof KvResult.Prepared prepared) {
+      operation.complete(
+          TransactionAnswers.prepared(operation.request().getPrepare().getPart(), prepared));
     } else if (result instanceof KvResult.WrongOwner wrong) {
       operation.complete(Refusals.wrongOwner(wrong.forward()));
     } else if (result instanceof KvResult.Refused refused) {
       operation.complete(Refusals.refused(refused.reason()));
     } else {
-      // It was applied after the freeze and had no effect, so it waits like later calls.
+      // It met a freeze or a lock and had no effect, so it waits like later calls.
       operation.joined(Optional.empty());
       admission.admit(operation, true);
     }

@@ -5,12 +5,17 @@
  * KvService                      binds the Kv service
  * ├ BatchConnection, Forwarding  one client's stream; relays its calls
  * ├ UnaryCalls, PlainScan        unary calls; scans of the whole cluster
+ * ├ PlainTransact                coordinates unary transactions
  * └ Operations, OpenGroup        admit calls to the local groups
  *   ├ PendingOperation, Caller   a call; the receiver of its outcome
  *   ├ Intake, Traffic            validate calls; count them
  *   ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
  *   ├ Reads, Scans               serve gets and pages
  *   ├ Writes, WriteBrake         propose; slow writes during an export
+ *   ├ LockQueues, KeyUses        hold writes that meet a lock
+ *   ├ LockedReads                holds reads that meet a lock
+ *   ├ TransactionIntake          validates the calls of transactions
+ *   ├ TransactionAnswers         builds their outcomes
  *   ├ OperationStats             measures calls; reports each SlowOperation
  *   └ Answers, Refusals          build outcomes
  * TaskLimiter, Pace              limit concurrent tasks; limit a byte rate

@@ -65,7 +65,7 @@ final class UnaryTransport implements PlainApi.Transport {
             new Method("CompareAndSet", asked.getCompareAndSet().toByteString());
         case PUT_IF_VERSION -> new Method("PutIfVersion", asked.getPutIfVersion().toByteString());
         case SCAN -> new Method("Scan", asked.getScan().toByteString());
-        case REQUEST_NOT_SET -> throw new AssertionError("a request without a kind");
+        default -> throw new AssertionError("a request without a unary method");
       };
     }
   }
@@ -81,7 +81,7 @@ final class UnaryTransport implements PlainApi.Transport {
         case COMPARE_AND_SET -> outcome.setCompareAndSet(CompareAndSetResponse.parseFrom(response));
         case PUT_IF_VERSION -> outcome.setPutIfVersion(PutIfVersionResponse.parseFrom(response));
         case SCAN -> outcome.setScan(ScanResponse.parseFrom(response));
-        case REQUEST_NOT_SET -> throw new AssertionError("a request without a kind");
+        default -> throw new AssertionError("a request without a unary method");
       }
       return outcome.build();
     } catch (InvalidProtocolBufferException malformed) {

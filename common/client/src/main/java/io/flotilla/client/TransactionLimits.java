@@ -1,0 +1,108 @@
+package io.flotilla.client;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The limits of a transaction. Clients and servers apply the same check. Pure. */
+public final class TransactionLimits {
+  /** Distinct keys of a transaction; also the length of each of its four lists. */
+  public static final int KEYS_MAX = 128;
+
+  /** Bytes of all keys and values in a transaction, in both branches. */
+  public static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX;
+
+  /** The longest time for which an undecided transaction may ask to keep a lock. */
+  public static final int HOLD_MILLIS_MAX = 8_000;
+
+  /** The message for a transaction whose answer would be too large. */
+  public static final String READS_TOO_LARGE =
+      "a transaction reads at most " + BYTES_MAX + " bytes of values";
+
+  private TransactionLimits() {}
+
+  /** Why {@code request} is invalid; empty if it is valid. */
+  public static Optional<String> problemOf(TransactRequest request) {
+    List<ByteString> keys = keys(request);
+    if (keys.size() > KEYS_MAX) {
+      long distinct = keys.stream().distinct().count();
+      if (distinct > KEYS_MAX) {
+        return Optional.of(
+            "a transaction has at most " + KEYS_MAX + " keys, this one has " + distinct);
+      }
+      if (IntStream.of(
+              request.getComparesCount(),
+              request.getThenCount(),
+              request.getOtherwiseCount(),
+              request.getReadsCount())
+          .anyMatch(count -> count > KEYS_MAX)) {
+        return Optional.of(
+            "a transaction has at most " + KEYS_MAX + " compares, reads, and writes in a branch");
+      }
+    }
+    long bytes = 0;
+    Optional<String> problem = isKnown(request) ? Optional.empty() : unknown("an option");
+    for (ByteString key : keys) {
+      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+        return Optional.of(
+            "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
+      }
+      bytes += key.size();
+    }
+    for (Compare compare : request.getComparesList()) {
+      problem = problem.or(() -> compareProblem(compare));
+      bytes += compare.getValue().size();
+    }
+    for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
+      for (Write write : branch) {
+        problem = problem.or(() -> writeProblem(write));
+        bytes += write.getPut().size() + write.getAppend().size();
+      }
+    }
+    return bytes <= BYTES_MAX
+        ? problem
+        : Optional.of("a transaction has at most " + BYTES_MAX + " bytes, this one has " + bytes);
+  }
+
+  /** The keys that {@code request} compares, writes or reads, with repetitions. */
+  public static List<ByteString> keys(TransactRequest request) {
+    List<ByteString> keys = new ArrayList<>(request.getReadsList());
+    request.getComparesList().forEach(compare -> keys.add(compare.getKey()));
+    request.getThenList().forEach(write -> keys.add(write.getKey()));
+    request.getOtherwiseList().forEach(write -> keys.add(write.getKey()));
+    return keys;
+  }
+
+  private static Optional<String> compareProblem(Compare compare) {
+    if (compare.getIsCase() == Compare.IsCase.IS_NOT_SET || !isKnown(compare)) {
+      return unknown("a compare");
+    }
+    return compare.getVersion() < 0
+        ? Optional.of("a version is 0 to " + Long.MAX_VALUE)
+        : Optional.empty();
+  }
+
+  private static Optional<String> writeProblem(Write write) {
+    if (write.getChangeCase() == Write.ChangeCase.CHANGE_NOT_SET || !isKnown(write)) {
+      return unknown("a write");
+    }
+    return write.hasDelete() && !write.getDelete()
+        ? Optional.of("'delete' must be true")
+        : Optional.empty();
+  }
+
+  /** A field of a newer release may change the meaning, so it must not be ignored. */
+  private static boolean isKnown(com.google.protobuf.Message message) {
+    return message.getUnknownFields().getSerializedSize() == 0;
+  }
+
+  private static Optional<String> unknown(String what) {
+    return Optional.of("the transaction has " + what + " that this release does not know");
+  }
+}

@@ -1,0 +1,150 @@
+package io.flotilla.shardkv.rules;
+
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Home's side of a transaction. The outcome is the answer recorded under the transaction's
+ * operation id. The client's decide and a participant's end both try to record one, and the first
+ * wins. Pure over states and rows.
+ */
+final class DecisionRules {
+  private static final KvResult ABORTED = answered(Answer.Kind.ABORTED);
+  private static final KvResult THEN = answered(Answer.Kind.TOOK_THEN);
+  private static final KvResult OTHERWISE = answered(Answer.Kind.TOOK_OTHERWISE);
+
+  private final ShardStates states;
+  private final TransactionRows table;
+  private final PartRules parts;
+  private final LockRules locks;
+  private final ClientRules client;
+
+  DecisionRules(
+      ShardStates states,
+      TransactionRows table,
+      PartRules parts,
+      LockRules locks,
+      ClientRules client) {
+    this.states = states;
+    this.table = table;
+    this.parts = parts;
+    this.locks = locks;
+    this.client = client;
+  }
+
+  KvResult decide(KvCommand.Decide decide) throws StoreDamage {
+    KvResult result = client.apply(decide.shard(), decide.id(), decide, this::execute, true);
+    boolean hasFailed =
+        result instanceof KvResult.Answered && !result.equals(THEN) && !result.equals(OTHERWISE);
+    // Without this, each lock of a failed transaction would stay until its time is up.
+    if (hasFailed && hasRoom() && table.decision(decide.transaction()).isEmpty()) {
+      announce(decide, Branch.NONE);
+    }
+    return result;
+  }
+
+  private KvResult execute(KvCommand.Decide decide) throws StoreDamage {
+    Part part = decide.part();
+    // SAFETY decide-needs-every-shard: each has voted, or is served here now
+    if (decide.votes() == Branch.NONE || !parts.isServed(part)) {
+      return ABORTED;
+    }
+    // SAFETY decide-respects-locks: another transaction has voted on these keys
+    if (table.index().blocks(part)) {
+      return decide.mayWait() ? new KvResult.Locked() : ABORTED;
+    }
+    // SAFETY reads-are-still-current: the client returns the values that it has looked at
+    if (!parts.holds(decide.unchangedReads())) {
+      return ABORTED;
+    }
+    Optional<Answer.Kind> obstacle = parts.obstacle(part);
+    // SAFETY all-writes-or-none: limits are checked before the first write
+    if (obstacle.isPresent()) {
+      return answered(obstacle.get());
+    }
+    if (!decide.participants().isEmpty() && !hasRoom()) {
+      return new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
+    }
+    Branch branch = Branch.OTHERWISE;
+    // SAFETY then-needs-all-compares: those of the participants, and those here
+    if (decide.votes() == Branch.THEN && parts.holds(part.compares())) {
+      branch = Branch.THEN;
+    }
+    parts.apply(part, branch);
+    // SAFETY decision-outlives-the-answer: the session may forget the answer before a lock asks
+    announce(decide, branch);
+    return branch == Branch.THEN ? THEN : OTHERWISE;
+  }
+
+  /** Resolves the locks in this group, and stores the decision for the others. */
+  private void announce(KvCommand.Decide decide, Branch branch) throws StoreDamage {
+    Decision decision = new Decision(decide.transaction(), branch, decide.participants());
+    List<Decision.Participant> elsewhere = new ArrayList<>();
+    for (Decision.Participant participant : decide.participants()) {
+      // SAFETY only-served-locks-resolve-inline: the others need the stored decision
+      if (states.get(participant.shard()).phase().serves()) {
+        locks.resolve(decision.resolve(participant));
+      } else {
+        elsewhere.add(participant);
+      }
+    }
+    if (!elsewhere.isEmpty()) {
+      table.add(new Decision(decision.id(), branch, elsewhere));
+    }
+  }
+
+  KvResult settle(KvCommand.Settle settle) throws StoreDamage {
+    List<Optional<Verdict>> replies = new ArrayList<>();
+    for (Step step : settle.steps()) {
+      replies.add(take(step));
+    }
+    return new KvResult.Settled(replies);
+  }
+
+  private Optional<Verdict> take(Step step) throws StoreDamage {
+    // SAFETY only-the-owner-settles: another group lacks the rows, and frozen rows must not change
+    if (!states.get(step.shard()).phase().serves()) {
+      return Optional.empty();
+    }
+    if (step instanceof Step.End end) {
+      return Optional.of(end(end));
+    }
+    if (step instanceof Step.Resolve resolve) {
+      locks.resolve(resolve);
+    } else {
+      table.forget(((Step.Forget) step).id());
+    }
+    return Optional.of(Verdict.RELEASE);
+  }
+
+  /**
+   * Without a decision row, the transaction is undecided, has failed, or is applied everywhere. An
+   * expired or stale id needs no record, because a decide is refused for the same reason.
+   */
+  private Verdict end(Step.End end) throws StoreDamage {
+    Optional<Decision> decision = table.decision(TransactionId.of(end.shard(), end.id()));
+    // SAFETY end-tells-the-decision: a committed lock must not be released
+    if (decision.isPresent()) {
+      return decision.get().verdict(end.participant());
+    }
+    // SAFETY end-forbids-the-decision: a late decide must not commit without this lock
+    client.apply(end.shard(), end.id(), end, any -> ABORTED, false);
+    return Verdict.RELEASE;
+  }
+
+  private boolean hasRoom() {
+    return table.decisions().size() < Limits.DECISIONS_MAX;
+  }
+
+  private static KvResult answered(Answer.Kind kind) {
+    return new KvResult.Answered(Answer.of(kind));
+  }
+}

@@ -1,0 +1,74 @@
+package io.flotilla.shardkv.rules;
+
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Optional;
+
+/**
+ * A participant's side of a transaction: takes a lock, and frees it on home's verdict. Pure over
+ * states and rows.
+ */
+final class LockRules {
+  private final ShardStates states;
+  private final TransactionRows table;
+  private final PartRules parts;
+
+  LockRules(ShardStates states, TransactionRows table, PartRules parts) {
+    this.states = states;
+    this.table = table;
+    this.parts = parts;
+  }
+
+  /** Locks all keys of the part or none. A repeated command gets the same vote. */
+  KvResult prepare(KvCommand.Prepare prepare) throws StoreDamage {
+    ShardState state = states.get(prepare.shard());
+    // SAFETY only-the-owner-locks: a lock taken after the freeze would stay behind
+    if (!state.phase().serves()) {
+      return state.phase().parks()
+          ? new KvResult.Parked()
+          : new KvResult.WrongOwner(state.forward());
+    }
+    Optional<Lock> held = table.index().get(prepare.lock());
+    if (held.isPresent()) {
+      return held.get().prepare().equals(prepare)
+          ? new KvResult.Prepared(parts.vote(prepare.part()), held.get().ticket())
+          : new KvResult.Refused(KvResult.Reason.MALFORMED);
+    }
+    // SAFETY locks-exclude-locks: both transactions would act on the same old value
+    if (table.index().blocks(prepare.part())) {
+      return new KvResult.Locked();
+    }
+    return table.hasRoomForLock(prepare.shard())
+        ? take(new Lock(prepare, state.tally().counter()))
+        : new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
+  }
+
+  private KvResult take(Lock lock) throws StoreDamage {
+    Optional<Answer.Kind> obstacle = parts.obstacle(lock.prepare().part());
+    // SAFETY a-vote-is-a-promise: no write may fail after the decision
+    if (obstacle.isPresent()) {
+      return new KvResult.Answered(Answer.of(obstacle.get()));
+    }
+    Vote vote = parts.vote(lock.prepare().part());
+    if (!vote.fits()) {
+      return new KvResult.Refused(KvResult.Reason.READ_LIMIT);
+    }
+    table.add(lock);
+    return new KvResult.Prepared(vote, lock.ticket());
+  }
+
+  /** The caller has checked that the shard is served here. */
+  void resolve(Step.Resolve resolve) throws StoreDamage {
+    Optional<Lock> lock = table.index().get(resolve.lock());
+    if (lock.isEmpty()) {
+      return;
+    }
+    table.free(lock.get());
+    // SAFETY only-the-voting-lock-writes: a late duplicate of the prepare must not write again
+    if (lock.get().ticket() == resolve.verdict().ticket()) {
+      parts.apply(lock.get().prepare().part(), resolve.verdict().branch());
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Evaluates and applies the parts of transactions. Pure over states and rows. */
+public final class PartRules {
+  /**
+   * The result of a read without locks.
+   *
+   * @param vote what the part found
+   * @param marks one for each use of a key. If two looks have equal marks, no key changed between
+   *     them
+   */
+  public record Look(Vote vote, List<Long> marks) {}
+
+  private final ShardStates states;
+  private final KeyRules keys;
+  private final ChangeRules changes;
+  private final TransactionRows table;
+
+  PartRules(ShardStates states, KeyRules keys, ChangeRules changes, TransactionRows table) {
+    this.states = states;
+    this.keys = keys;
+    this.changes = changes;
+    this.table = table;
+  }
+
+  /** Reads a part without writes. Empty if a key is not served here, or may be out of date. */
+  public Optional<Look> look(Part part) throws StoreDamage {
+    table.load();
+    // SAFETY look-sees-current-rows: a locked key may have a write that is decided but not applied
+    if (!isServed(part) || table.index().blocks(part)) {
+      return Optional.empty();
+    }
+    List<Long> marks = new ArrayList<>();
+    for (Part.Claim claim : part.claims()) {
+      Optional<Row> row = get(claim.key());
+      long mark = row.map(Row::counter).orElse(0L);
+      // SAFETY absent-keys-mark-the-shard: the key may have come and gone between two looks
+      if (row.isEmpty()) {
+        mark = ~states.get(claim.key().shard()).tally().counter();
+      }
+      marks.add(mark);
+    }
+    return Optional.of(new Look(vote(part), marks));
+  }
+
+  boolean isServed(Part part) {
+    for (Part.Claim claim : part.claims()) {
+      if (!states.get(claim.key().shard()).phase().serves()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  Vote vote(Part part) throws StoreDamage {
+    List<Optional<Row>> rows = new ArrayList<>();
+    for (Part.Key key : part.reads()) {
+      rows.add(get(key));
+    }
+    return new Vote(holds(part.compares()), rows);
+  }
+
+  boolean holds(List<Part.Compare> compares) throws StoreDamage {
+    for (Part.Compare compare : compares) {
+      if (!compare.holds(get(compare.key()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Why a write of either branch would fail. A decided transaction can no longer fail. */
+  Optional<Answer.Kind> obstacle(Part part) throws StoreDamage {
+    return fits(part.then()) && fits(part.otherwise())
+        ? Optional.empty()
+        : Optional.of(Answer.Kind.VALUE_LIMIT);
+  }
+
+  void apply(Part part, Branch branch) throws StoreDamage {
+    for (Part.Write write : part.writes(branch)) {
+      changes.apply(write.key().shard(), write.key().bytes(), write.change());
+    }
+  }
+
+  private boolean fits(List<Part.Write> writes) throws StoreDamage {
+    TreeMap<ByteString, Integer> sizes = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (Part.Write write : writes) {
+      int size = 0;
+      if (write.change() instanceof Change.Put put) {
+        size = put.value().size();
+      } else if (write.change() instanceof Change.Append append) {
+        int stored = get(write.key()).map(row -> row.value().size()).orElse(0);
+        size = sizes.getOrDefault(write.key().bytes(), stored) + append.value().size();
+      }
+      if (size > KeyLimits.VALUE_BYTES_MAX) {
+        return false;
+      }
+      sizes.put(write.key().bytes(), size);
+    }
+    return true;
+  }
+
+  private Optional<Row> get(Part.Key key) throws StoreDamage {
+    return keys.get(key.shard(), key.bytes());
+  }
+}

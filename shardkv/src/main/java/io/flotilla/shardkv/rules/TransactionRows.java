@@ -1,0 +1,209 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.LockIndex;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.TransactionReader;
+import io.flotilla.shardkv.rules.txn.TransactionWriter;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The locks and decisions of a group. They are rows of the session table, after all sessions, so
+ * they are checkpointed, compared, moved and salvaged as sessions are. Those of owned shards are
+ * also indexed in memory. On the group's loop; only the rules change them.
+ */
+public final class TransactionRows {
+  /** The length of a row's key: a tag and the transaction's id. */
+  public static final int KEY_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES;
+
+  private static final byte LOCK = (byte) 0xF0;
+  private static final byte DECISION = (byte) 0xF1;
+
+  /** Observes the index. */
+  public interface Listener {
+    /** The locks or decisions of {@code shard} have changed. Called while a command is applied. */
+    void changed(int shard);
+  }
+
+  private final ShardStates states;
+  private final ShardRows rows;
+  private final LockIndex locks = new LockIndex();
+  private final TreeMap<TransactionId, Decision> decisions = new TreeMap<>();
+  private final TreeMap<Integer, Long> lockBytes = new TreeMap<>();
+  private final BitSet indexed = new BitSet();
+  private Listener listener = shard -> {};
+  private boolean isLoaded;
+  private long arrivals;
+
+  TransactionRows(ShardStates states, ShardRows rows) {
+    this.states = states;
+    this.rows = rows;
+  }
+
+  /** Sets the only listener. */
+  public void listen(Listener next) {
+    listener = next;
+  }
+
+  public Collection<Lock> locks() {
+    return locks.all();
+  }
+
+  /** The locks, for queries. */
+  public LockIndex index() {
+    return locks;
+  }
+
+  public Collection<Decision> decisions() {
+    return Collections.unmodifiableCollection(decisions.values());
+  }
+
+  public Optional<Decision> decision(TransactionId id) {
+    return Optional.ofNullable(decisions.get(id));
+  }
+
+  public boolean isEmpty() {
+    return locks.isEmpty() && decisions.isEmpty();
+  }
+
+  /** Whether a transaction keeps {@code key} from changing. */
+  public boolean isLocked(ByteString key) {
+    return locks.isLocked(key);
+  }
+
+  /** How many locks have come with their shard, and were not taken here. */
+  public long arrivals() {
+    return arrivals;
+  }
+
+  /** Indexes the stored rows, unless that is done. */
+  public void load() throws StoreDamage {
+    if (!isLoaded) {
+      for (int shard = 0; shard < states.bound(); shard++) {
+        follow(shard);
+      }
+      isLoaded = true;
+    }
+  }
+
+  /** Indexes a shard that has arrived, or forgets one that has left. */
+  void follow(int shard) throws StoreDamage {
+    ShardState state = states.get(shard);
+    boolean isOwned = state.phase().serves() || state.phase().leaves();
+    if (isOwned == indexed.get(shard)) {
+      return;
+    }
+    if (!isOwned) {
+      locks.all().stream()
+          .filter(lock -> lock.id().shard() == shard)
+          .toList()
+          .forEach(locks::remove);
+      decisions.keySet().removeIf(id -> id.home() == shard);
+      lockBytes.remove(shard);
+    } else if (state.tally().sessions() > 0) {
+      read(state.namespace(shard));
+    }
+    indexed.set(shard, isOwned);
+  }
+
+  private void read(Namespace namespace) throws StoreDamage {
+    RowCursor cursor =
+        rows.scan(namespace, RowKind.SESSION, ByteString.copyFrom(new byte[] {LOCK}));
+    while (cursor.next()) {
+      if (cursor.key().size() != KEY_BYTES) {
+        continue;
+      }
+      Row row = cursor.row();
+      if (cursor.key().byteAt(0) == LOCK) {
+        Lock lock =
+            new Lock(
+                TransactionReader.prepare(row.value())
+                    .orElseThrow(() -> new StoreDamage(namespace.toString(), "lock row")),
+                row.counter());
+        locks.add(lock);
+        charge(lock, 1);
+        arrivals++;
+      } else {
+        Decision decision =
+            TransactionReader.decision(row.value())
+                .orElseThrow(() -> new StoreDamage(namespace.toString(), "decision row"));
+        decisions.put(decision.id(), decision);
+      }
+      if (isLoaded) {
+        listener.changed(namespace.shard());
+      }
+    }
+  }
+
+  boolean hasRoomForLock(int shard) {
+    return lockBytes.getOrDefault(shard, 0L) < Limits.LOCK_BYTES_MAX;
+  }
+
+  void add(Lock lock) {
+    locks.add(lock);
+    charge(lock, 1);
+    put(
+        lock.id().shard(),
+        key(LOCK, lock.id().transaction()),
+        Row.of(TransactionWriter.encode(lock.prepare()), lock.ticket()));
+  }
+
+  void add(Decision decision) {
+    decisions.put(decision.id(), decision);
+    put(
+        decision.id().home(),
+        key(DECISION, decision.id()),
+        Row.of(TransactionWriter.encode(decision), 0));
+  }
+
+  void free(Lock lock) {
+    locks.remove(lock);
+    charge(lock, -1);
+    remove(lock.id().shard(), key(LOCK, lock.id().transaction()));
+  }
+
+  void forget(TransactionId id) {
+    if (decisions.remove(id) != null) {
+      remove(id.home(), key(DECISION, id));
+    }
+  }
+
+  private void charge(Lock lock, int sign) {
+    long bytes = Math.max(Limits.LOCK_BYTES_MIN, TransactionWriter.encode(lock.prepare()).size());
+    lockBytes.merge(lock.id().shard(), sign * bytes, Long::sum);
+  }
+
+  private void put(int shard, ByteString key, Row row) {
+    rows.put(states.get(shard).namespace(shard), RowKind.SESSION, key, row);
+    states.countSessions(shard, 1);
+    listener.changed(shard);
+  }
+
+  private void remove(int shard, ByteString key) {
+    rows.remove(states.get(shard).namespace(shard), RowKind.SESSION, key);
+    states.countSessions(shard, -1);
+    listener.changed(shard);
+  }
+
+  private static ByteString key(byte tag, TransactionId id) {
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(KEY_BYTES)
+            .put(tag)
+            .putInt(id.home())
+            .putLong(id.session())
+            .putLong(id.seq())
+            .flip());
+  }
+}

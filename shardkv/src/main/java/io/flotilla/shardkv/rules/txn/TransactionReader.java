@@ -1,0 +1,161 @@
+package io.flotilla.shardkv.rules.txn;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.OpId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Decodes what {@link TransactionWriter} encodes. Malformed bytes give an empty result. */
+public final class TransactionReader {
+  private final CodedInputStream in;
+
+  private interface Field<T> {
+    T read(TransactionReader reader) throws IOException;
+  }
+
+  private TransactionReader(ByteString bytes) {
+    this.in = bytes.newCodedInput();
+  }
+
+  public static Optional<KvCommand.Prepare> prepare(ByteString bytes) {
+    return whole(
+            bytes,
+            in -> new KvCommand.Prepare(in.shard(), in.shard(), in.id(), in.number(), in.part()))
+        .filter(
+            prepare ->
+                prepare.part().claims().stream()
+                    .allMatch(claim -> claim.key().shard() == prepare.shard()));
+  }
+
+  public static Optional<KvCommand.Decide> decide(ByteString bytes) {
+    return whole(
+            bytes,
+            in ->
+                new KvCommand.Decide(
+                    in.shard(),
+                    in.id(),
+                    in.part(),
+                    in.list(TransactionReader::number),
+                    in.branch(),
+                    in.list(TransactionReader::participant),
+                    in.number() != 0))
+        .filter(decide -> decide.readVersions().size() == decide.part().reads().size());
+  }
+
+  public static Optional<KvCommand.Settle> settle(ByteString bytes) {
+    return whole(bytes, in -> new KvCommand.Settle(in.list(TransactionReader::step)));
+  }
+
+  public static Optional<Decision> decision(ByteString bytes) {
+    return whole(
+        bytes,
+        in -> new Decision(in.transaction(), in.branch(), in.list(TransactionReader::participant)));
+  }
+
+  private static <T> Optional<T> whole(ByteString bytes, Field<T> field) {
+    TransactionReader reader = new TransactionReader(bytes);
+    try {
+      T value = field.read(reader);
+      return reader.in.isAtEnd() ? Optional.of(value) : Optional.empty();
+    } catch (IOException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private Step step() throws IOException {
+    return switch (in.readUInt32()) {
+      case TransactionWriter.RESOLVE ->
+          new Step.Resolve(new Lock.Id(shard(), transaction()), new Verdict(branch(), number()));
+      case TransactionWriter.END -> new Step.End(shard(), id(), shard());
+      case TransactionWriter.FORGET -> new Step.Forget(transaction());
+      default -> throw new IOException("unknown step");
+    };
+  }
+
+  private Part part() throws IOException {
+    return new Part(
+        list(TransactionReader::compare),
+        list(TransactionReader::write),
+        list(TransactionReader::write),
+        list(TransactionReader::key));
+  }
+
+  private Part.Compare compare() throws IOException {
+    Part.Key key = key();
+    return switch (in.readUInt32()) {
+      case TransactionWriter.HAS_VERSION -> new Part.HasVersion(key, number());
+      case TransactionWriter.EXISTS -> new Part.Exists(key);
+      case TransactionWriter.HAS_VALUE -> new Part.HasValue(key, in.readBytes());
+      default -> throw new IOException("unknown compare");
+    };
+  }
+
+  private Part.Write write() throws IOException {
+    return new Part.Write(key(), change());
+  }
+
+  private Change change() throws IOException {
+    return switch (in.readUInt32()) {
+      case TransactionWriter.PUT -> new Change.Put(in.readBytes());
+      case TransactionWriter.APPEND -> new Change.Append(in.readBytes());
+      case TransactionWriter.DELETE -> new Change.Delete();
+      default -> throw new IOException("unknown write");
+    };
+  }
+
+  private <T> List<T> list(Field<T> field) throws IOException {
+    List<T> items = new ArrayList<>();
+    for (long left = number(); left > 0; left--) {
+      items.add(field.read(this));
+    }
+    return Collections.unmodifiableList(items);
+  }
+
+  private Part.Key key() throws IOException {
+    Part.Key key = new Part.Key(shard(), in.readBytes());
+    require(!key.bytes().isEmpty() && key.bytes().size() <= KeyLimits.KEY_BYTES_MAX);
+    return key;
+  }
+
+  private OpId id() throws IOException {
+    OpId id = new OpId(number(), number(), number());
+    require(id.seq() - id.firstIncomplete() < Limits.OUTSTANDING_MAX);
+    return id;
+  }
+
+  private Decision.Participant participant() throws IOException {
+    return new Decision.Participant(shard(), number());
+  }
+
+  private TransactionId transaction() throws IOException {
+    return new TransactionId(shard(), number(), number());
+  }
+
+  private Branch branch() throws IOException {
+    return Branch.ofCode(in.readUInt32()).orElseThrow(() -> new IOException("unknown branch"));
+  }
+
+  private int shard() throws IOException {
+    int shard = in.readUInt32();
+    require(shard >= 0 && shard < Limits.SHARDS_MAX);
+    return shard;
+  }
+
+  private long number() throws IOException {
+    return in.readUInt64();
+  }
+
+  private static void require(boolean isInRange) throws IOException {
+    if (!isInRange) {
+      throw new IOException("a field is out of range");
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package io.flotilla.shardkv.rules.txn;
+
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a part finds in its keys at one moment.
+ *
+ * @param holds whether all its compares hold
+ * @param rows one for each key that it reads; empty where the key is absent
+ */
+public record Vote(boolean holds, List<Optional<Row>> rows) {
+  /** Whether the values fit into one answer. */
+  public boolean fits() {
+    return rows.stream().flatMap(Optional::stream).mapToLong(row -> row.value().size()).sum()
+        <= KeyLimits.VALUE_BYTES_MAX;
+  }
+}

@@ -1,0 +1,182 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.DecideRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.PrepareRequest;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.TransactionOutcome;
+import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Validates the calls of transactions and converts them to commands. Pure. */
+final class TransactionIntake {
+  private TransactionIntake() {}
+
+  static boolean covers(Operation operation) {
+    return operation.hasDecide() || operation.hasPrepare() || operation.hasLook();
+  }
+
+  /** The keys of a call that this class {@link #covers}, and what it does with them. */
+  static TransactRequest request(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case PREPARE -> operation.getPrepare().getPart();
+      case DECIDE -> operation.getDecide().getPart();
+      default -> operation.getLook().getPart();
+    };
+  }
+
+  /** Why the call is invalid; empty if it is valid. */
+  static Optional<String> problemOf(Operation operation) {
+    TransactRequest part = request(operation);
+    return TransactionLimits.problemOf(part)
+        .or(
+            () ->
+                switch (operation.getRequestCase()) {
+                  case PREPARE -> prepareProblem(operation);
+                  case DECIDE -> decideProblem(operation);
+                  default ->
+                      part.getThenCount() + part.getOtherwiseCount() == 0
+                          ? Optional.empty()
+                          : Optional.of("a look cannot write");
+                });
+  }
+
+  private static Optional<String> prepareProblem(Operation operation) {
+    PrepareRequest prepare = operation.getPrepare();
+    OpId id = id(prepare.getTransaction());
+    boolean isId =
+        id.session() > 0
+            && id.firstIncomplete() > 0
+            && id.seq() >= id.firstIncomplete()
+            && id.seq() - id.firstIncomplete() < Limits.OUTSTANDING_MAX;
+    if (!isId || !isShard(prepare.getHome(), operation)) {
+      return Optional.of("the transaction's id or home is out of range");
+    }
+    if (prepare.getHoldMillis() < 1
+        || prepare.getHoldMillis() > TransactionLimits.HOLD_MILLIS_MAX) {
+      return Optional.of("hold_millis is 1 to " + TransactionLimits.HOLD_MILLIS_MAX);
+    }
+    List<ByteString> keys = TransactionLimits.keys(prepare.getPart());
+    return !keys.isEmpty()
+            && keys.stream()
+                .allMatch(
+                    key -> KeySlot.shard(key, operation.getShardCount()) == operation.getShard())
+        ? Optional.empty()
+        : Optional.of("a prepare needs keys, all of shard " + operation.getShard());
+  }
+
+  private static Optional<String> decideProblem(Operation operation) {
+    DecideRequest decide = operation.getDecide();
+    if (decide.getVotes() == TransactionOutcome.UNRECOGNIZED) {
+      return Optional.of("there is no outcome " + decide.getVotesValue());
+    }
+    if (decide.getReadVersionsCount() != decide.getPart().getReadsCount()) {
+      return Optional.of("a decide needs one version for each key that it reads");
+    }
+    if (decide.getParticipantsCount() > 0 && !operation.hasOp()) {
+      return Optional.of("a decide with participants needs an operation id");
+    }
+    return decide.getParticipantsCount() <= TransactionLimits.KEYS_MAX
+            && decide.getParticipantsList().stream()
+                .allMatch(each -> isShard(each.getShard(), operation))
+        ? Optional.empty()
+        : Optional.of("the participants are out of range");
+  }
+
+  static KvCommand.Prepare prepare(Operation operation) {
+    PrepareRequest prepare = operation.getPrepare();
+    return new KvCommand.Prepare(
+        operation.getShard(),
+        prepare.getHome(),
+        id(prepare.getTransaction()),
+        prepare.getHoldMillis(),
+        part(operation));
+  }
+
+  static KvCommand.Decide decide(Operation operation, boolean mayWait) {
+    DecideRequest decide = operation.getDecide();
+    OpId id = id(operation.getOp());
+    boolean isPreparedId =
+        id.session() == decide.getTransaction().getSession()
+            && id.seq() == decide.getTransaction().getSeq();
+    // SAFETY votes-belong-to-one-id: a call gets a new id when its session expires, but its locks
+    // do not
+    if (decide.getParticipantsCount() > 0 && !isPreparedId) {
+      return new KvCommand.Decide(
+          operation.getShard(), id, Part.EMPTY, List.of(), Branch.NONE, List.of(), false);
+    }
+    return new KvCommand.Decide(
+        operation.getShard(),
+        id,
+        part(operation),
+        decide.getReadVersionsList(),
+        Branch.ofCode(decide.getVotesValue()).orElseThrow(),
+        map(
+            decide.getParticipantsList(),
+            each -> new Decision.Participant(each.getShard(), each.getTicket())),
+        mayWait);
+  }
+
+  static Part part(Operation operation) {
+    TransactRequest part = request(operation);
+    int shards = operation.getShardCount();
+    return new Part(
+        map(part.getComparesList(), each -> compare(each, shards)),
+        map(part.getThenList(), each -> write(each, shards)),
+        map(part.getOtherwiseList(), each -> write(each, shards)),
+        map(part.getReadsList(), each -> key(each, shards)));
+  }
+
+  private static Part.Compare compare(Compare compare, int shards) {
+    Part.Key key = key(compare.getKey(), shards);
+    return switch (compare.getIsCase()) {
+      case VERSION -> new Part.HasVersion(key, compare.getVersion());
+      case PRESENT -> compare.getPresent() ? new Part.Exists(key) : new Part.HasVersion(key, 0);
+      case VALUE -> new Part.HasValue(key, compare.getValue());
+      case IS_NOT_SET -> throw new AssertionError("an unknown compare was admitted");
+    };
+  }
+
+  private static Part.Write write(Write write, int shards) {
+    Change change =
+        switch (write.getChangeCase()) {
+          case PUT -> new Change.Put(write.getPut());
+          case APPEND -> new Change.Append(write.getAppend());
+          case DELETE -> new Change.Delete();
+          case CHANGE_NOT_SET -> throw new AssertionError("an unknown write was admitted");
+        };
+    return new Part.Write(key(write.getKey(), shards), change);
+  }
+
+  private static Part.Key key(ByteString key, int shards) {
+    return new Part.Key(KeySlot.shard(key, shards), key);
+  }
+
+  private static OpId id(io.flotilla.v1.OpId id) {
+    return new OpId(id.getSession(), id.getSeq(), id.getFirstIncomplete());
+  }
+
+  private static boolean isShard(int shard, Operation operation) {
+    return shard >= 0 && shard < operation.getShardCount();
+  }
+
+  private static <A, B> List<B> map(List<A> items, Function<A, B> convert) {
+    List<B> converted = new ArrayList<>(items.size());
+    items.forEach(item -> converted.add(convert.apply(item)));
+    return converted;
+  }
+}

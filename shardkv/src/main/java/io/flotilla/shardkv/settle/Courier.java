@@ -1,0 +1,141 @@
+package io.flotilla.shardkv.settle;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.SettleRequest;
+import io.flotilla.internal.v1.SettleResponse;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionWriter;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Carries steps to the leaders of their shards. Steps for one group share a call and a log entry.
+ * Each step is tried once. The limits on locks and decisions bound the queues. Owned by the loop.
+ */
+final class Courier {
+  private static final int STEPS_MAX = 256;
+
+  /** Calls under way to one group. Further steps gather into larger batches. */
+  private static final int RUNNING_MAX = 2;
+
+  private static final long CALL_NANOS = 1_000_000_000L;
+
+  private record Parcel(Step step, Consumer<Optional<Verdict>> then) {}
+
+  private static final class Outbox {
+    private final ArrayDeque<Parcel> queued = new ArrayDeque<>();
+    private int running;
+  }
+
+  private final EventLoop loop;
+  private final Rpc rpc;
+  private final Operations operations;
+  private final SettleService local;
+  private final Leaders leaders = new Leaders();
+  private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
+
+  Courier(EventLoop loop, Rpc rpc, Operations operations, SettleService local) {
+    this.loop = loop;
+    this.rpc = rpc;
+    this.operations = operations;
+    this.local = local;
+  }
+
+  /**
+   * Queues a step until {@link #flush}. {@code then} gets no verdict if the step must be repeated.
+   */
+  void add(Step step, Consumer<Optional<Verdict>> then) {
+    int gid = operations.map().map(map -> map.shard(step.shard()).owner()).orElse(0);
+    outboxes.computeIfAbsent(gid, any -> new Outbox()).queued.add(new Parcel(step, then));
+  }
+
+  void flush() {
+    outboxes.values().removeIf(outbox -> outbox.running == 0 && outbox.queued.isEmpty());
+    outboxes.forEach(this::drain);
+  }
+
+  private void drain(int gid, Outbox outbox) {
+    while (outbox.running < RUNNING_MAX && !outbox.queued.isEmpty()) {
+      List<Parcel> batch = new ArrayList<>();
+      while (batch.size() < STEPS_MAX && !outbox.queued.isEmpty()) {
+        batch.add(outbox.queued.remove());
+      }
+      outbox.running++;
+      send(
+          gid,
+          new KvCommand.Settle(batch.stream().map(Parcel::step).toList()),
+          response -> loop.execute(() -> answered(outbox, batch, response)));
+    }
+  }
+
+  private void send(int gid, KvCommand.Settle settle, Consumer<SettleResponse> then) {
+    Optional<GroupMembers> members =
+        operations
+            .map()
+            .map(map -> map.groups().get(gid))
+            .filter(group -> !group.nodes().isEmpty());
+    if (members.isEmpty() || operations.group(gid).filter(OpenGroup::isLedHere).isPresent()) {
+      local.propose(gid, settle, then);
+      return;
+    }
+    NodeAddress node = leaders.guess(members.get());
+    Consumer<SettleResponse> heard =
+        response -> {
+          if (response.getRepliesCount() == 0) {
+            leaders.failed(members.get(), node.node());
+            leaders.led(members.get(), response.getLeader());
+          }
+          then.accept(response);
+        };
+    SettleRequest request =
+        SettleRequest.newBuilder().setGid(gid).setSteps(TransactionWriter.encode(settle)).build();
+    rpc.ask(
+        node.client(),
+        SettleService.METHOD,
+        request.toByteString(),
+        CALL_NANOS,
+        Replies.onLoop(
+            loop,
+            bytes -> heard.accept(parse(bytes)),
+            failure -> heard.accept(SettleResponse.getDefaultInstance())));
+  }
+
+  private void answered(Outbox outbox, List<Parcel> batch, SettleResponse response) {
+    outbox.running--;
+    boolean isApplied = response.getRepliesCount() == batch.size();
+    for (int i = 0; i < batch.size(); i++) {
+      batch.get(i).then().accept(isApplied ? verdict(response.getReplies(i)) : Optional.empty());
+    }
+    flush();
+  }
+
+  private static Optional<Verdict> verdict(SettleResponse.Reply reply) {
+    return Branch.ofCode(reply.getBranch())
+        .filter(branch -> reply.getServed())
+        .map(branch -> new Verdict(branch, reply.getTicket()));
+  }
+
+  private static SettleResponse parse(ByteString bytes) {
+    try {
+      return SettleResponse.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException malformed) {
+      return SettleResponse.getDefaultInstance();
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.flotilla.shardkv.settle;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Removes the locks and decisions of the groups that this node leads. It works from the replicated
+ * rows alone, so a new leader simply starts again. Its timer runs only while there are rows. Owned
+ * by the loop.
+ */
+public final class Settler {
+  /** Failed steps are repeated, and finished decisions forgotten, at this interval. */
+  private static final long TICK_NANOS = 50_000_000;
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /** The progress of one decision. */
+  private static final class Push {
+    private final Decision decision;
+    private final List<Decision.Participant> missing;
+    private int running;
+
+    Push(Decision decision) {
+      this.decision = decision;
+      this.missing = new ArrayList<>(decision.participants());
+    }
+  }
+
+  /** What a leader remembers about the rows of its group. */
+  private static final class Progress {
+    private final TreeMap<TransactionId, Push> pushes = new TreeMap<>();
+    private final TreeMap<Lock.Id, Long> firstSeenNanos = new TreeMap<>();
+    private final TreeSet<Lock.Id> ending = new TreeSet<>();
+  }
+
+  private final EventLoop loop;
+  private final Operations operations;
+  private final Meter meter;
+  private final SettleService service;
+  private final Courier courier;
+  private final TreeMap<Integer, Progress> groups = new TreeMap<>();
+  private final TreeSet<Integer> changed = new TreeSet<>();
+  private boolean isTicking;
+  private boolean isStopped;
+
+  public Settler(EventLoop loop, Rpc rpc, Operations operations, Meter meter) {
+    this.loop = loop;
+    this.operations = operations;
+    this.meter = meter;
+    this.service = new SettleService(operations);
+    this.courier = new Courier(loop, rpc, operations, service);
+  }
+
+  /** Binds the method that other nodes call. */
+  public void bind(RpcServer server) {
+    new LoopServer(loop, server).bind(SettleService.METHOD, service::serve);
+  }
+
+  /** A replica was opened here. */
+  public void opened(OpenGroup group) {
+    int gid = group.raft().id().gid();
+    group.machine().listenToTransactions(shard -> review(gid));
+    review(gid);
+  }
+
+  /** Looks for new work in a group, after its rows or its replica's role have changed. */
+  public void review(int gid) {
+    if (!changed.contains(gid) && rows(gid).isPresent()) {
+      changed.add(gid);
+      if (changed.size() == 1) {
+        loop.execute(this::pushNew);
+      }
+    }
+  }
+
+  /** Starts no more steps. */
+  public void stop() {
+    isStopped = true;
+  }
+
+  /** The rows of a group, if it has any and is led here. */
+  private Optional<TransactionRows> rows(int gid) {
+    return operations
+        .group(gid)
+        .filter(group -> !isStopped && group.isLedHere())
+        .map(group -> group.machine().transactions())
+        .filter(rows -> !rows.isEmpty());
+  }
+
+  private void pushNew() {
+    for (int gid : changed) {
+      Progress progress = groups.computeIfAbsent(gid, any -> new Progress());
+      for (Decision decision : rows(gid).map(TransactionRows::decisions).orElse(List.of())) {
+        if (!progress.pushes.containsKey(decision.id())) {
+          Push push = new Push(decision);
+          progress.pushes.put(decision.id(), push);
+          advance(push);
+        }
+      }
+    }
+    changed.clear();
+    courier.flush();
+    tickLater();
+  }
+
+  private void tickLater() {
+    if (!isTicking && !groups.isEmpty()) {
+      isTicking = true;
+      loop.schedule(TICK_NANOS, this::tick);
+    }
+  }
+
+  private void tick() {
+    isTicking = false;
+    groups.keySet().removeIf(gid -> rows(gid).isEmpty());
+    int locks = 0;
+    int decisions = 0;
+    for (Map.Entry<Integer, Progress> group : groups.entrySet()) {
+      TransactionRows rows = rows(group.getKey()).orElseThrow();
+      Progress progress = group.getValue();
+      progress.pushes.keySet().removeIf(id -> rows.decision(id).isEmpty());
+      progress.pushes.values().forEach(this::advance);
+      progress.firstSeenNanos.keySet().removeIf(id -> rows.index().get(id).isEmpty());
+      rows.locks().forEach(lock -> endIfOld(progress, lock));
+      locks += rows.locks().size();
+      decisions += rows.decisions().size();
+    }
+    meter.gauge("flotilla_txn_locks", locks);
+    meter.gauge("flotilla_txn_decisions", decisions);
+    courier.flush();
+    tickLater();
+  }
+
+  private void advance(Push push) {
+    if (push.running > 0) {
+      return;
+    }
+    // SAFETY forget-after-all-have-resolved: a lock without its decision would be released
+    if (push.missing.isEmpty()) {
+      push.running++;
+      courier.add(new Step.Forget(push.decision.id()), reply -> push.running--);
+    }
+    for (Decision.Participant participant : push.missing) {
+      push.running++;
+      courier.add(push.decision.resolve(participant), reply -> resolved(push, participant, reply));
+    }
+  }
+
+  private static void resolved(
+      Push push, Decision.Participant participant, Optional<Verdict> reply) {
+    push.running--;
+    // SAFETY only-a-reply-acknowledges: after a failed call the lock may still be there
+    if (reply.isPresent()) {
+      push.missing.remove(participant);
+    }
+  }
+
+  /** Time only starts the question. Home's answer frees the lock. */
+  private void endIfOld(Progress progress, Lock lock) {
+    long now = loop.nanoTime();
+    long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
+    if (age >= lock.prepare().holdMillis() * NANOS_PER_MILLI && progress.ending.add(lock.id())) {
+      courier.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
+    }
+  }
+
+  private void ended(Progress progress, Lock.Id lock, Optional<Verdict> verdict) {
+    if (verdict.isEmpty()) {
+      progress.ending.remove(lock);
+      return;
+    }
+    courier.add(
+        new Step.Resolve(lock, verdict.get()),
+        reply -> {
+          progress.ending.remove(lock);
+          reply.ifPresent(any -> meter.count("flotilla_txn_recovered_locks_total", 1));
+        });
+  }
+}
