@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** The parts of one client, which all its views share. Any thread may start a call or close. */
@@ -29,12 +30,13 @@ final class ClientCore {
   final ReplicaClient replicas;
   final Watchers watchers;
 
+  private final RangeCall.Context ranges;
   private final Runnable onClosed;
   private final Inbox<PendingCall> inbox;
-  private final Inbox<Scan> scanInbox;
   private final Inbox<TransactionRun> transactionInbox;
   private final Map<TransactionRun, Boolean> transactions = new LinkedHashMap<>();
-  private final Map<Scan, Boolean> scans = new LinkedHashMap<>();
+  private final Inbox<RangeCall> scanInbox;
+  private final Map<RangeCall, Boolean> scans = new LinkedHashMap<>();
 
   ClientCore(ClientSeams seams, ClientConfig config, Runnable onClosed) {
     this.seams = seams;
@@ -52,11 +54,12 @@ final class ClientCore {
     this.replicas = new ReplicaClient(seams, deadlineNanos);
     this.inbox =
         new Inbox<>(seams.loop(), calls::submit, call -> call.completion.failed(Calls.closed()));
-    this.scanInbox = new Inbox<>(seams.loop(), this::start, Scan::refuse);
     endpoints.onDenied(this::deny);
     issuers.onDenied(this::deny);
     this.watchers = new Watchers(seams, config.endpoints(), watch);
     this.transactionInbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
+    this.scanInbox = new Inbox<>(seams.loop(), this::start, RangeCall::refuse);
+    this.ranges = new RangeCall.Context(seams, router, watch, calls, this::over);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
@@ -80,24 +83,34 @@ final class ClientCore {
   <T> CompletableFuture<T> scan(
       CallOptions options, ScanRequest request, Function<ScanRows, T> result) {
     CompletableFuture<T> page = seams.loop().newFuture();
+    return read(
+        options,
+        request,
+        page,
+        deadline ->
+            new Scan(ranges, deadline, request, page, rows -> page.complete(result.apply(rows))));
+  }
+
+  CompletableFuture<Long> count(CallOptions options, ScanRequest request) {
+    CompletableFuture<Long> count = seams.loop().newFuture();
+    return read(options, request, count, deadline -> new Count(ranges, deadline, request, count));
+  }
+
+  private <T> CompletableFuture<T> read(
+      CallOptions options,
+      ScanRequest request,
+      CompletableFuture<T> result,
+      LongFunction<RangeCall> withDeadline) {
     try {
       Requests.checkScan(request);
       enter(0);
-    } catch (FlotillaException invalid) {
-      page.completeExceptionally(invalid);
-      return page;
+      RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
+      scanInbox.add(call);
+      Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
+    } catch (FlotillaException refused) {
+      result.completeExceptionally(refused);
     }
-    long deadline = seams.loop().nanoTime() + options.deadlineNanos();
-    Scan scan =
-        new Scan(
-            new Scan.Request(request, deadline),
-            new Scan.Context(seams, router, watch, calls),
-            page,
-            rows -> page.complete(result.apply(rows)),
-            this::over);
-    scanInbox.add(scan);
-    Futures.onCancel(page, () -> seams.loop().execute(scan::cancel));
-    return page;
+    return result;
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
@@ -185,14 +198,14 @@ final class ClientCore {
     replicas.refuse();
   }
 
-  private void start(Scan scan) {
+  private void start(RangeCall scan) {
     if (!scan.isOver()) {
       scans.put(scan, true);
       scan.start();
     }
   }
 
-  private void over(Scan scan) {
+  private void over(RangeCall scan) {
     scans.remove(scan);
     pending.release(0);
   }

@@ -112,6 +112,11 @@ public final class FlotillaClient implements KeyValueStore {
     return core.transact(options, transaction.request());
   }
 
+  @Override
+  public CompletableFuture<Long> count(Range range) {
+    return core.count(options, range.request());
+  }
+
   /** The controller's operations. */
   public AdminClient admin() {
     return core.admin;

@@ -5,6 +5,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -80,6 +81,21 @@ public interface KeyValueStore extends AutoCloseable {
         outcome -> versioned(outcome.getGet()));
   }
 
+  /** Reads {@code key} and returns all that the server says about it. */
+  default CompletableFuture<GetResponse> getResponse(ByteString key, ReadLevel level) {
+    return call(key, () -> Requests.get(key, level), Outcome::getGet);
+  }
+
+  /** Whether {@code key} exists. Its value is not transferred. */
+  default CompletableFuture<Boolean> exists(ByteString key) {
+    return call(key, () -> Requests.exists(key), outcome -> outcome.getGet().getFound());
+  }
+
+  /** Whether a key that is text exists. */
+  default CompletableFuture<Boolean> exists(String key) {
+    return exists(copyFromUtf8(key));
+  }
+
   /** Sets {@code key} to {@code value}. */
   default CompletableFuture<Void> put(ByteString key, ByteString value) {
     return call(key, () -> Requests.put(key, value), done -> null);
@@ -88,6 +104,25 @@ public interface KeyValueStore extends AutoCloseable {
   /** Sets {@code key} to text. */
   default CompletableFuture<Void> put(String key, String value) {
     return put(copyFromUtf8(key), copyFromUtf8(value));
+  }
+
+  /** Sets {@code key} to {@code value}. The result is its new version. */
+  default CompletableFuture<Long> putVersioned(ByteString key, ByteString value) {
+    return call(key, () -> Requests.put(key, value), outcome -> outcome.getPut().getVersion());
+  }
+
+  /**
+   * Adds {@code delta} to a value that is a 64-bit integer in decimal text, and returns the sum. An
+   * absent key counts as 0. Another value, or a sum out of range, fails with INVALID_ARGUMENT.
+   */
+  default CompletableFuture<Long> increment(ByteString key, long delta) {
+    return call(
+        key, () -> Requests.increment(key, delta), outcome -> outcome.getIncrement().getValue());
+  }
+
+  /** Increments a key that is text. */
+  default CompletableFuture<Long> increment(String key, long delta) {
+    return increment(copyFromUtf8(key), delta);
   }
 
   /** Appends {@code value} to the current value. An absent key counts as empty. */
@@ -105,6 +140,14 @@ public interface KeyValueStore extends AutoCloseable {
     return delete(copyFromUtf8(key));
   }
 
+  /** Removes {@code key} if it exists with {@code version}. The result says whether it did. */
+  default CompletableFuture<Boolean> deleteIfVersion(ByteString key, long version) {
+    return call(
+        key,
+        () -> Requests.deleteIfVersion(key, version),
+        outcome -> outcome.getDeleteIfVersion().getDeleted());
+  }
+
   /**
    * Sets {@code key} if its value is {@code expected}; an empty optional means that the key must be
    * absent. The result says whether the key was set.
@@ -115,6 +158,17 @@ public interface KeyValueStore extends AutoCloseable {
         key,
         () -> Requests.compareAndSet(key, expected, value),
         outcome -> outcome.getCompareAndSet().getSwapped());
+  }
+
+  /** Like {@link #compareAndSet}, and also returns the key's version afterwards. */
+  default CompletableFuture<PutResult> compareAndSetVersioned(
+      ByteString key, Optional<ByteString> expected, ByteString value) {
+    return call(
+        key,
+        () -> Requests.compareAndSet(key, expected, value),
+        outcome ->
+            new PutResult(
+                outcome.getCompareAndSet().getSwapped(), outcome.getCompareAndSet().getVersion()));
   }
 
   /** Sets {@code key} if its version is {@code version}; 0 means that it must be absent. */
@@ -153,6 +207,27 @@ public interface KeyValueStore extends AutoCloseable {
    * given start.
    */
   CompletableFuture<Watch> watch(WatchSpec spec);
+
+  /**
+   * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.
+   */
+  default CompletableFuture<ScanPage> scan(Range range) {
+    return Futures.map(scan(range.request()), ScanPage::of);
+  }
+
+  /**
+   * Counts the keys of {@code range}, whatever its limits. A key that exists during the whole call
+   * counts once. One that is created or removed meanwhile may count or not.
+   */
+  default CompletableFuture<Long> count(Range range) {
+    return scan(range.keysOnly().limit(KeyLimits.SCAN_ROWS_MAX).limitBytes(0))
+        .thenCompose(
+            page ->
+                page.next()
+                    .map(next -> count(range.after(next)))
+                    .orElse(CompletableFuture.completedFuture(0L))
+                    .thenApply(rest -> rest + page.rows().size()));
+  }
 
   private static Optional<VersionedValue> versioned(GetResponse response) {
     return response.getFound()

@@ -8,8 +8,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.CompareAndSetRequest;
+import io.flotilla.v1.DeleteIfVersionRequest;
 import io.flotilla.v1.DeleteRequest;
 import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.IncrementRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
@@ -58,12 +60,33 @@ final class Requests {
 
   static Operation.Builder putIfVersion(ByteString key, ByteString value, long version) {
     checkPair(key, value);
-    if (version < 0) {
-      throw invalid("a version must not be negative");
-    }
+    checkVersion(version);
     return Operation.newBuilder()
         .setPutIfVersion(
             PutIfVersionRequest.newBuilder().setKey(key).setValue(value).setVersion(version));
+  }
+
+  static Operation.Builder exists(ByteString key) {
+    checkKey(key);
+    return Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(key).setOmitValue(true));
+  }
+
+  static Operation.Builder deleteIfVersion(ByteString key, long version) {
+    checkKey(key);
+    checkVersion(version);
+    return Operation.newBuilder()
+        .setDeleteIfVersion(DeleteIfVersionRequest.newBuilder().setKey(key).setVersion(version));
+  }
+
+  static Operation.Builder increment(ByteString key, long delta) {
+    checkKey(key);
+    return Operation.newBuilder()
+        .setIncrement(IncrementRequest.newBuilder().setKey(key).setDelta(delta));
+  }
+
+  /** Whether a server before release 0.3.0 would answer with the wrong rows. */
+  static boolean isRanged(ScanRequest scan) {
+    return scan.getReverse() || !scan.getFrom().isEmpty();
   }
 
   static ScanRequest scan(ByteString prefix, int limit, Optional<ByteString> token) {
@@ -92,6 +115,15 @@ final class Requests {
     if (scan.getShardsCount() > 0) {
       throw invalid("only a scan in a Batch may list shards");
     }
+    if (scan.getCountOnly()) {
+      throw invalid("only a scan in a Batch may have count_only; use Count");
+    }
+    if (scan.getLimitBytes() < 0) {
+      throw invalid("a scan's limit of bytes is 0 to " + Integer.MAX_VALUE);
+    }
+    if (scan.getFrom().size() > KEY_BYTES_MAX + 1) {
+      throw invalid("the start of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");
+    }
     if (scan.getTo().size() > KEY_BYTES_MAX + 1) {
       throw invalid("the end of a scan has at most " + (KEY_BYTES_MAX + 1) + " bytes");
     }
@@ -103,6 +135,12 @@ final class Requests {
     }
     if (scan.getLimit() < 1 || scan.getLimit() > SCAN_ROWS_MAX) {
       throw invalid("a scan's limit is 1 to " + SCAN_ROWS_MAX);
+    }
+  }
+
+  static void checkVersion(long version) {
+    if (version < 0) {
+      throw invalid("a version must not be negative");
     }
   }
 

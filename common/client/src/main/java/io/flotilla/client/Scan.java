@@ -3,13 +3,10 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
-import io.flotilla.v1.Operation;
-import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,137 +20,63 @@ import java.util.function.Consumer;
  * affected shards are read again up to there with all values. The rows of one shard thus always
  * come from a single read.
  */
-final class Scan {
+final class Scan extends RangeCall {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /** The scan's arguments and deadline. */
-  record Request(ScanRequest scan, long deadlineNanos) {
-    boolean isForKeys() {
-      return scan.hasValueBytes() && scan.getValueBytes() == 0;
-    }
-  }
-
-  /** The parts of the client that a scan uses. */
-  record Context(ClientSeams seams, ShardRouter router, MapWatch watch, Calls calls) {}
-
-  private final Request request;
-  private final Context client;
-  private final Backoff backoff;
-  private final CompletableFuture<?> page;
+  private final ScanRequest request;
   private final Consumer<ScanRows> onRows;
-  private final Consumer<Scan> onOver;
   private final TreeSet<Integer> missing = new TreeSet<>();
   private ScanRows rows;
-  private final List<PendingCall> asked = new ArrayList<>();
   private boolean wantsAllValues;
   private int underWay;
-  private int retries;
-  private boolean isOver;
 
   /**
    * @param onRows completes {@code page}
-   * @param onOver called once, when the page is complete or has failed
    */
   Scan(
-      Request request,
-      Context client,
+      RangeCall.Context client,
+      long deadlineNanos,
+      ScanRequest request,
       CompletableFuture<?> page,
-      Consumer<ScanRows> onRows,
-      Consumer<Scan> onOver) {
+      Consumer<ScanRows> onRows) {
+    super(client, deadlineNanos, page);
     this.request = request;
-    this.client = client;
-    this.backoff = new Backoff(client.seams().random());
-    this.page = page;
     this.onRows = onRows;
-    this.onOver = onOver;
-    this.rows = new ScanRows(request.scan());
+    this.rows = new ScanRows(request);
   }
 
-  /** Begins as soon as there is a map. */
-  void start() {
-    if (client.router().map().isEmpty()) {
-      later(this::start);
-      return;
-    }
-    rows = new ScanRows(request.scan());
+  @Override
+  void begin() {
+    rows = new ScanRows(request);
     wantsAllValues = false;
-    for (int shard = 0; shard < shardCount(); shard++) {
-      missing.add(shard);
-    }
+    missing.addAll(allShards());
     askOwners();
   }
 
-  /** Ends the scan without a page, also on the servers. */
-  void fail(FlotillaException failure) {
-    if (!isOver) {
-      isOver = true;
-      asked.forEach(client.calls()::cancel);
-      onOver.accept(this);
-      page.completeExceptionally(failure);
-    }
-  }
-
-  /** Called when the caller has cancelled the future. */
-  void cancel() {
-    fail(new FlotillaException(FlotillaException.Code.UNAVAILABLE, "cancelled"));
-  }
-
-  boolean isOver() {
-    return isOver;
-  }
-
-  /** Fails the scan before it starts. Any thread. */
-  void refuse() {
-    page.completeExceptionally(Calls.closed());
+  private boolean isForKeys() {
+    return request.hasValueBytes() && request.getValueBytes() == 0;
   }
 
   private void askOwners() {
-    TreeMap<Integer, List<Integer>> byOwner = new TreeMap<>();
-    for (int shard : missing) {
-      int owner = client.router().ownerOf(shard);
-      if (owner != 0) {
-        byOwner.computeIfAbsent(owner, ignored -> new ArrayList<>()).add(shard);
-      }
-    }
-    asked.clear();
+    SortedMap<Integer, List<Integer>> byOwner = byOwner(missing).tailMap(1);
     underWay = byOwner.size();
     ScanRequest.Builder scan = scan();
-    if (request.isForKeys()) {
+    if (isForKeys()) {
       scan.setValueBytes(0);
     } else if (underWay > 1 && !wantsAllValues) {
       scan.setValueBytes(ScanRows.BYTES_MAX / underWay);
     }
-    byOwner.values().forEach(shards -> ask(scan, shards));
+    byOwner.values().forEach(shards -> ask(scan, shards, this::take));
     if (byOwner.isEmpty()) {
-      client.watch().refresh();
-      later(this::askOwners);
+      retry(missing.first(), this::askOwners);
     }
   }
 
   private ScanRequest.Builder scan() {
-    ScanRequest.Builder scan = request.scan().toBuilder().clearValueBytes();
-    rows.end().ifPresent(end -> scan.setTo(end.concat(ZERO)));
-    return scan;
-  }
-
-  private void ask(ScanRequest.Builder scan, List<Integer> shards) {
-    if (isOver) {
-      return;
-    }
-    Operation.Builder operation = Operation.newBuilder().setScan(scan.clone().addAllShards(shards));
-    PendingCall call =
-        new PendingCall(
-            operation,
-            false,
-            shards.get(0) * (KeySlot.SLOTS / shardCount()),
-            request.deadlineNanos(),
-            new Part());
-    asked.add(call);
-    client.calls().submit(call);
-  }
-
-  private int shardCount() {
-    return client.router().map().orElseThrow().shardCount();
+    ScanRequest.Builder scan = request.toBuilder().clearValueBytes();
+    return rows.end()
+        .map(end -> request.getReverse() ? scan.setFrom(end) : scan.setTo(end.concat(ZERO)))
+        .orElse(scan);
   }
 
   private void take(ScanResponse response) {
@@ -168,13 +91,12 @@ final class Scan {
     if (missing.isEmpty()) {
       merged();
     } else {
-      client.watch().refresh();
-      later(this::askOwners);
+      retry(missing.first(), this::askOwners);
     }
   }
 
   private void merged() {
-    List<ByteString> keys = request.isForKeys() ? List.of() : rows.endWithValues();
+    List<ByteString> keys = isForKeys() ? List.of() : rows.endWithValues();
     if (!keys.isEmpty()) {
       wantsAllValues = true;
       keys.forEach(key -> missing.add(KeySlot.shard(key, shardCount())));
@@ -183,49 +105,8 @@ final class Scan {
     } else if (rows.isEmpty() && rows.end().isPresent()) {
       start(); // The page's rows were deleted before their values were read.
     } else {
-      finish();
-    }
-  }
-
-  private void finish() {
-    isOver = true;
-    onOver.accept(this);
-    onRows.accept(rows);
-  }
-
-  private void later(Runnable step) {
-    long left = request.deadlineNanos() - client.seams().loop().nanoTime();
-    if (left <= 0) {
-      String cause =
-          client.router().map().isEmpty()
-              ? client.watch().cause()
-              : "no group serves shard " + missing.first();
-      fail(
-          new FlotillaException(FlotillaException.Code.UNAVAILABLE, "deadline exceeded: " + cause));
-    } else {
-      long pause = Math.min(left, backoff.nanosAfter(retries++));
-      client.seams().loop().schedule(pause, () -> unlessOver(step));
-    }
-  }
-
-  private void unlessOver(Runnable step) {
-    if (!isOver) {
-      step.run();
-    }
-  }
-
-  /** The answer of one owner. */
-  private final class Part implements PendingCall.Completion {
-    @Override
-    public void answered(Outcome outcome) {
-      if (!isOver) {
-        take(outcome.getScan());
-      }
-    }
-
-    @Override
-    public void failed(FlotillaException failure) {
-      fail(failure);
+      end();
+      onRows.accept(rows);
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a scan, in ascending unsigned byte order.
+ * One page of a scan, in unsigned byte order or its reverse.
  *
  * @param rows keys with their values
  * @param next the token for the next page; empty after the last page

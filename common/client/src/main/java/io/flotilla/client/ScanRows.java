@@ -7,6 +7,7 @@ import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * Merges the owners' responses into one page. A truncated response says nothing about keys after
- * its last row, so the page ends at the lowest such row. Not thread-safe.
+ * its last row, so the page ends at the earliest such row. Not thread-safe.
  */
 final class ScanRows {
   /** Bytes of the rows of one page; a single row may be larger. */
@@ -27,11 +28,17 @@ final class ScanRows {
   /** The responses without their rows. A later read of a shard replaces an earlier one. */
   private final List<ScanResponse> positions = new ArrayList<>();
 
-  private final TreeMap<ByteString, KeyValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final TreeMap<ByteString, KeyValue> rows;
+  private final Comparator<ByteString> order;
+  private final int bytesMax;
   private Optional<ByteString> end = Optional.empty();
 
   ScanRows(ScanRequest request) {
     this.request = request;
+    this.order = request.getReverse() ? KeyOrder.UNSIGNED.reversed() : KeyOrder.UNSIGNED;
+    this.rows = new TreeMap<>(order);
+    this.bytesMax =
+        request.getLimitBytes() > 0 ? Math.min(request.getLimitBytes(), BYTES_MAX) : BYTES_MAX;
   }
 
   /** The last key that the page covers; empty if it covers all remaining keys. */
@@ -50,7 +57,7 @@ final class ScanRows {
     for (KeyValue row : response.getRowsList()) {
       if (!request.getTo().isEmpty() && KeyOrder.compare(row.getKey(), request.getTo()) >= 0) {
         hasMore = false; // Servers of release 0.1.0 ignore the upper bound.
-      } else if (end.isEmpty() || KeyOrder.compare(row.getKey(), end.get()) <= 0) {
+      } else if (end.isEmpty() || order.compare(row.getKey(), end.get()) <= 0) {
         rows.put(row.getKey(), row);
       }
     }
@@ -78,7 +85,7 @@ final class ScanRows {
     long bytes = 0;
     for (KeyValue row : rows.values()) {
       bytes += (long) row.getKey().size() + row.getValue().size() + row.getOmittedBytes();
-      boolean isIn = isFirstMissing ? bytes <= BYTES_MAX : !isMissing(row);
+      boolean isIn = isFirstMissing ? bytes <= bytesMax : !isMissing(row);
       if (last.isPresent() && !isIn) {
         endAt(last.get());
         return missing;
@@ -109,7 +116,8 @@ final class ScanRows {
    * #BYTES_MAX}, because the merged rows of many groups could exceed the message size limit.
    */
   ScanResponse response(String cluster, int shardCount) {
-    ScanResponse.Builder response = ScanResponse.newBuilder().setMore(end.isPresent());
+    ScanResponse.Builder response =
+        ScanResponse.newBuilder().setMore(end.isPresent()).setRanged(Requests.isRanged(request));
     IntStream.range(0, shardCount).forEach(response::addCovered);
     token(cluster, shardCount).ifPresent(token -> response.setWatchToken(token.toString()));
     long room =
@@ -122,7 +130,7 @@ final class ScanRows {
               ? row
               : row.toBuilder().clearValue().setOmittedBytes(row.getValue().size()).build();
       bytes += (long) sent.getKey().size() + sent.getValue().size();
-      if (bytes > BYTES_MAX && response.getRowsCount() > 0) {
+      if (bytes > bytesMax && response.getRowsCount() > 0) {
         return response.setMore(true).build();
       }
       response.addRows(sent);
@@ -146,7 +154,7 @@ final class ScanRows {
 
   /** Ends the page at {@code key} or earlier. */
   private void endAt(ByteString key) {
-    if (end.isEmpty() || KeyOrder.compare(key, end.get()) < 0) {
+    if (end.isEmpty() || order.compare(key, end.get()) < 0) {
       end = Optional.of(key);
     }
     rows.tailMap(end.get(), false).clear();

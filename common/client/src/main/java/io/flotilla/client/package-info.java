@@ -20,7 +20,9 @@
  * │ ├ Sessions, Session, Sequence         give each write its operation id
  * │ ├ ShardRouter                         the group and node for a shard
  * │ └ NodeStreams, NodeStream, FramePace  one batched stream a node; when it sends
- * ├ Scan, ScanRows                        ask all owners for a page; merge their rows
+ * ├ Range, RangeCall                      selects keys; reads them from all shards
+ * │ ├ Count                               adds up what the owners count
+ * │ └ Scan, ScanRows                      ask all owners for a page; merge their rows
  * ├ MapWatch, ShardMaps                   keep the shard map current; convert it
  * └ Endpoints, Reachability               the nodes to ask; the addresses that work
  * AdminClient                             calls the controller

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.client.Range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -138,7 +139,11 @@ final class UsersTest {
       assertThat(client.scan(key("cy/"), 10, Optional.empty()).join().rows()).hasSize(1);
       assertThat(code(client.scan(key("cy"), 10, Optional.empty())))
           .isEqualTo(Code.PERMISSION_DENIED);
-      user("grant cy read cy/").succeeded();
+      Range below = Range.all().to("cy/z").after(key("cy/m")).reverse();
+assertThat(code(client.scan(below))).isEqualTo(Code.PERMISSION_DENIED);
+assertThat(client.count(below.from("cy/")).join()).isOne();
+assertThat(code(client.increment("other", 1))).isEqualTo(Code.PERMISSION_DENIED);
+user("grant cy read cy/").succeeded();
       assertThat(code(client.delete(key("cy/k")))).isEqualTo(Code.PERMISSION_DENIED);
       assertThat(client.get(key("cy/k")).join()).contains(key("v"));
       user("remove cy").succeeded();

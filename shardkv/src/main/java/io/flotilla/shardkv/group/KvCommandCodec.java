@@ -40,6 +40,8 @@ public final class KvCommandCodec {
   private static final byte SWAP_PRESENT = 4;
   private static final byte SWAP_ABSENT = 5;
   private static final byte PUT_IF_VERSION = 6;
+  private static final byte DELETE_IF_VERSION = 7;
+  private static final byte INCREMENT = 8;
   private static final byte CONTROL = 16;
   private static final byte PIECE = 17;
   private static final byte FREEZE = 18;
@@ -98,7 +100,7 @@ public final class KvCommandCodec {
       return true;
     }
     byte tag = bytes.byteAt(1);
-    boolean isOperation = tag >= PUT && tag <= PUT_IF_VERSION;
+    boolean isOperation = tag >= PUT && tag <= INCREMENT;
     boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
     boolean isOfTransaction = tag >= PREPARE && tag <= SETTLE;
     return bytes.byteAt(0) == VERSION && (isOperation || isOfTransaction || isOfGroup);
@@ -173,10 +175,10 @@ public final class KvCommandCodec {
       out.writeBytesNoTag(operation.key());
       if (body.tag() == SWAP_PRESENT) {
         out.writeBytesNoTag(body.expected());
-      } else if (body.tag() == PUT_IF_VERSION) {
-        out.writeUInt64NoTag(body.version());
+      } else if (body.hasNumber()) {
+        out.writeUInt64NoTag(body.number());
       }
-      if (body.tag() != DELETE) {
+      if (body.hasValue()) {
         out.writeBytesNoTag(body.value());
       }
     } catch (IOException e) {
@@ -201,16 +203,22 @@ public final class KvCommandCodec {
     }
     if (body.tag() == SWAP_PRESENT) {
       bytes += CodedOutputStream.computeBytesSizeNoTag(body.expected());
-    } else if (body.tag() == PUT_IF_VERSION) {
-      bytes += CodedOutputStream.computeUInt64SizeNoTag(body.version());
+    } else if (body.hasNumber()) {
+      bytes += CodedOutputStream.computeUInt64SizeNoTag(body.number());
     }
-    return body.tag() == DELETE
-        ? bytes
-        : bytes + CodedOutputStream.computeBytesSizeNoTag(body.value());
+    return body.hasValue() ? bytes + CodedOutputStream.computeBytesSizeNoTag(body.value()) : bytes;
   }
 
   /** The logged fields of a change. */
-  private record Body(byte tag, ByteString value, ByteString expected, long version) {}
+  private record Body(byte tag, ByteString value, ByteString expected, long number) {
+    boolean hasNumber() {
+      return tag == PUT_IF_VERSION || tag == DELETE_IF_VERSION || tag == INCREMENT;
+    }
+
+    boolean hasValue() {
+      return tag != DELETE && tag != DELETE_IF_VERSION && tag != INCREMENT;
+    }
+  }
 
   private static Body body(Change change) {
     ByteString none = ByteString.EMPTY;
@@ -220,6 +228,10 @@ public final class KvCommandCodec {
       return new Body(APPEND, append.value(), none, 0);
     } else if (change instanceof Change.Delete) {
       return new Body(DELETE, none, none, 0);
+    } else if (change instanceof Change.DeleteIfVersion delete) {
+      return new Body(DELETE_IF_VERSION, none, none, delete.version());
+    } else if (change instanceof Change.Increment increment) {
+      return new Body(INCREMENT, none, none, increment.delta());
     } else if (change instanceof Change.CompareAndSet swap) {
       byte tag = swap.expected().isPresent() ? SWAP_PRESENT : SWAP_ABSENT;
       return new Body(tag, swap.value(), swap.expected().orElse(none), 0);
@@ -246,6 +258,8 @@ public final class KvCommandCodec {
       case PUT -> Optional.of(new Change.Put(in.readBytes()));
       case APPEND -> Optional.of(new Change.Append(in.readBytes()));
       case DELETE -> Optional.of(new Change.Delete());
+      case DELETE_IF_VERSION -> Optional.of(new Change.DeleteIfVersion(in.readUInt64()));
+      case INCREMENT -> Optional.of(new Change.Increment(in.readUInt64()));
       case SWAP_PRESENT -> {
         Optional<ByteString> expected = Optional.of(in.readBytes());
         yield Optional.of(new Change.CompareAndSet(expected, in.readBytes()));

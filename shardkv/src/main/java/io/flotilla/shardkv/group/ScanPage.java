@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * One page of a scan over shards of a group.
  *
- * @param rows by ascending key
+ * @param rows in the order of the scan
  * @param more whether there may be rows after the last of these
  * @param covered the requested shards that are served here; all rows come from these
  * @param counters the modification counter of each covered shard when the rows were chosen

@@ -5,7 +5,8 @@ package io.flotilla.shardkv.rules;
  * small by construction and carries no value.
  *
  * @param kind what happened
- * @param version the key's version afterwards, 0 if it is absent; always 0 for deletes and limits
+ * @param version the key's version afterwards, 0 if it is absent; always 0 for deletes and limits.
+ *     After an increment it is the sum instead, which a retry must get again
  */
 public record Answer(Kind kind, long version) {
   /** What happened. The codes are part of the format of session rows and never change. */
@@ -33,7 +34,15 @@ public record Answer(Kind kind, long version) {
     /** A compare of a transaction did not hold. */
     TOOK_OTHERWISE(11),
     /** This try of a transaction never has an effect. */
-    ABORTED(12);
+    ABORTED(12),
+    /** Delete-if-version found another version, or no key. */
+    NOT_DELETED(13),
+    /** Increment took effect. */
+    INCREMENTED(14),
+    /** Increment found a value that is not a number. */
+    NOT_A_NUMBER(15),
+    /** The sum of an increment does not fit 64 bits. */
+    OVERFLOW(16);
 
     private static final Kind[] BY_CODE = byCode();
 

@@ -14,6 +14,12 @@ public sealed interface Change {
   /** Removes the key. */
   record Delete() implements Change {}
 
+  /** Removes the key if it has the given version. */
+  record DeleteIfVersion(long version) implements Change {}
+
+  /** Adds to a decimal number; an absent key counts as 0. */
+  record Increment(long delta) implements Change {}
+
   /** Sets the value if it equals {@code expected}; empty means that the key must be absent. */
   record CompareAndSet(Optional<ByteString> expected, ByteString value) implements Change {}
 

@@ -2,12 +2,14 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Applies a change to its key's row. Limits are checked here, identically on every replica, and a
@@ -32,6 +34,11 @@ final class ChangeRules {
       return append(place, append.value());
     } else if (change instanceof Change.Delete) {
       return delete(place);
+    } else if (change instanceof Change.DeleteIfVersion delete) {
+      boolean matches = row.isPresent() && delete.version() == place.version();
+      return matches ? delete(place) : new Answer(Kind.NOT_DELETED, place.version());
+    } else if (change instanceof Change.Increment increment) {
+      return increment(place, increment.delta(), Lifetime.of(row));
     } else if (change instanceof Change.CompareAndSet cas) {
       boolean matches = cas.expected().equals(row.map(Row::value));
       return conditional(place, matches, cas.value(), Kind.SWAPPED, Kind.NOT_SWAPPED);
@@ -60,6 +67,20 @@ final class ChangeRules {
     suffix.copyTo(whole, old.size());
     return write(
         place, UnsafeByteOperations.unsafeWrap(whole), Lifetime.of(place.row), Kind.WRITTEN);
+  }
+
+  private Answer increment(Place place, long delta, Lifetime lifetime) throws StoreDamage {
+    OptionalLong old =
+        place.row.isPresent() ? DecimalValue.parse(place.row.get().value()) : OptionalLong.of(0);
+    if (old.isEmpty()) {
+      return Answer.of(Kind.NOT_A_NUMBER);
+    }
+    long sum = old.getAsLong() + delta;
+    if ((sum < old.getAsLong()) != (delta < 0)) {
+      return Answer.of(Kind.OVERFLOW);
+    }
+    keys.put(place.shard, place.key, place.row, DecimalValue.of(sum), lifetime);
+    return new Answer(Kind.INCREMENTED, sum);
   }
 
   private Answer conditional(

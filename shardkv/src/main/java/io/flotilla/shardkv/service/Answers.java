@@ -7,13 +7,16 @@ import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetResponse;
+import io.flotilla.v1.DeleteIfVersionResponse;
 import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.IncrementResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
+import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactionOutcome;
 import java.util.Optional;
@@ -25,7 +28,11 @@ final class Answers {
   static Outcome of(Operation operation, Answer answer) {
     return switch (answer.kind()) {
       case WRITTEN -> written(operation, answer.version());
-      case DELETED -> deleted(true);
+      case DELETED -> operation.hasDeleteIfVersion() ? deletedIfVersion(true, 0) : deleted(true);
+      case NOT_DELETED -> deletedIfVersion(false, answer.version());
+      case INCREMENTED -> incremented(answer.version());
+      case NOT_A_NUMBER -> Refusals.invalid("the key's value is not a decimal 64-bit integer");
+      case OVERFLOW -> Refusals.invalid("the sum does not fit a signed 64-bit integer");
       case NOT_FOUND -> deleted(false);
       case SWAPPED -> swapped(true, answer.version());
       case NOT_SWAPPED -> swapped(false, answer.version());
@@ -47,13 +54,19 @@ final class Answers {
     return Outcome.newBuilder().setGet(response).build();
   }
 
-  static Outcome scanned(ScanPage page) {
+  static Outcome withoutValue(Outcome got) {
+    return Outcome.newBuilder().setGet(got.getGet().toBuilder().clearValue()).build();
+  }
+
+  static Outcome scanned(ScanRequest scan, ScanPage page) {
     ScanResponse.Builder response =
         ScanResponse.newBuilder()
             .setMore(page.more())
             .addAllCovered(page.covered())
             .addAllPositions(page.counters());
-    for (PageRow each : page.rows()) {
+    int skipped = scan.getCountOnly() ? Math.max(0, page.rows().size() - 1) : 0;
+    response.setSkipped(skipped).setRanged(scan.getReverse() || !scan.getFrom().isEmpty());
+    for (PageRow each : page.rows().subList(skipped, page.rows().size())) {
       response.addRows(
           KeyValue.newBuilder()
               .setKey(each.key())
@@ -72,6 +85,17 @@ final class Answers {
 
   private static Outcome deleted(boolean existed) {
     return Outcome.newBuilder().setDelete(DeleteResponse.newBuilder().setExisted(existed)).build();
+  }
+
+  private static Outcome deletedIfVersion(boolean deleted, long version) {
+    return Outcome.newBuilder()
+        .setDeleteIfVersion(
+            DeleteIfVersionResponse.newBuilder().setDeleted(deleted).setVersion(version))
+        .build();
+  }
+
+  private static Outcome incremented(long sum) {
+    return Outcome.newBuilder().setIncrement(IncrementResponse.newBuilder().setValue(sum)).build();
   }
 
   private static Outcome swapped(boolean swapped, long version) {

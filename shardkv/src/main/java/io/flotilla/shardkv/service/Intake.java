@@ -58,7 +58,8 @@ final class Intake {
     if (valueBytes(operation) > KeyLimits.VALUE_BYTES_MAX) {
       return Optional.of("a value has at most " + KeyLimits.VALUE_BYTES_MAX + " bytes");
     }
-    if (operation.hasPutIfVersion() && operation.getPutIfVersion().getVersion() < 0) {
+    if (operation.getPutIfVersion().getVersion() < 0
+        || operation.getDeleteIfVersion().getVersion() < 0) {
       // The wire type is unsigned, but no counter gets that high.
       return Optional.of("a version is at most " + Long.MAX_VALUE);
     }
@@ -99,6 +100,8 @@ final class Intake {
       case PUT -> operation.getPut().getKey();
       case APPEND -> operation.getAppend().getKey();
       case DELETE -> operation.getDelete().getKey();
+      case DELETE_IF_VERSION -> operation.getDeleteIfVersion().getKey();
+      case INCREMENT -> operation.getIncrement().getKey();
       case COMPARE_AND_SET -> operation.getCompareAndSet().getKey();
       case PUT_IF_VERSION -> operation.getPutIfVersion().getKey();
       case SCAN, PREPARE, DECIDE, LOOK, REQUEST_NOT_SET -> ByteString.EMPTY;
@@ -116,7 +119,7 @@ final class Intake {
     }
     int keyBytes =
         Math.max(
-            operation.getScan().getPrefix().size(),
+            Math.max(operation.getScan().getPrefix().size(), operation.getScan().getFrom().size()),
             Math.max(operation.getScan().getAfter().size(), operation.getScan().getTo().size()));
     if (keyBytes > KeyLimits.KEY_BYTES_MAX + 1) {
       return Optional.of("a scan's prefix and bounds must not be longer than keys");
@@ -164,6 +167,9 @@ final class Intake {
       case PUT -> new Change.Put(operation.getPut().getValue());
       case APPEND -> new Change.Append(operation.getAppend().getValue());
       case DELETE -> new Change.Delete();
+      case DELETE_IF_VERSION ->
+          new Change.DeleteIfVersion(operation.getDeleteIfVersion().getVersion());
+      case INCREMENT -> new Change.Increment(operation.getIncrement().getDelta());
       case COMPARE_AND_SET -> compareAndSet(operation.getCompareAndSet());
       case PUT_IF_VERSION ->
           new Change.PutIfVersion(

@@ -56,6 +56,8 @@ public final class KvService {
     bindUnary(server, "Put", Operation.RequestCase.PUT);
     bindUnary(server, "Append", Operation.RequestCase.APPEND);
     bindUnary(server, "Delete", Operation.RequestCase.DELETE);
+    bindUnary(server, "DeleteIfVersion", Operation.RequestCase.DELETE_IF_VERSION);
+    bindUnary(server, "Increment", Operation.RequestCase.INCREMENT);
     bindUnary(server, "CompareAndSet", Operation.RequestCase.COMPARE_AND_SET);
     bindUnary(server, "PutIfVersion", Operation.RequestCase.PUT_IF_VERSION);
     new PlainScan(loop, scans).bind(server);

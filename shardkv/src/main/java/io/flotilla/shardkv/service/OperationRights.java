@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.shard.KeyOrder;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
@@ -41,7 +42,7 @@ public final class OperationRights {
   static Optional<RpcFailure> checkKeys(Operation operation, Access access) {
     return switch (operation.getRequestCase()) {
       case GET -> access.check(Role.READ, Intake.keyOf(operation));
-      case PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION ->
+      case PUT, APPEND, DELETE, DELETE_IF_VERSION, INCREMENT, COMPARE_AND_SET, PUT_IF_VERSION ->
           access.check(Role.WRITE, Intake.keyOf(operation));
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
@@ -66,7 +67,9 @@ public final class OperationRights {
 
   /** The longest prefix of all keys that a scan can return. */
   private static ByteString prefixOf(ScanRequest scan) {
-    ByteString shared = prefixOf(scan.getAfter(), scan.getTo());
+    // A backward scan continues below its token, so the token is no lower bound there.
+boolean startsAtToken = !scan.getReverse() && KeyOrder.compare(scan.getAfter(), scan.getFrom()) > 0;
+ByteString shared = prefixOf(startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
     return shared.startsWith(scan.getPrefix()) ? shared : scan.getPrefix();
   }
 

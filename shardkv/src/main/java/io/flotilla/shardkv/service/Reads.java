@@ -200,7 +200,8 @@ final class Reads {
         new KvStore.RowReader() {
           @Override
           public void found(Optional<Row> row) {
-            answer.accept(Answers.got(row.filter(any -> !any.isTombstone())));
+            Outcome got = Answers.got(row.filter(any -> !any.isTombstone()));
+            answer.accept(get.getGet().getOmitValue() ? Answers.withoutValue(got) : got);
           }
 
           @Override

@@ -5,6 +5,7 @@ import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.store.PageQuery;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -79,16 +80,21 @@ final class Scans {
   }
 
   static PageQuery query(ScanRequest scan) {
-    KeyRange range = KeyRange.ofPrefix(scan.getPrefix());
+    KeyRange range = KeyRange.ofPrefix(scan.getPrefix()).atOrAfter(scan.getFrom());
     if (!scan.getAfter().isEmpty()) {
-      range = range.after(scan.getAfter());
+      range = scan.getReverse() ? range.below(scan.getAfter()) : range.after(scan.getAfter());
     }
     if (!scan.getTo().isEmpty()) {
       range = range.below(scan.getTo());
     }
     long valueBytes =
         scan.hasValueBytes() ? Integer.toUnsignedLong(scan.getValueBytes()) : Long.MAX_VALUE;
-    return new PageQuery(range, scan.getLimit(), Limits.SCAN_BYTES_MAX, valueBytes);
+    long bytes =
+        scan.getLimitBytes() > 0
+            ? Math.min(scan.getLimitBytes(), Limits.SCAN_BYTES_MAX)
+            : Limits.SCAN_BYTES_MAX;
+    Direction direction = scan.getReverse() ? Direction.BACKWARD : Direction.FORWARD;
+    return new PageQuery(range, direction, scan.getLimit(), bytes, valueBytes);
   }
 
   /** Turns a page into an outcome. */
@@ -108,7 +114,7 @@ final class Scans {
 
     @Override
     public void found(ScanPage page) {
-      answer.accept(Answers.scanned(page));
+      answer.accept(Answers.scanned(operation.request().getScan(), page));
     }
 
     @Override

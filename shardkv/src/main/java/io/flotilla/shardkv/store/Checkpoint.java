@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -106,15 +107,24 @@ final class Checkpoint {
 
   /** Walks the entries of a namespace and kind, including removals. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
-    return new MergedWalk(walks(layers, namespace, kind, fromInclusive));
+    return walk(namespace, kind, fromInclusive, Direction.FORWARD);
+  }
+
+  /** Walks from a {@link Direction#start}. */
+  LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
+    return new MergedWalk(walks(layers, namespace, kind, start, direction), direction);
   }
 
   /** One walk for each layer that is visible for the namespace, starting at a key. */
   static List<LayerWalk> walks(
-      List<Layer> newestFirst, Namespace namespace, RowKind kind, ByteString fromInclusive) {
+      List<Layer> newestFirst,
+      Namespace namespace,
+      RowKind kind,
+      ByteString start,
+      Direction direction) {
     List<LayerWalk> walks = new ArrayList<>();
     for (Layer layer : newestFirst) {
-      walks.add(layer.walk(namespace, kind, fromInclusive));
+      walks.add(layer.walk(namespace, kind, start, direction));
       if (layer.hidesBelow(namespace)) {
         break;
       }

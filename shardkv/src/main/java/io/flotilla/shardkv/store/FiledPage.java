@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -34,9 +35,10 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
   static FiledPage read(
       Checkpoint files, List<Namespace> namespaces, PageQuery query, KeyRange range, int pages)
       throws StoreDamage {
-    NamespacesWalk walk = new NamespacesWalk(range);
+    Direction direction = query.direction();
+    NamespacesWalk walk = new NamespacesWalk(range, direction);
     for (Namespace namespace : namespaces) {
-      walk.add(namespace, files.walk(namespace, RowKind.DATA, range.from()));
+      walk.add(namespace, files.walk(namespace, RowKind.DATA, direction.start(range), direction));
     }
     List<FiledRow> rows = new ArrayList<>();
     long bytes = 0;
@@ -46,7 +48,7 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
           rows.size() > (long) pages * query.rowsMax()
               || (rows.size() > 1 && bytes / pages > query.bytesMax());
       if (isEnough || keys >= KEYS_MAX || heldBytes >= HELD_BYTES_MAX) {
-        return new FiledPage(rows, Optional.of(new KeyRange(walk.key(), range.to())));
+        return new FiledPage(rows, Optional.of(direction.rest(range, walk.key())));
       }
       if (walk.row().isPresent()) {
         StoredRow row = walk.row().get();

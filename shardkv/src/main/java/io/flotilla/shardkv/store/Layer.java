@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -57,10 +58,15 @@ final class Layer {
     return table >= 0 && tables.get(table).mayContain(fingerprint);
   }
 
-  /** Walks the entries of a namespace and kind, starting at a key. */
-  LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
-    byte[] from = TableKey.of(namespace, kind, fromInclusive);
-    return new TableWalk(Math.max(0, tableOf(from)), from, TableKey.endOf(namespace, kind));
+  /** Walks the entries of a namespace and kind, from a {@link Direction#start}. */
+  LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
+    byte[] at = TableKey.of(namespace, kind, start);
+    byte[] end = TableKey.endOf(namespace, kind);
+    if (direction == Direction.FORWARD) {
+      return new TableWalk(Math.max(0, tableOf(at)), at, end, true);
+    }
+    byte[] to = start.isEmpty() ? end : at;
+    return new TableWalk(tableOf(to), TableKey.of(namespace, kind, ByteString.EMPTY), to, false);
   }
 
   /** The last table whose first key is not above {@code key}; -1 if there is none. */
@@ -82,12 +88,14 @@ final class Layer {
   private final class TableWalk implements LayerWalk {
     private final byte[] from;
     private final byte[] to;
+    private final boolean isForward;
     private int table;
     private Optional<Iterator<Map.Entry<byte[], byte[]>>> pairs = Optional.empty();
     private ByteString key = ByteString.EMPTY;
     private Optional<StoredRow> row = Optional.empty();
 
-    TableWalk(int table, byte[] from, byte[] to) {
+    TableWalk(int table, byte[] from, byte[] to, boolean isForward) {
+      this.isForward = isForward;
       this.table = table;
       this.from = from;
       this.to = to;
@@ -95,7 +103,7 @@ final class Layer {
 
     @Override
     public boolean atEnd() {
-      return table >= tables.size();
+      return table < 0 || table >= tables.size();
     }
 
     @Override
@@ -110,10 +118,10 @@ final class Layer {
 
     @Override
     public void advance() throws StoreDamage {
-      for (; table < tables.size(); table++) {
+      while (!atEnd()) {
         TableFile file = tables.get(table);
         if (pairs.isEmpty()) {
-          pairs = Optional.of(file.walk(from, to));
+          pairs = Optional.of(isForward ? file.walk(from, to) : file.walkBack(from, to));
         }
         Optional<Map.Entry<byte[], byte[]>> pair = file.next(pairs.get());
         if (pair.isPresent()) {
@@ -123,8 +131,10 @@ final class Layer {
           return;
         }
         pairs = Optional.empty();
-        if (Arrays.compareUnsigned(file.firstKey(), to) >= 0) {
-          table = tables.size();
+        if (isForward) {
+          table = Arrays.compareUnsigned(file.firstKey(), to) >= 0 ? tables.size() : table + 1;
+        } else {
+          table = Arrays.compareUnsigned(file.firstKey(), from) <= 0 ? -1 : table - 1;
         }
       }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.Overlay;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -63,7 +64,9 @@ final class LayerWriter {
       List<LayerWalk> walks = new ArrayList<>();
       walks.add(overlay.sorted(part.namespace(), part.kind()));
       if (!overlay.hidesBelow(part.namespace())) {
-        walks.addAll(Checkpoint.walks(layers, part.namespace(), part.kind(), ByteString.EMPTY));
+        walks.addAll(
+            Checkpoint.walks(
+                layers, part.namespace(), part.kind(), ByteString.EMPTY, Direction.FORWARD));
       }
       return new MergedWalk(walks);
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
@@ -122,7 +121,7 @@ public final class MemoryStore implements KvStore {
 
   @Override
   public boolean page(List<Namespace> namespaces, PageQuery query, PageReader reader) {
-    TreeMap<ByteString, Row> merged = new TreeMap<>(KeyOrder.UNSIGNED);
+    TreeMap<ByteString, Row> merged = new TreeMap<>(query.direction()::compare);
     rows.forEach(
         (key, row) -> {
           if (key.kind() == RowKind.DATA

@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.FiledPage.FiledRow;
 import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -136,25 +136,27 @@ final class PageRun {
 
   /** Fills a page from memory and the file rows read so far; false if not all rows fit. */
   private boolean merge(PageCut page) throws StoreDamage {
+    Direction direction = query.direction();
     KeyRange known = query.range();
     if (unread.isPresent()) {
-      known = known.below(unread.get().from());
+      known = direction.before(known, unread.get());
     }
-    NamespacesWalk changed = new NamespacesWalk(known);
+    NamespacesWalk changed = new NamespacesWalk(known, direction);
     for (Namespace namespace : namespaces) {
-      changed.add(namespace, recent.walk(namespace, RowKind.DATA, known.from()));
+      changed.add(
+          namespace, recent.walk(namespace, RowKind.DATA, direction.start(known), direction));
     }
     for (FiledRow row : filed) {
-      if (!takeBelow(row, changed, page) || !page.take(row.key(), row.row())) {
+      if (!takeBefore(row, changed, page) || !page.take(row.key(), row.row())) {
         return false;
       }
     }
     return takeAll(changed, page);
   }
 
-  private static boolean takeBelow(FiledRow row, NamespacesWalk changed, PageCut page)
+  private boolean takeBefore(FiledRow row, NamespacesWalk changed, PageCut page)
       throws StoreDamage {
-    while (!changed.atEnd() && KeyOrder.compare(changed.key(), row.key()) < 0) {
+    while (!changed.atEnd() && query.direction().compare(changed.key(), row.key()) < 0) {
       if (!page.take(changed.key(), changed.row().orElseThrow())) {
         return false;
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.StoreWorld.Answer;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -61,7 +62,11 @@ final class PageModelTest {
     }
 
     private boolean isPageOf(TreeMap<ByteString, Row> moment, List<PageRow> page, boolean hasMore) {
-      List<ByteString> keys = moment.keySet().stream().filter(query.range()::contains).toList();
+      List<ByteString> keys =
+          moment.keySet().stream()
+              .filter(query.range()::contains)
+              .sorted(query.direction()::compare)
+              .toList();
       boolean isAll = page.size() == keys.size();
       if (page.size() > keys.size() || (!isAll && (page.isEmpty() || !hasMore))) {
         return false;
@@ -119,7 +124,8 @@ final class PageModelTest {
   private void ask(KvStore store, SplittableRandom random) {
     KeyRange range = random.nextBoolean() ? KeyRange.ofPrefix(ByteString.EMPTY) : range(random);
     long values = random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(3) * 10_000L;
-    Asked page = new Asked(new PageQuery(range, 1 + random.nextInt(40), 30_000, values));
+    Direction direction = random.nextBoolean() ? Direction.FORWARD : Direction.BACKWARD;
+    Asked page = new Asked(new PageQuery(range, direction, 1 + random.nextInt(40), 30_000, values));
     asked.add(page);
     assertThat(store.page(NAMESPACES, page.query, page)).isTrue();
   }

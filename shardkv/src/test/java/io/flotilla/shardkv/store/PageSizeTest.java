@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -58,6 +59,24 @@ final class PageSizeTest {
     read(1);
     assertThat(reader.rows).extracting(PageRow::key).containsExactly(key(ROWS - 1));
     assertThat(reader.steps).isLessThan(20);
+  }
+
+  @Test
+  void aBackwardPageStartsAtEveryBoundInOneStep() {
+    for (int i = 1; i < ROWS; i++) {
+      ByteString between = key(i).concat(StoreWorld.bytes("x"));
+      for (ByteString end : List.of(between, key(i + 1))) {
+        reader.steps = 0;
+        store.page(
+            List.of(SHARD),
+            new PageQuery(new KeyRange(ByteString.EMPTY, end), Direction.BACKWARD, 2, 1 << 20, 0),
+            reader);
+        world.settle();
+        assertThat(reader.rows).extracting(PageRow::key).containsExactly(key(i), key(i - 1));
+        assertThat(reader.hasMore).isEqualTo(i > 1);
+        assertThat(reader.steps).isOne();
+      }
+    }
   }
 
   private void read(int limit) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -176,10 +177,10 @@ public final class Overlay {
     return Collections.unmodifiableNavigableSet(namespaces.navigableKeySet());
   }
 
-  /** Walks the rows from a key on, skipping removed keys. */
-  LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
+  /** Walks the rows from a {@link Direction#start}, skipping removed keys. */
+  LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
     order(namespace, kind, Integer.MAX_VALUE);
-    return find(namespace).tables().of(kind).walk(fromInclusive);
+    return find(namespace).tables().of(kind).walk(start, direction);
   }
 
   /** See {@link RowTable#order}. */

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -141,12 +142,18 @@ public final class RecentRows implements TableMemory.Holder {
 
   /** Walks the rows that files do not have. */
   public LayerWalk walk(Namespace namespace, RowKind kind, ByteString fromInclusive) {
+    return walk(namespace, kind, fromInclusive, Direction.FORWARD);
+  }
+
+  /** Walks from a {@link Direction#start}. */
+  public LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
     return new MergedWalk(
         List.of(
-            active.walk(namespace, kind, fromInclusive),
+            active.walk(namespace, kind, start, direction),
             new HidingWalk(
-                frozen.walk(namespace, kind, fromInclusive),
-                key -> active.knows(namespace, kind, key))));
+                frozen.walk(namespace, kind, start, direction),
+                key -> active.knows(namespace, kind, key))),
+        direction);
   }
 
   /** Sorts at most {@code max} keys for {@link #walk}. Returns the number processed. */

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
@@ -121,10 +122,14 @@ final class RowTable {
     return rows;
   }
 
-  /** Walks the rows from a key on. Valid until a row is added or removed. */
-  LayerWalk walk(ByteString fromInclusive) {
+  /** Walks the rows from a {@link Direction#start}. Valid until a row is added or removed. */
+  LayerWalk walk(ByteString start, Direction direction) {
     order(Integer.MAX_VALUE);
-    return new KeyWalk(ordered.tailSet(fromInclusive, true).iterator());
+    if (direction == Direction.FORWARD) {
+      return new KeyWalk(ordered.tailSet(start, true).iterator());
+    }
+    return new KeyWalk(
+        (start.isEmpty() ? ordered : ordered.headSet(start, false)).descendingIterator());
   }
 
   /**

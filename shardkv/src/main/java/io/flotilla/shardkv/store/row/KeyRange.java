@@ -31,6 +31,16 @@ public record KeyRange(ByteString from, ByteString to) {
     return KeyOrder.compare(key, from) < 0 ? this : new KeyRange(key.concat(ZERO), to);
   }
 
+  /** The part of this range from {@code key} on. */
+  public KeyRange atOrAfter(ByteString key) {
+    return KeyOrder.compare(key, from) <= 0 ? this : new KeyRange(key, to);
+  }
+
+  /** The part of this range up to and including {@code key}. */
+  public KeyRange atOrBelow(ByteString key) {
+    return below(key.concat(ZERO));
+  }
+
   /** The part of this range below {@code key}. */
   public KeyRange below(ByteString key) {
     return isBelowEnd(key) ? new KeyRange(from, key) : this;

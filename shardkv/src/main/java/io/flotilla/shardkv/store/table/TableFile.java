@@ -13,11 +13,13 @@ import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.mapdb.SortedTableMap;
 
@@ -139,6 +141,20 @@ public final class TableFile {
   /** Walks the pairs from {@code from} on that lie before {@code to}. */
   public Iterator<Map.Entry<byte[], byte[]>> walk(byte[] from, byte[] to) throws StoreDamage {
     return guarded(() -> map.entryIterator(from, true, to, false));
+  }
+
+  /**
+   * Walks the same pairs in descending order, with one lookup for each. The bounded descending
+   * iterator of MapDB 3.1.0 returns its first node twice.
+   */
+  public Iterator<Map.Entry<byte[], byte[]>> walkBack(byte[] from, byte[] to) throws StoreDamage {
+    return guarded(
+        () ->
+            Stream.iterate(
+                    map.lowerEntry(to),
+                    pair -> pair != null && Arrays.compareUnsigned(pair.getKey(), from) >= 0,
+                    pair -> map.lowerEntry(pair.getKey()))
+                .iterator());
   }
 
   /** The next pair of such a walk; nothing at the end. */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
-/** Iterates over a layer's entries by ascending key. Starts before the first key. */
+/** Iterates over a layer's entries in key order, or its reverse. Starts before the first key. */
 public interface LayerWalk {
   boolean atEnd();
 

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.store.walk;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
@@ -9,10 +9,16 @@ import java.util.Optional;
 /** Merges the walks of several layers. The newest layer with a key wins. Not thread-safe. */
 public final class MergedWalk implements LayerWalk {
   private final List<LayerWalk> newestFirst;
+  private final Direction direction;
   private boolean isStarted;
   private Optional<LayerWalk> current = Optional.empty();
 
   public MergedWalk(List<LayerWalk> newestFirst) {
+    this(newestFirst, Direction.FORWARD);
+  }
+
+  public MergedWalk(List<LayerWalk> newestFirst, Direction direction) {
+    this.direction = direction;
     this.newestFirst = newestFirst;
   }
 
@@ -45,12 +51,12 @@ public final class MergedWalk implements LayerWalk {
     }
   }
 
-  /** The newest of the walks positioned at the smallest key. */
+  /** The newest of the walks positioned at the next key. */
   private Optional<LayerWalk> first() {
     Optional<LayerWalk> first = Optional.empty();
     for (LayerWalk layer : newestFirst) {
       if (!layer.atEnd()
-          && (first.isEmpty() || KeyOrder.compare(layer.key(), first.get().key()) < 0)) {
+          && (first.isEmpty() || direction.compare(layer.key(), first.get().key()) < 0)) {
         first = Optional.of(layer);
       }
     }

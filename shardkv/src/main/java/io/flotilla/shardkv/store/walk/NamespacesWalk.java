@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.store.walk;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -14,12 +14,15 @@ import java.util.PriorityQueue;
  */
 public final class NamespacesWalk {
   private final KeyRange range;
-  private final PriorityQueue<Part> parts =
-      new PriorityQueue<>((one, other) -> KeyOrder.compare(one.walk.key(), other.walk.key()));
+  private final PriorityQueue<Part> parts;
+  private final Direction direction;
 
   private record Part(Namespace namespace, LayerWalk walk) {}
 
-  public NamespacesWalk(KeyRange range) {
+  public NamespacesWalk(KeyRange range, Direction direction) {
+    this.direction = direction;
+    this.parts =
+        new PriorityQueue<>((one, other) -> direction.compare(one.walk.key(), other.walk.key()));
     this.range = range;
   }
 
@@ -51,7 +54,7 @@ public final class NamespacesWalk {
 
   private void step(Part part) throws StoreDamage {
     part.walk.advance();
-    if (!part.walk.atEnd() && range.isBelowEnd(part.walk.key())) {
+    if (!part.walk.atEnd() && !direction.isPast(range, part.walk.key())) {
       parts.add(part);
     }
   }

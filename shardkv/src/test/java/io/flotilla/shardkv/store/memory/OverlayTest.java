@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -55,7 +56,7 @@ final class OverlayTest {
 
   private static List<ByteString> keys(Overlay layer, Namespace namespace) throws StoreDamage {
     List<ByteString> keys = new ArrayList<>();
-    LayerWalk walk = layer.walk(namespace, RowKind.DATA, ByteString.EMPTY);
+    LayerWalk walk = layer.walk(namespace, RowKind.DATA, ByteString.EMPTY, Direction.FORWARD);
     for (walk.advance(); !walk.atEnd(); walk.advance()) {
       keys.add(walk.key());
     }

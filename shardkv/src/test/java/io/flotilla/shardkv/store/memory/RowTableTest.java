@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -104,7 +105,7 @@ final class RowTableTest {
   private static void sameAs(TreeMap<ByteString, Slot> model, RowTable table) throws StoreDamage {
     assertThat(entries(table.sorted())).isEqualTo(List.copyOf(model.entrySet()));
     ByteString middle = key(KEYS / 2);
-    assertThat(entries(table.walk(middle)))
+    assertThat(entries(table.walk(middle, Direction.FORWARD)))
         .isEqualTo(
             model.tailMap(middle, true).entrySet().stream()
                 .filter(entry -> entry.getValue().row().isPresent())
