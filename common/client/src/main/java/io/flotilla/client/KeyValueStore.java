@@ -3,9 +3,9 @@ package io.flotilla.client;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;

@@ -5,7 +5,9 @@ import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Adds to the end of a value. */
@@ -16,8 +18,14 @@ public final class AppendCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 
-  @Parameters(index = "1", paramLabel = "VALUE")
-  private String value = "";
+  @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE")
+  private Optional<String> value = Optional.empty();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read the value from FILE, in place of VALUE.")
+  private Optional<String> file = Optional.empty();
 
   public AppendCommand(Shell shell) {
     super(shell);
@@ -25,7 +33,7 @@ public final class AppendCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    await(client.append(Arguments.key(key), Arguments.value(value, shell())));
+    await(client.append(Arguments.key(key), Arguments.value(value, file, shell())));
     return Exit.DONE;
   }
 }

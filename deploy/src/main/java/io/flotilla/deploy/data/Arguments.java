@@ -1,10 +1,14 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.InputFile;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
 
 /** Parses keys and values from the command line. */
 final class Arguments {
@@ -23,14 +27,30 @@ final class Arguments {
 
   /** A value: its text, or all of standard input for {@code -}. */
   static ByteString value(String text, Shell shell) {
-    if (!text.equals(STANDARD_INPUT)) {
-      return bytes(text);
+    return text.equals(STANDARD_INPUT) ? read(new InputFile(text), shell) : bytes(text);
+  }
+
+  /** A value that is given either as an argument or with --file. */
+  static ByteString value(Optional<String> text, Optional<String> file, Shell shell) {
+    if (text.isPresent() == file.isPresent()) {
+      throw CommandFailure.usage("give either VALUE or --file FILE");
     }
-    try {
-      return ByteString.readFrom(shell.in());
+    return text.isPresent()
+        ? value(text.get(), shell)
+        : read(new InputFile(file.orElseThrow()), shell);
+  }
+
+  private static ByteString read(InputFile file, Shell shell) {
+    try (InputStream in = file.open(shell)) {
+      byte[] bytes = in.readNBytes(KeyLimits.VALUE_BYTES_MAX + 1);
+      if (bytes.length > KeyLimits.VALUE_BYTES_MAX) {
+        throw CommandFailure.usage(
+            "a value has at most %d bytes, and %s has more; nothing was changed",
+            KeyLimits.VALUE_BYTES_MAX, file);
+      }
+      return ByteString.copyFrom(bytes);
     } catch (IOException unreadable) {
-      throw CommandFailure.usage(
-          "cannot read standard input: %s", CommandFailure.reasonOf(unreadable));
+      throw CommandFailure.usage("cannot read %s: %s", file, CommandFailure.reasonOf(unreadable));
     }
   }
 }

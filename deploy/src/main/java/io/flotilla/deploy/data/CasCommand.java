@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
-import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +34,8 @@ public final class CasCommand extends ClientCommand {
   @Parameters(index = "1..*", arity = "1..2", paramLabel = "EXPECTED VALUE")
   private List<String> values = new ArrayList<>();
 
+  @Mixin private WriteOutput output = new WriteOutput();
+
   public CasCommand(Shell shell) {
     super(shell);
   }
@@ -46,6 +48,7 @@ public final class CasCommand extends ClientCommand {
     Optional<ByteString> expected =
         absent ? Optional.empty() : Optional.of(Arguments.bytes(values.get(0)));
     ByteString value = Arguments.value(values.get(values.size() - 1), shell());
-    return await(client.compareAndSet(Arguments.key(key), expected, value)) ? Exit.DONE : Exit.NO;
+    return output.report(
+        await(client.compareAndSetVersioned(Arguments.key(key), expected, value)), shell());
   }
 }

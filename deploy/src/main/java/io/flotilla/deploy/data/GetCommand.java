@@ -3,11 +3,14 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.view.JsonText;
+import io.flotilla.v1.GetResponse;
 import java.io.IOException;
-import java.util.Optional;
+import java.nio.file.Files;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,18 +28,49 @@ public final class GetCommand extends ClientCommand {
       description = "Take the answer of any replica; it may be old, but needs no leader.")
   private boolean isStale;
 
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "raw|json",
+      description = "With json, write one line with key, value and version (default raw).")
+  private ValueFormat format = ValueFormat.RAW;
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Write to FILE, which is left alone if there is no value.")
+  private String file = "-";
+
   public GetCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    Optional<ByteString> value =
-        await(client.get(Arguments.key(key), isStale ? ReadLevel.STALE : ReadLevel.LINEARIZABLE));
-    if (value.isEmpty()) {
+    ByteString name = Arguments.key(key);
+    GetResponse row =
+        await(client.getResponse(name, isStale ? ReadLevel.STALE : ReadLevel.LINEARIZABLE));
+    if (!row.getFound()) {
       return Exit.NO;
     }
-    value.get().writeTo(shell().out());
+    ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
+    if (file.equals("-")) {
+      result.writeTo(shell().out());
+    } else {
+      Files.write(ByteText.path(file), result.toByteArray());
+    }
     return Exit.DONE;
+  }
+
+  private static ByteString json(ByteString key, GetResponse row) {
+    byte[] line =
+        JsonText.bytes(
+            json -> {
+              json.writeStartObject();
+              JsonLine.field(json, "key", key);
+              JsonLine.field(json, "value", row.getValue());
+              json.writeNumberField("version", row.getVersion());
+              json.writeEndObject();
+            });
+    return ByteString.copyFrom(line).concat(ByteString.copyFromUtf8("\n"));
   }
 }

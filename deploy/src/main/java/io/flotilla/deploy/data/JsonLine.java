@@ -164,7 +164,7 @@ public final class JsonLine {
         && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
   }
 
-  private static void field(JsonGenerator json, String name, ByteString bytes) throws IOException {
+  static void field(JsonGenerator json, String name, ByteString bytes) throws IOException {
     if (bytes.isValidUtf8()) {
       json.writeStringField(name, bytes.toStringUtf8());
     } else {

@@ -1,11 +1,15 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutResult;
 import io.flotilla.deploy.shell.ClientCommand;
-import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Sets a key. */
@@ -14,8 +18,22 @@ public final class PutCommand extends ClientCommand {
   @Parameters(index = "0", paramLabel = "KEY")
   private String key = "";
 
-  @Parameters(index = "1", paramLabel = "VALUE")
-  private String value = "";
+  @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE")
+  private Optional<String> value = Optional.empty();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Read the value from FILE, in place of VALUE.")
+  private Optional<String> file = Optional.empty();
+
+  @Option(
+      names = "--if-version",
+      paramLabel = "V",
+      description = "Only if KEY has version V, or is absent for 0; exit code 1 if not.")
+  private Optional<Long> version = Optional.empty();
+
+  @Mixin private WriteOutput output = new WriteOutput();
 
   public PutCommand(Shell shell) {
     super(shell);
@@ -23,7 +41,12 @@ public final class PutCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    await(client.put(Arguments.key(key), Arguments.value(value, shell())));
-    return Exit.DONE;
+    ByteString name = Arguments.key(key);
+    ByteString bytes = Arguments.value(value, file, shell());
+    PutResult result =
+        version.isPresent()
+            ? await(client.putIfVersion(name, bytes, version.get()))
+            : new PutResult(true, await(client.putVersioned(name, bytes)));
+    return output.report(result, shell());
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
@@ -9,10 +10,9 @@ import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists keys with their values, in order of unsigned bytes. */
@@ -24,8 +24,19 @@ import picocli.CommandLine.Option;
 public final class ScanCommand extends ClientCommand {
   private static final int PAGE_ROWS = 1_000;
 
-  @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
-  private String prefix = "";
+  @Mixin private RangeOptions keys = new RangeOptions();
+
+  @Option(names = "--reverse", description = "Start at the highest key.")
+  private boolean isReverse;
+
+  @Option(names = "--keys-only", description = "Leave the values out.")
+  private boolean isKeysOnly;
+
+  @Option(
+      names = "--limit-bytes",
+      paramLabel = "N",
+      description = "At most N bytes of keys and values, but at least one key.")
+  private long limitBytes = Long.MAX_VALUE;
 
   @Option(names = "--limit", paramLabel = "N", description = "At most N keys (default: all).")
   private long limit = Long.MAX_VALUE;
@@ -45,57 +56,42 @@ public final class ScanCommand extends ClientCommand {
     if (limit < 1) {
       throw CommandFailure.usage("--limit must be at least 1, not %d", limit);
     }
-    boolean json = format == Table.Format.JSON;
-    PrintStream out = shell().out();
-    String separator = "";
-    if (json) {
-      out.print('[');
+    if (limitBytes < 1) {
+      throw CommandFailure.usage("--limit-bytes must be at least 1, not %d", limitBytes);
     }
-    long left = limit;
-    Optional<ByteString> token = Optional.empty();
-    do {
-      int rows = (int) Math.min(left, PAGE_ROWS);
-      ScanPage page = await(client.scan(Arguments.key(prefix), rows, token));
-      for (ScanPage.Row row : page.rows()) {
-        if (json) {
-          out.print(separator);
-          JsonLine.write(out, row.key(), row.value().value());
-          separator = ",";
-        } else {
-          out.print(printable(row.key()) + "\t" + printable(row.value().value()) + "\n");
-        }
-      }
-      // Flush to notice a reader that has closed the pipe.
-      out.flush();
-      left -= page.rows().size();
-      token = page.next();
-    } while (left > 0 && token.isPresent());
-    if (json) {
-      out.print("]\n");
-    }
+    Range range = isReverse ? keys.range().reverse() : keys.range();
+    RowPrinter printer = new RowPrinter(shell().out(), format);
+    print(client, isKeysOnly ? range.keysOnly() : range, printer);
+    printer.end();
     return Exit.DONE;
   }
 
-  private static String printable(ByteString bytes) {
-    StringBuilder text = new StringBuilder();
-    if (bytes.isValidUtf8()) {
-      bytes.toStringUtf8().codePoints().forEach(point -> appendPoint(text, point));
-    } else {
-      for (byte each : bytes.toByteArray()) {
-        appendPoint(text, each >= ' ' && each < 0x7f ? each : -(each & 0xff));
+  private void print(FlotillaClient client, Range range, RowPrinter printer) throws IOException {
+    long rows = 0;
+    long bytes = 0;
+    Optional<ByteString> token = Optional.of(ByteString.EMPTY);
+    while (token.isPresent() && rows < limit && bytes < limitBytes) {
+      Range next =
+          range
+              .after(token.get())
+              .limit((int) Math.min(limit - rows, PAGE_ROWS))
+              .limitBytes((int) Math.min(limitBytes - bytes, Integer.MAX_VALUE));
+      ScanPage page = await(client.scan(next));
+      for (ScanPage.Row row : page.rows()) {
+        bytes += row.key().size() + row.value().value().size();
+        if (bytes > limitBytes && rows > 0) {
+          return;
+        }
+        rows++;
+        if (isKeysOnly) {
+          printer.key(row.key());
+        } else {
+          printer.row(row.key(), row.value().value());
+        }
       }
-    }
-    return text.toString();
-  }
-
-  /** Appends a character, escaped if needed. A negative value is a raw byte. */
-  private static void appendPoint(StringBuilder text, int point) {
-    if (point == '\\') {
-      text.append("\\\\");
-    } else if (point <= 0 || Character.isISOControl(point)) {
-      text.append(String.format(Locale.ROOT, "\\x%02x", Math.abs(point)));
-    } else {
-      text.appendCodePoint(point);
+      // Flush to notice a reader that has closed the pipe.
+      shell().out().flush();
+      token = page.next();
     }
   }
 }

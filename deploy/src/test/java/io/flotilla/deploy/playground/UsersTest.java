@@ -1,6 +1,5 @@
 package io.flotilla.deploy.playground;
 
-import io.flotilla.client.Range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +16,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Range;
 import io.flotilla.deploy.access.MethodRights;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
@@ -140,10 +140,10 @@ final class UsersTest {
       assertThat(code(client.scan(key("cy"), 10, Optional.empty())))
           .isEqualTo(Code.PERMISSION_DENIED);
       Range below = Range.all().to("cy/z").after(key("cy/m")).reverse();
-assertThat(code(client.scan(below))).isEqualTo(Code.PERMISSION_DENIED);
-assertThat(client.count(below.from("cy/")).join()).isOne();
-assertThat(code(client.increment("other", 1))).isEqualTo(Code.PERMISSION_DENIED);
-user("grant cy read cy/").succeeded();
+      assertThat(code(client.scan(below))).isEqualTo(Code.PERMISSION_DENIED);
+      assertThat(client.count(below.from("cy/")).join()).isOne();
+      assertThat(code(client.increment("other", 1))).isEqualTo(Code.PERMISSION_DENIED);
+      user("grant cy read cy/").succeeded();
       assertThat(code(client.delete(key("cy/k")))).isEqualTo(Code.PERMISSION_DENIED);
       assertThat(client.get(key("cy/k")).join()).contains(key("v"));
       user("remove cy").succeeded();

@@ -1,10 +1,10 @@
 package io.flotilla.shardkv.service;
 
-import io.flotilla.base.shard.KeyOrder;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.v1.Operation;
@@ -68,8 +68,9 @@ public final class OperationRights {
   /** The longest prefix of all keys that a scan can return. */
   private static ByteString prefixOf(ScanRequest scan) {
     // A backward scan continues below its token, so the token is no lower bound there.
-boolean startsAtToken = !scan.getReverse() && KeyOrder.compare(scan.getAfter(), scan.getFrom()) > 0;
-ByteString shared = prefixOf(startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
+    boolean startsAtToken =
+        !scan.getReverse() && KeyOrder.compare(scan.getAfter(), scan.getFrom()) > 0;
+    ByteString shared = prefixOf(startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
     return shared.startsWith(scan.getPrefix()) ? shared : scan.getPrefix();
   }
 
