@@ -302,6 +302,19 @@ public final class ServerNode implements AutoCloseable {
       isServing = true;
       clientPort.serving(true);
       accepted.complete("");
+      loop.schedule(TimeUnit.MINUTES.toNanos(1), this::warnWithoutUsers);
+    }
+
+    /** Runs late, because {@code init} adds the first user only after the start. */
+    private void warnWithoutUsers() {
+      if (config.requiresTls()
+          && !config.listen().client().isLoopback()
+          && users.table().isEmpty()) {
+        noticed(
+            "node "
+                + config.node()
+                + " knows no users, so every certificate has full access; run 'ctl user add NAME --admin'");
+      }
     }
 
     @Override

@@ -84,6 +84,8 @@ final class UserService {
   }
 
   private void change(UserChange change, long until, RpcReply reply) {
+    List<Integer> outdated =
+        state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
     if (change.getSerializedSize() > CHANGE_BYTES_MAX) {
       reply.fail(Failures.invalid("the change is above 512 KiB"));
     } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
@@ -91,6 +93,14 @@ final class UserService {
           state.get().nodes().values(),
           Methods.HELLO,
           hellos -> raiseLevel(Views.featureLevels(hellos), reply));
+    } else if (state.get().users().isEmpty() && !outdated.isEmpty()) {
+      // An old node forwards any request under its own certificate. A current node that missed the
+      // survey of the level registers again soon, so the caller retries.
+      reply.fail(
+          Failures.unavailable(
+              "nodes "
+                  + outdated
+                  + " may be too old to check users; upgrade them, or run 'ctl nodes forget'"));
     } else {
       log.change(
           new CtrlCommand.ChangeUser(change),

@@ -9,12 +9,7 @@ final class UserCommands {
   private UserCommands() {}
 
   static CtrlResult apply(ControllerState state, UserChange change) {
-    if (state.users().isEmpty() && !state.outdated.isEmpty()) {
-      // Such a node would forward any caller's requests under its own certificate.
-      return new CtrlResult.Refused(
-          LevelRules.outdated(state.outdated.first())
-              + " and would not check users; upgrade it, or run 'ctl nodes forget'");
-    }
+
     try {
       state.users =
           UserRules.apply(

@@ -7,8 +7,10 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.v1.Grant;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.UserChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +18,29 @@ import org.junit.jupiter.api.Test;
 final class FeatureLevelTest {
   private final SimControllers cluster =
       new SimControllers(33, ControllerConfig.DEFAULT, RaftConfig.DEFAULT, FeatureLevel.FIRST);
+
+  @Test
+  void usersWaitForEveryNodeEvenWithoutAReplica() {
+    UserChange.Builder add = UserChange.newBuilder().setName("ada");
+    add.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
+    assertThat(
+            cluster
+                .ask(1, Methods.CHANGE_USER, add.build(), SECOND)
+                .failure()
+                .orElseThrow()
+                .message())
+        .contains("feature level 3");
+    upgrade(cluster.servers.subList(0, 3));
+    assertThat(
+            cluster
+                .ask(1, Methods.CHANGE_USER, add.build(), SECOND)
+                .failure()
+                .orElseThrow()
+                .message())
+        .contains("[4] may be too old");
+    upgrade(cluster.servers.subList(3, 4));
+    assertThat(cluster.ask(1, Methods.CHANGE_USER, add.build(), SECOND).failure()).isEmpty();
+  }
 
   @Test
   void levelRisesWhenTheLastNodeWithAReplicaIsUpgraded() {

@@ -1,7 +1,10 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
+import io.flotilla.client.Secrets;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -11,6 +14,11 @@ import io.flotilla.raft.host.RaftHost;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.state.ControllerState;
+import io.flotilla.shardctrler.users.Authenticator;
+import io.flotilla.shardctrler.users.LocalUsers;
+import io.flotilla.shardctrler.users.PasswordChecks;
+import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.DiskImage;
@@ -44,6 +52,8 @@ final class ClusterNode {
 
   private int disks = 1;
   private boolean isRestored;
+  private Optional<UsersConfig> usersConfig = Optional.empty();
+  private Optional<Logins> logins = Optional.empty();
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private final List<String> lines = new ArrayList<>();
 
@@ -147,6 +157,16 @@ final class ClusterNode {
     settings = change;
   }
 
+  /** Follows the users from the next start on, as a node with TLS does. */
+  void checkUsers(UsersConfig limits) {
+    usersConfig = Optional.of(limits);
+  }
+
+  /** Needs {@link #checkUsers}. */
+  Logins logins() {
+    return logins.orElseThrow();
+  }
+
   /** The messages that the node has logged since its last start. */
   List<String> lines() {
     return lines;
@@ -164,9 +184,7 @@ final class ClusterNode {
     String peer = "node" + id + ":7300";
     boolean isController = id <= config.controllers();
     List<NodeRole> roles = new ArrayList<>();
-    ControllerRole controllerRole = new ControllerRole(config.controller());
-    controller = Optional.of(controllerRole);
-    roles.add(controllerRole);
+
     DataRole dataRole = new DataRole(config.moves(), config.store());
     data = Optional.of(dataRole);
     roles.add(dataRole);
@@ -181,6 +199,11 @@ final class ClusterNode {
             client,
             new TappedWire(simulation.network().wire(process, peer), item -> tap.sent(this, item)));
     running = Optional.of(seams);
+    ControllerRole controllerRole =
+        new ControllerRole(
+            config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
+    controller = Optional.of(controllerRole);
+    roles.add(0, controllerRole);
     Node assembled =
         new Node(
             seams,
@@ -191,6 +214,21 @@ final class ClusterNode {
             new Listener());
     node = Optional.of(assembled);
     assembled.start();
+  }
+
+  private LocalUsers startLogins(Seams seams, UsersConfig limits) {
+    EventLoop loop = seams.loop();
+    LocalUsers users = new LocalUsers(loop, limits);
+    logins =
+        Optional.of(
+            new Authenticator(
+                loop,
+                users,
+                new PasswordChecks(loop, seams.fileLoop(), Secrets::matches, limits),
+                new RequestRates(loop, seams.meter(), limits),
+                () -> simulation.now() / 1_000_000,
+                seams.meter()));
+    return users;
   }
 
   private boolean isOutOfBallast() {

@@ -1,0 +1,245 @@
+package io.flotilla.shardctrler.users;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Origin;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.Secrets;
+import io.flotilla.sim.SimNode;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Grant;
+import io.flotilla.v1.PasswordHash;
+import io.flotilla.v1.UserChange;
+import io.flotilla.v1.UserToken;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Logins and limits of one node in virtual time. The only right password is "right". */
+final class AuthenticatorTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final UsersConfig CONFIG = new UsersConfig(600 * SECOND, SECOND, 10);
+
+  private final Simulation simulation = new Simulation(1);
+  private final SimNode node = simulation.node("node");
+  private final EventLoop loop = node.loop("main");
+  private final LocalUsers users = new LocalUsers(loop, CONFIG);
+  private final Authenticator logins =
+      new Authenticator(
+          loop,
+          users,
+          new PasswordChecks(loop, node.loop("hashing"), this::matches, CONFIG),
+          new RequestRates(loop, Meter.NONE, CONFIG),
+          () -> simulation.now() / 1_000_000,
+          Meter.NONE);
+  private final List<Access> accepted = new ArrayList<>();
+  private final List<RpcFailure> refused = new ArrayList<>();
+  private int hashes;
+
+  @BeforeEach
+  void addAda() throws UserRules.Refused {
+    change(ada().setAdd(admin().setPassword(hash("0"))));
+  }
+
+  @Test
+  void wrongPasswordsDelayTheNewConnectionsOfTheirHostOnly() {
+    byPassword("a:1", "right");
+    for (int i = 0; i < 5; i++) {
+      byPassword("a:2", "wrong" + i);
+    }
+    byPassword("a:2", "right");
+    byPassword("a:1", "right");
+    byPassword("b:1", "right");
+    simulation.runFor(3 * SECOND);
+    assertThat(refused).hasSize(4);
+    assertThat(accepted).hasSize(3);
+    simulation.runFor(2 * SECOND);
+    assertThat(accepted).hasSize(4);
+    assertThat(hashes).isEqualTo(6);
+  }
+
+  @Test
+  void aClientThatRepeatsAWrongPasswordCostsOneHash() {
+    for (int i = 0; i < 100; i++) {
+      byPassword("a:1", "wrong");
+    }
+    assertThat(refused).hasSize(100);
+    assertThat(hashes).isOne();
+  }
+
+  @Test
+  void aHostHasABoundedQueue() {
+    for (int i = 0; i < PasswordChecks.WAITING_PER_HOST_MAX + 2; i++) {
+      byPassword("a:1", "wrong" + i);
+    }
+    assertThat(refused)
+        .map(RpcFailure::code)
+        .containsExactly(Code.UNAUTHENTICATED, Code.UNAVAILABLE);
+  }
+
+  @Test
+  void anUnknownNameLooksLikeAWrongPassword() {
+    byPassword("a:1", "wrong");
+    logIn("b:1", "", Secrets.basic("eve", ByteString.copyFromUtf8("right")));
+    assertThat(refused.get(1)).isEqualTo(refused.get(0));
+    assertThat(hashes).isEqualTo(2);
+  }
+
+  @Test
+  void aNewPasswordEndsTheLoginsByTheOldOne() throws UserRules.Refused {
+    byPassword("a:1", "right");
+    change(ada().setPassword(hash("1")));
+    assertThat(accepted.get(0).checkLogin()).map(RpcFailure::code).contains(Code.UNAUTHENTICATED);
+    byPassword("a:1", "right");
+    assertThat(refused).hasSize(1);
+  }
+
+  @Test
+  void aTokenEndsAtItsExpiryOrRevocation() throws UserRules.Refused {
+    UserToken revoked = Secrets.describe("two", Instant.EPOCH, Duration.ofHours(1));
+    change(ada().setToken(Secrets.describe("one", Instant.EPOCH, Duration.ofSeconds(1))));
+    change(ada().setToken(revoked));
+    logIn("a:1", "", "bearer  one");
+    logIn("a:1", "", "Bearer two");
+    simulation.runFor(SECOND);
+    assertThat(accepted).map(access -> access.checkLogin().isEmpty()).containsExactly(false, true);
+    change(ada().setRevokeToken(revoked.getId()));
+    assertThat(accepted.get(1).checkLogin()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        " ",
+        "Basic",
+        "Basic !",
+        "Basic YWRh",
+        "Basic YWRhOg==",
+        "Basic Og==",
+        "Bearer",
+        "Digest x"
+      })
+  void aMalformedHeaderIsRefusedEvenWithACertificate(String header) {
+    logIn("a:1", "user:ada", header);
+    assertThat(refused).map(RpcFailure::code).containsExactly(Code.UNAUTHENTICATED);
+  }
+
+  @Test
+  void withoutUsersOnlyCertificatesWorkUntilTheFirstUser() throws UserRules.Refused {
+    users.restore(UserTable.EMPTY);
+    users.assumeNoUsers();
+    logIn("a:1", "", "");
+    logIn("a:1", "", "Bearer one");
+    byPassword("a:1", "right");
+    logIn("a:1", "ada", "");
+    assertThat(refused).hasSize(3);
+    assertThat(accepted.get(0).check(Access.Role.ADMIN, ByteString.EMPTY)).isEmpty();
+    addAda();
+    assertThat(accepted.get(0).checkLogin()).isPresent();
+  }
+
+  @Test
+  void aUsersConnectionsShareOneRate() throws UserRules.Refused {
+    change(UserChange.newBuilder().setName("bob").setAdd(admin()));
+    List.of("user:ada", "user:ada", "user:bob").forEach(name -> logIn("a:1", name, ""));
+    assertThat(List.of(admitted(0), admitted(1), admitted(2))).containsExactly(10L, 0L, 10L);
+    simulation.runFor(SECOND / 2);
+    assertThat(admitted(1)).isEqualTo(5);
+  }
+
+  @Test
+  void anOlderTableConfirmsNothing() throws UserRules.Refused {
+    UserTable older = users.table();
+    change(ada().setRemovePassword(true));
+    simulation.runFor(CONFIG.staleAfterNanos() + SECOND);
+    users.confirm(older, loop.nanoTime());
+    assertThat(users.checkCurrent()).isPresent();
+  }
+
+  @Test
+  void theLastAdminStays() {
+    for (UserChange.Builder loss :
+        List.of(
+            ada().setRemove(true),
+            ada().setRevoke(ByteString.EMPTY),
+            ada().setGrant(Grant.newBuilder().setRole(Grant.Role.WRITE)))) {
+      assertThatThrownBy(() -> change(loss)).hasMessageContaining("last admin");
+    }
+    assertThatThrownBy(
+            () -> UserRules.apply(UserTable.EMPTY, ada().setAdd(admin().clearGrants()).build()))
+        .hasMessageContaining("--admin");
+  }
+
+  @Test
+  void malformedChangesAreRefused() {
+    for (UserChange.Builder bad :
+        List.of(
+            ada(),
+            ada().setRemove(false),
+            ada().setRemovePassword(false),
+            ada().setGrant(Grant.newBuilder().setRoleValue(9)),
+            ada().setPassword(hash("0").toBuilder().setIterations(1)),
+            ada().setToken(UserToken.getDefaultInstance()))) {
+      assertThatThrownBy(() -> change(bad)).isInstanceOf(UserRules.Refused.class);
+    }
+  }
+
+  @Test
+  void aListingHasNoHashes() throws UserRules.Refused {
+    change(ada().setToken(Secrets.describe("one", Instant.EPOCH, Duration.ofHours(1))));
+    assertThat(users.table().listing().toString())
+        .contains("password", "tokens")
+        .doesNotContain("hash", "salt");
+  }
+
+  private long admitted(int login) {
+    return IntStream.range(0, 50).filter(i -> accepted.get(login).charge(1).isEmpty()).count();
+  }
+
+  private boolean matches(ByteString password, PasswordHash stored) {
+    assertThat(loop.inLoop()).isFalse();
+    hashes++;
+    return password.toStringUtf8().equals("right") && stored.equals(hash("0"));
+  }
+
+  private void byPassword(String address, String password) {
+    logIn(address, "", Secrets.basic("ada", ByteString.copyFromUtf8(password)));
+  }
+
+  private void logIn(String address, String certificate, String header) {
+    logins.logIn(new Origin(address, certificate, header), accepted::add, refused::add);
+    simulation.runFor(SECOND / 100);
+  }
+
+  private void change(UserChange.Builder change) throws UserRules.Refused {
+    users.confirm(UserRules.apply(users.table(), change.build()), loop.nanoTime());
+  }
+
+  private static UserChange.Builder ada() {
+    return UserChange.newBuilder().setName("ada");
+  }
+
+  private static UserChange.Add.Builder admin() {
+    return UserChange.Add.newBuilder().addGrants(Grant.newBuilder().setRole(Grant.Role.ADMIN));
+  }
+
+  private static PasswordHash hash(String fill) {
+    return PasswordHash.newBuilder()
+        .setIterations(210_000)
+        .setSalt(ByteString.copyFromUtf8(fill.repeat(16)))
+        .setHash(ByteString.copyFromUtf8(fill.repeat(32)))
+        .build();
+  }
+}

@@ -1,0 +1,93 @@
+package io.flotilla.shardkv.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.ScanRequest;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The caller is user 1, which may write below "w/" and read below "r/". */
+final class OperationRightsTest {
+  private static final long OWN_SESSION = 1 << 10;
+
+  @ParameterizedTest
+  @CsvSource({
+    "r/,'','',true",
+    "r,'','',false",
+    "'',r/,r0,true",
+    "'',r/a,r/b,true",
+    "'',r/,r0a,false",
+    "'',r/,r1,false",
+    "'',r/,'',false",
+    "'','',r/z,false",
+    "'',r/,w/,false",
+    "x,r/,r0,false"
+  })
+  void aScanMustLieWithinOneGrant(String prefix, String after, String to, boolean isAllowed) {
+    assertThat(
+            admits(
+                Operation.newBuilder()
+                    .setScan(
+                        ScanRequest.newBuilder()
+                            .setPrefix(key(prefix))
+                            .setAfter(key(after))
+                            .setTo(key(to)))))
+        .isEqualTo(isAllowed);
+  }
+
+  @Test
+  void aSessionOfAnotherUserIsRefused() {
+    Operation.Builder put =
+        Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(key("w/k")));
+    assertThat(admits(put.setOp(OpId.newBuilder().setSession(OWN_SESSION)))).isTrue();
+    assertThat(admits(put.setOp(OpId.newBuilder().setSession(2 * OWN_SESSION)))).isFalse();
+  }
+
+  private static boolean admits(Operation.Builder operation) {
+    return OperationRights.admit(operation.build(), new FirstUser()).isEmpty();
+  }
+
+  private static ByteString key(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  private static final class FirstUser implements Access {
+    @Override
+    public String name() {
+      return "user:ada";
+    }
+
+    @Override
+    public int number() {
+      return 1;
+    }
+
+    @Override
+    public Optional<RpcFailure> checkLogin() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<RpcFailure> check(Access.Role role, ByteString prefix) {
+      boolean isAllowed =
+          prefix.startsWith(key("w/"))
+              || (role == Access.Role.READ && prefix.startsWith(key("r/")));
+      return isAllowed
+          ? Optional.empty()
+          : Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "denied"));
+    }
+
+    @Override
+    public Optional<RpcFailure> charge(int requests) {
+      return Optional.empty();
+    }
+  }
+}
