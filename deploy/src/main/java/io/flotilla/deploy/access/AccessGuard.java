@@ -41,7 +41,8 @@ public final class AccessGuard {
 
   /** Opens a stream that ends when its caller loses the rights for it. */
   public RpcStream.Listener accept(String method, RpcStream stream, StreamHandler handler) {
-    if (stream.access() instanceof Access.Unrestricted || method.equals(MethodRights.BATCH)) {
+    if (stream.access() instanceof Access.Unrestricted
+        || MethodRights.SELF_CHECKING.contains(method)) {
       return handler.accept(stream);
     }
     GuardedStream guarded =

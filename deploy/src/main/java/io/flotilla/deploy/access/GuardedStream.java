@@ -40,7 +40,7 @@ final class GuardedStream implements RpcStream, RpcStream.Listener {
       refuse(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "this call takes one request"));
     } else {
       request = Optional.of(frame);
-      rule.apply(frame).or(() -> access().charge(1)).ifPresent(this::refuse);
+      rule.apply(frame).ifPresent(this::refuse);
     }
     if (isOver) {
       taken.run();

@@ -15,7 +15,9 @@ import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.WatchKeysRequest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +26,10 @@ import java.util.Set;
  * What a user needs for each method of the client port. A method that is not listed is for nodes.
  */
 public final class MethodRights {
-  static final String BATCH = "flotilla.v1.Kv/Batch";
+  /** These streams carry many requests, and check each one themselves. */
+  static final List<String> SELF_CHECKING =
+      List.of("flotilla.v1.Kv/Batch", "flotilla.v1.Watches/Poll");
+
   static final String CHANGE_USER = "flotilla.v1.Users/Change";
   private static final String PUBLIC = "flotilla.v1.";
   private static final String INTERNAL = "flotilla.internal.v1.";
@@ -78,10 +83,8 @@ public final class MethodRights {
         PUBLIC + "Kv",
         "Transact");
     add(MethodRights::node, INTERNAL + "Transactions", "Settle");
-    // The stream checks each of its operations.
-    rules.put(BATCH, (access, request) -> access.checkLogin());
-    // These check each request, and again before each response.
-    add((access, request) -> access.checkLogin(), PUBLIC + "Watches", "Watch", "Poll");
+    SELF_CHECKING.forEach(method -> rules.put(method, (access, request) -> access.checkLogin()));
+    add(MethodRights::watch, PUBLIC + "Watches", "Watch");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
   }
 
@@ -152,6 +155,12 @@ public final class MethodRights {
 
   private Optional<RpcFailure> lookup(Access access, ByteString unused) {
     return access.checkLogin().or(() -> lookups.charge(access.number(), 1));
+  }
+
+  private static Optional<RpcFailure> watch(Access access, ByteString request)
+      throws InvalidProtocolBufferException {
+    WatchKeysRequest watch = WatchKeysRequest.parseFrom(request);
+    return access.check(Role.READ, watch.hasPrefix() ? watch.getPrefix() : watch.getKey());
   }
 
   private static Optional<RpcFailure> changeUser(Access access, ByteString request)

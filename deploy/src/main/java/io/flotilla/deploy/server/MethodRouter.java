@@ -21,6 +21,7 @@ import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.RebuildOuterClass;
+import io.flotilla.internal.v1.TransactionsOuterClass;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.UsersOuterClass;
@@ -51,6 +52,7 @@ final class MethodRouter implements RpcServer {
           NodeOuterClass.getDescriptor(),
           Move.getDescriptor(),
           Ctrl.getDescriptor(),
+          TransactionsOuterClass.getDescriptor(),
           AuditOuterClass.getDescriptor(),
           MonitorOuterClass.getDescriptor(),
           BackupOuterClass.getDescriptor(),

@@ -29,6 +29,7 @@ import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.WatchKeysRequest;
 import io.flotilla.v1.WatchRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,6 +165,17 @@ final class UsersTest {
   }
 
   @Test
+  void anIdleWatchEndsWithItsGrant() throws InterruptedException {
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, writer("ivy").tls())) {
+      BlockingQueue<Object> events =
+          open(rpc, "Watches/Watch", WatchKeysRequest.newBuilder().setPrefix(key("ivy/")).build());
+      assertThat(events.poll(1, TimeUnit.MINUTES)).isInstanceOf(ByteString.class);
+      user("revoke ivy ivy/").succeeded();
+      assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
+    }
+  }
+
+  @Test
   void aSessionBelongsToOneUser() throws Exception {
     try (GrpcRpc owner = new GrpcRpc(RpcLimits.DEFAULT, playground.tls());
         GrpcRpc other = new GrpcRpc(RpcLimits.DEFAULT, writer("ed").tls())) {
@@ -201,7 +213,7 @@ final class UsersTest {
       methods.removeIf(
           method ->
               method.matches(
-                  ".*(/Batch|Many|/Transact|Controller/Watch|/Register|Forward/Controller)"));
+                  ".*(/Batch|/Poll|Many|/Transact|Controller/Watch|/Register|Forward/Controller)"));
       assertThat(methods)
           .filteredOn(
               method -> ask(flo, method, ByteString.EMPTY) != RpcFailure.Code.PERMISSION_DENIED)
