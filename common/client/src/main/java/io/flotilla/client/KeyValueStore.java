@@ -184,8 +184,9 @@ public interface KeyValueStore extends AutoCloseable {
    * Reads a page of the keys that start with {@code prefix}, in unsigned byte order across all
    * shards.
    *
-   * <p>Each shard is read linearizably, but there is no snapshot across shards. Shards may move
-   * between pages. Cancelling the future also stops the scan on the servers.
+   * <p>Each shard is read linearizably, but there is no snapshot across shards. A page may miss a
+   * concurrent transaction that holds locks, and yet show later writes. Shards may move between
+   * pages. Cancelling the future also stops the scan on the servers.
    *
    * @param limit the maximum number of rows, 1 to 10,000
    * @param token {@link ScanPage#next} of the previous page; empty for the first page

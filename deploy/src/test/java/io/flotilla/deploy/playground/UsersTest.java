@@ -17,6 +17,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
 import io.flotilla.deploy.access.MethodRights;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
@@ -46,6 +47,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,36 @@ final class UsersTest {
       user("remove cy").succeeded();
       assertThat(code(client.get(key("cy/k")))).isEqualTo(Code.UNAUTHENTICATED);
       assertThat(code(client.put(key("cy/k"), key("w")))).isEqualTo(Code.UNAUTHENTICATED);
+    }
+  }
+
+  @Test
+  void aTransactionNeedsRightsForAllItsKeys() throws Exception {
+    ClientConfig config = writer("tx");
+    Transaction own =
+        Transaction.always()
+            .then(
+                IntStream.range(0, 8)
+                    .mapToObj(i -> Transaction.append(key("tx/" + i), key("v")))
+                    .toList());
+    user("grant tx read shared/").succeeded();
+    try (FlotillaClient client = FlotillaClient.connect(config);
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, config.tls())) {
+      for (Transaction denied :
+          List.of(
+              own.read(key("secret")),
+              own.otherwise(Transaction.delete(key("shared/k"))),
+              Transaction.when(Transaction.absent(key("secret"))))) {
+        assertThat(code(client.transact(denied))).isEqualTo(Code.PERMISSION_DENIED);
+        assertThat(ask(rpc, "flotilla.v1.Kv/Transact", denied.request().toByteString()))
+            .isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
+      }
+      client.transact(own.read(key("shared/k"))).join();
+      assertThat(ask(rpc, "flotilla.v1.Kv/Transact", own.request().toByteString()))
+          .isInstanceOf(ByteString.class);
+      assertThat(client.scan(key("tx/"), 10, Optional.empty()).join().rows())
+          .hasSize(8)
+          .allMatch(row -> row.value().value().equals(key("vv")));
     }
   }
 

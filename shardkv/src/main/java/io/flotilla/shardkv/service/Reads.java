@@ -105,9 +105,7 @@ final class Reads {
   private void get(OpenGroup group, PendingOperation operation, boolean isByLease) {
     List<Lock> writers = writersOf(group, operation.request());
     // SAFETY gets-wait-for-locks: the locked write may already be acknowledged
-    if (writers.isEmpty()) {
-      getNow(group, operation, isByLease);
-    } else {
+    if (!writers.isEmpty()) {
       locked.await(
           group,
           writers,
@@ -117,7 +115,9 @@ final class Reads {
               getNow(group, operation, isByLease);
             }
           });
+      return;
     }
+    getNow(group, operation, isByLease);
   }
 
   private void getNow(OpenGroup group, PendingOperation operation, boolean isByLease) {

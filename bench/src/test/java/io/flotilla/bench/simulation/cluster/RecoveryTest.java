@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
@@ -45,6 +46,33 @@ final class RecoveryTest {
     outage.await(outage.client.put(key, bytes("newer")));
     assertThat(read(key).version()).isGreaterThan(lostVersion);
     assertThat(tool.lines).anyMatch(line -> line.contains("still have replicas on nodes [4, 5]"));
+  }
+
+  @Test
+  void finishesATransactionWhoseLockAndDecisionWereBothSaved() {
+    List<String> keys =
+        Outage.LOST.stream().map(gid -> outage.keysOf(outage.shardsOf(gid).get(0)).get(0)).toList();
+    outage.until(
+        "all nodes allow transactions",
+        () ->
+            outage.cluster.nodes().stream()
+                .allMatch(node -> node.operations().orElseThrow().level() >= FeatureLevel.THIRD));
+    // The two leaders cannot reach each other, so the lock stays.
+    outage.simulation.network().partition(List.of(outage.node(1)), List.of(outage.node(3)));
+    outage.await(
+        outage.client.transact(
+            TransactionScene.appendTo("+", bytes(keys.get(0)), bytes(keys.get(1)))));
+    keys.forEach(
+        key ->
+            outage.expected.compute(
+                key, (same, old) -> old.map(value -> value.concat(bytes("+")))));
+    outage.strike();
+    outage.simulation.runFor(5 * Outage.SECOND);
+    outage.simulation.network().heal();
+
+    tool.run();
+
+    outage.verify();
   }
 
   @Test

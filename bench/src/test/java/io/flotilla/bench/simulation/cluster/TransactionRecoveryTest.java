@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.cluster;
 
 import static io.flotilla.bench.simulation.cluster.TransactionScene.A;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.B;
+import static io.flotilla.bench.simulation.cluster.TransactionScene.D;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.LEFT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.RIGHT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.SECOND;
@@ -99,6 +100,19 @@ final class TransactionRecoveryTest {
     scene.await(later);
     assertThat(world.text(A) + world.text(B)).isEqualTo("xyx");
     world.awaitNoRows();
+  }
+
+  @Test
+  void aClientTakesNoMoreLocksOnceItHasLostHome() {
+    scene.nodes(4, 6).forEach(node -> node.crash(false));
+    CompletableFuture<Void> stalled = world.client.put(D, bytes("d"));
+    scene.pass(2 * SECOND);
+    CompletableFuture<TransactionResult> later = world.client.transact(appendTo("x", A, B));
+    scene.pass(SECOND);
+    scene.await(SECOND / 2, world.client.put(A, bytes("a")));
+    IntStream.rangeClosed(4, 6).forEach(scene::restart);
+    scene.await(CompletableFuture.allOf(stalled, later));
+    assertThat(world.text(A)).isEqualTo("ax");
   }
 
   @Test

@@ -1,0 +1,104 @@
+package io.flotilla.shardkv.rules;
+
+import static io.flotilla.shardkv.rules.TestGroup.EARLY;
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.answered;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Transactions at the limits, which the model does not reach. */
+class DecisionRulesTest {
+  private static final Part.Key KEY = new Part.Key(SHARD, bytes("key"));
+
+  private final TestGroup group = TestGroup.serving(1);
+
+  @Test
+  void appendsThatExceedTheLimitTogetherChangeAndLockNothing() {
+    group.put(0, 0, 0, "key", "x".repeat(KeyLimits.VALUE_BYTES_MAX - 1));
+    Part.Write append = new Part.Write(KEY, new Change.Append(bytes("y")));
+    Part twice = new Part(List.of(), List.of(append, append), List.of(), List.of());
+    assertThat(group.apply(new KvCommand.Prepare(SHARD, 9, id(1), 1, twice)))
+        .isEqualTo(answered(Answer.Kind.VALUE_LIMIT));
+    assertThat(group.apply(decide(1, twice))).isEqualTo(answered(Answer.Kind.VALUE_LIMIT));
+    assertThat(group.put(0, 0, 0, "key", "")).isEqualTo(TestGroup.written(2));
+  }
+
+  @Test
+  void anEndIsRecordedEvenIfTheSessionTableIsFull() {
+    group.states.countSessions(SHARD, (int) Limits.SESSION_ROWS_MAX);
+    group.apply(new KvCommand.Settle(List.of(new Step.End(SHARD, id(1), 0))));
+    assertThat(group.apply(decide(1, Part.EMPTY))).isEqualTo(answered(Answer.Kind.ABORTED));
+  }
+
+  @Test
+  void decisionsAreBoundedUntilOneIsForgotten() {
+    for (int seq = 1; seq <= Limits.DECISIONS_MAX; seq++) {
+      group.apply(decide(seq, Part.EMPTY));
+    }
+    KvCommand more = decide(Limits.DECISIONS_MAX + 1, Part.EMPTY);
+    assertThat(group.apply(more)).isEqualTo(TestGroup.refused(KvResult.Reason.TRANSACTIONS_FULL));
+    group.apply(new KvCommand.Settle(List.of(new Step.Forget(TransactionId.of(SHARD, id(1))))));
+    assertThat(group.apply(more)).isEqualTo(answered(Answer.Kind.TOOK_THEN));
+  }
+
+  @Test
+  void commandsSurviveTheLogAndDamagedOnesDoNotThrow() {
+    Part part =
+        new Part(
+            List.of(
+                new Part.Exists(KEY),
+                new Part.HasValue(KEY, bytes("v")),
+                new Part.HasVersion(KEY, 300)),
+            List.of(new Part.Write(KEY, new Change.Put(bytes("v")))),
+            List.of(new Part.Write(KEY, new Change.Delete())),
+            List.of());
+    TransactionId transaction = TransactionId.of(SHARD, id(1));
+    List<Step> steps =
+        List.of(
+            new Step.End(SHARD, id(1), 0),
+            new Step.Resolve(new Lock.Id(SHARD, transaction), Verdict.RELEASE),
+            new Step.Forget(transaction));
+    for (KvCommand command :
+        List.of(
+            decide(1, part),
+            new KvCommand.Prepare(SHARD, 9, id(1), 1, part),
+            new KvCommand.Settle(steps))) {
+      ByteString whole = KvCommandCodec.encode(command);
+      assertThat(KvCommandCodec.decode(whole)).contains(command);
+      for (int bit = 0; bit < 8 * whole.size(); bit++) {
+        assertThat(KvCommandCodec.decode(whole.substring(0, bit / 8))).isEmpty();
+        byte[] damaged = whole.toByteArray();
+        damaged[bit / 8] ^= (byte) (1 << bit % 8);
+        KvCommandCodec.decode(ByteString.copyFrom(damaged)).ifPresent(TestGroup.serving(1)::apply);
+      }
+    }
+  }
+
+  private static KvCommand decide(long seq, Part part) {
+    return new KvCommand.Decide(
+        SHARD,
+        id(seq),
+        part,
+        List.of(),
+        Branch.THEN,
+        List.of(new Decision.Participant(0, 0)),
+        true);
+  }
+
+  private static OpId id(long seq) {
+    return new OpId(EARLY, seq, seq);
+  }
+}
