@@ -57,7 +57,8 @@ public final class DataNode {
             controllers,
             node.level(),
             watch::refresh);
-    this.settler = new Settler(seams.loop(), seams.rpc(), operations, seams.meter());
+    this.settler =
+        new Settler(seams.loop(), seams.rpc(), operations, seams.meter(), watch::refresh);
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);

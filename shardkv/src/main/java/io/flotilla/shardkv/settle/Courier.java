@@ -47,14 +47,17 @@ final class Courier {
   private final Rpc rpc;
   private final Operations operations;
   private final SettleService local;
+  private final Runnable refreshMap;
   private final Leaders leaders = new Leaders();
   private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
 
-  Courier(EventLoop loop, Rpc rpc, Operations operations, SettleService local) {
+  Courier(
+      EventLoop loop, Rpc rpc, Operations operations, SettleService local, Runnable refreshMap) {
     this.loop = loop;
     this.rpc = rpc;
     this.operations = operations;
     this.local = local;
+    this.refreshMap = refreshMap;
   }
 
   /**
@@ -119,6 +122,11 @@ final class Courier {
   private void answered(Outbox outbox, List<Parcel> batch, SettleResponse response) {
     outbox.running--;
     boolean isApplied = response.getRepliesCount() == batch.size();
+    if (!isApplied
+        || !response.getRepliesList().stream().allMatch(SettleResponse.Reply::getServed)) {
+      // The shard may have moved. After a lost long poll, its keys would stay locked for seconds.
+      refreshMap.run();
+    }
     for (int i = 0; i < batch.size(); i++) {
       batch.get(i).then().accept(isApplied ? verdict(response.getReplies(i)) : Optional.empty());
     }

@@ -60,12 +60,12 @@ public final class Settler {
   private boolean isTicking;
   private boolean isStopped;
 
-  public Settler(EventLoop loop, Rpc rpc, Operations operations, Meter meter) {
+  public Settler(EventLoop loop, Rpc rpc, Operations operations, Meter meter, Runnable refreshMap) {
     this.loop = loop;
     this.operations = operations;
     this.meter = meter;
     this.service = new SettleService(operations);
-    this.courier = new Courier(loop, rpc, operations, service);
+    this.courier = new Courier(loop, rpc, operations, service, refreshMap);
   }
 
   /** Binds the method that other nodes call. */
