@@ -29,6 +29,7 @@ final class ClientCore {
   final AdminClient admin;
   final ReplicaClient replicas;
   final Watchers watchers;
+  final ConflictBackoff conflicts;
 
   private final RangeCall.Context ranges;
   private final Runnable onClosed;
@@ -52,6 +53,7 @@ final class ClientCore {
     this.admin =
         new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
     this.replicas = new ReplicaClient(seams, deadlineNanos);
+    this.conflicts = new ConflictBackoff(seams);
     this.inbox =
         new Inbox<>(seams.loop(), calls::submit, call -> call.completion.failed(Calls.closed()));
     endpoints.onDenied(this::deny);
@@ -179,6 +181,7 @@ final class ClientCore {
     calls.close();
     watchers.close("the client is closed");
     failRuns(Calls.closed());
+    conflicts.close();
     admin.close();
     replicas.close();
     onClosed.run();
@@ -194,6 +197,7 @@ final class ClientCore {
     inbox.close();
     scanInbox.close();
     transactionInbox.close();
+    conflicts.refuse();
     admin.refuse();
     replicas.refuse();
   }

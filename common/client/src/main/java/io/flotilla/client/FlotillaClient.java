@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -115,6 +116,14 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Long> count(Range range) {
     return core.count(options, range.request());
+  }
+
+  @Override
+  public <T> CompletableFuture<T> atomically(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    OptimisticTransaction.Schedule schedule = core.conflicts.within(options.deadlineNanos());
+    return new OptimisticTransaction<>(this, function, schedule, core.seams.loop().<T>newFuture())
+        .start();
   }
 
   /** The controller's operations. */

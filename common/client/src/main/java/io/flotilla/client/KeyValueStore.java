@@ -15,6 +15,7 @@ import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -47,6 +48,26 @@ public interface KeyValueStore extends AutoCloseable {
    * serializably. Conflicts are retried until the deadline. See {@link TransactionLimits}.
    */
   CompletableFuture<TransactionResult> transact(Transaction transaction);
+
+  /**
+   * Runs {@code function}, and commits its writes if no key that it read has changed. Otherwise the
+   * function runs again. Conflicts that last beyond the deadline end the call with BUSY.
+   *
+   * <pre>{@code store.atomically(tx -> tx.get("a").thenAccept(a -> tx.put("b", a.orElse(""))))}
+   * </pre>
+   *
+   * <p>The function must not block, and should have no other effects. A run may read keys at
+   * different moments, but the result or exception of such a run is discarded.
+   *
+   * @param function returns a stage that completes after its last write. If it fails, nothing is
+   *     written.
+   */
+  default <T> CompletableFuture<T> atomically(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return new OptimisticTransaction<>(
+            this, function, OptimisticTransaction.UNTIMED, new CompletableFuture<T>())
+        .start();
+  }
 
   /** Fails all pending and future calls. Idempotent. */
   @Override

@@ -13,6 +13,8 @@
  * ├ FlotillaException                     why a call failed
  * ├ Requests                              checks arguments and builds requests
  * ├ PendingLimit, Inbox                   bound pending calls; pass them to the loop
+ * ├ OptimisticTransaction                 runs the function of atomically until it commits
+ * │ └ TransactionScope, ConflictBackoff   its reads and writes; delays after conflicts
  * ├ Calls                                 sends and retries until the deadline
  * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way
  * │ ├ DueHeap, Backoff                    timeouts; delays between tries

@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.TransactionScope;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -143,6 +145,12 @@ public final class FlotillaCluster
   @Override
   public KeyValueStore withDeadline(Duration deadline) {
     return client().withDeadline(deadline);
+  }
+
+  @Override
+  public <T> CompletableFuture<T> atomically(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return client().atomically(function);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
@@ -122,6 +123,16 @@ final class SimCluster {
     if (config.groups() > 0) {
       joinFirstGroups();
     }
+  }
+
+  /** Runs until every node admits the calls of the newest feature level. */
+  void awaitLatestLevel() {
+    await(
+        "the latest feature level",
+        () ->
+            nodes.stream()
+                .flatMap(node -> node.operations().stream())
+                .allMatch(operations -> operations.level() == FeatureLevel.LATEST));
   }
 
   private List<String> addresses() {

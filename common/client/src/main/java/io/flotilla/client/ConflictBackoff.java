@@ -1,0 +1,63 @@
+package io.flotilla.client;
+
+import io.flotilla.base.runtime.EventLoop;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Schedules the runs of optimistic transactions on the client's loop.
+ *
+ * <p>The first run goes there too. A function that blocks then fails every time, and not only after
+ * a conflict. A closed client starts waiting runs at once, so that their calls fail.
+ */
+final class ConflictBackoff {
+  private record Run(int conflicts, Runnable task) {}
+
+  private final EventLoop loop;
+  private final Backoff backoff;
+  private final Inbox<Run> inbox;
+  private final Set<Run> waiting = new LinkedHashSet<>();
+
+  ConflictBackoff(ClientSeams seams) {
+    this.loop = seams.loop();
+    this.backoff = new Backoff(seams.random());
+    this.inbox = new Inbox<>(loop, this::take, run -> run.task().run());
+  }
+
+  /** A schedule that gives up at the first conflict after {@code nanos}. Any thread. */
+  OptimisticTransaction.Schedule within(long nanos) {
+    long deadline = loop.nanoTime() + nanos;
+    return (conflicts, task) -> {
+      if (conflicts > 0 && loop.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      inbox.add(new Run(conflicts, task));
+      return true;
+    };
+  }
+
+  /** Delays no further runs. Any thread. */
+  void refuse() {
+    inbox.close();
+  }
+
+  void close() {
+    List.copyOf(waiting).forEach(this::wake);
+  }
+
+  private void take(Run run) {
+    if (run.conflicts() == 0) {
+      run.task().run();
+    } else {
+      waiting.add(run);
+      loop.schedule(backoff.nanosAfter(run.conflicts() - 1), () -> wake(run));
+    }
+  }
+
+  private void wake(Run run) {
+    if (waiting.remove(run)) {
+      run.task().run();
+    }
+  }
+}
