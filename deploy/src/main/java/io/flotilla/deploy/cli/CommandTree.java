@@ -15,6 +15,7 @@ import io.flotilla.deploy.data.ImportCommand;
 import io.flotilla.deploy.data.IncrCommand;
 import io.flotilla.deploy.data.PutCommand;
 import io.flotilla.deploy.data.ScanCommand;
+import io.flotilla.deploy.data.TxnCommand;
 import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
@@ -76,6 +77,7 @@ public final class CommandTree {
     add("count", CountCommand::new);
     add("import", ImportCommand::new);
     add("export", ExportCommand::new);
+    add("txn", TxnCommand::new);
     commands.put("ctl", CtlCommand::line);
     add("bench", BenchCommand::new);
     add("drill", DrillCommand::new);

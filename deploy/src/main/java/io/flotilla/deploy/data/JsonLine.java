@@ -21,7 +21,7 @@ import java.util.Optional;
  * base64 under {@code key_b64} and {@code value_b64}.
  */
 public final class JsonLine {
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -134,7 +134,7 @@ public final class JsonLine {
     return Optional.of(found);
   }
 
-  private static ByteString bytes(String name, JsonParser json) throws BadRecord, IOException {
+  static ByteString bytes(String name, JsonParser json) throws BadRecord, IOException {
     if (!json.hasToken(JsonToken.VALUE_STRING)) {
       throw new BadRecord("'" + name + "' is not a string: write it in quotes");
     }

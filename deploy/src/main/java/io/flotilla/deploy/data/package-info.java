@@ -6,6 +6,9 @@
  * PutCommand, AppendCommand     write a key
  * CasCommand, DeleteCommand     compare and set; delete
  * Arguments                     keys and values on the command line
+ * TxnCommand                    run a transaction
+ * └ TransactionFile             its JSON
+ *   └ TransactionItem           a condition, write or key in it
  * ImportCommand, ImportOptions  import a file
  * ├ RereadableInput             lets a pipe be read twice
  * ├ RecordFormat, RecordReader  the file's format and its reader

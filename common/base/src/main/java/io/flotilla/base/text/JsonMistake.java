@@ -16,6 +16,7 @@ public final class JsonMistake {
           rule("character \\('[/#]'", "a comment; JSON has none"),
           rule("character \\('['\u2018\u2019\u201c\u201d\u201e]'", "JSON needs plain \" quotes"),
           rule("character \\('}'.*double-quote", "a comma before the closing brace"),
+          rule("character \\(']'.*value", "a comma before the closing bracket"),
           rule("character \\(','", "a comma too many"),
           rule("character \\('`'", "a backtick, as in a Markdown fence"),
           rule("code 160\\)", "a no-break space; use a plain space"),

@@ -1,0 +1,124 @@
+package io.flotilla.deploy.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * {@code flotilla txn} on a real node with two groups. In the inputs, ' stands for a JSON quote.
+ */
+final class TxnCommandTest {
+  @TempDir static Path temp;
+  private static SingleNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(temp.resolve("cluster"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void exitCodeNamesTheBranchAndReadsPrecedeWrites() {
+    node.run("put", "a", "1").succeeded();
+    String version = txn("{'read':['a']}").out().replaceAll("(?s).*\"version\":(\\d+).*", "$1");
+    String move =
+        "{'if':[{'key':'a','version':"
+            + version
+            + "},{'key':'a','value':'1'},{'key':'b','absent':true}],"
+            + "'then':[{'put':'b','value':'2'},{'delete':'a'}],'else':[{'append':'b','value':'!'}],'read':['b','a']}";
+
+    assertThat(txn(move).succeeded().out().replace('"', '\'').lines())
+        .containsExactly(
+            "{'key':'b','absent':true}", "{'key':'a','value':'1','version':" + version + "}");
+    assertThat(txn(move).exit()).isEqualTo(1);
+    txn("{'if':[{'key':'a','version':'0'},{'key':'b','absent':false},{'key':'b','value':'2!'}],'else':null}")
+        .succeeded();
+  }
+
+  @Test
+  void binaryKeysAndValuesAreBase64() {
+    txn("{'then':[{'put_b64':'/w==','value_b64':'/g=='}]}").succeeded();
+    assertThat(txn("{'read':[{'key_b64':'/w=='}]}").out())
+        .startsWith("{\"key_b64\":\"/w==\",\"value_b64\":\"/g==\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsFilesAsEditorsSaveThem(String encoding) throws IOException {
+    for (String end : List.of("\n", "\r\n", "\r")) {
+      String text = "\ufeff{|\t'then': [|{'append': '" + encoding + "', 'value': 'ö😀'}|]|}||";
+      Path file =
+          Files.write(
+              temp.resolve("my txn.json"),
+              text.replace("|", end).replace('\'', '"').getBytes(encoding));
+      node.run("txn", file.toString()).succeeded();
+    }
+    assertThat(node.run("get", encoding).out().strip()).isEqualTo("ö😀".repeat(3));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      'iff':[]}                                   | unknown field 'iff'
+      'if':[{'key':'a','less':3}]}                | unknown field 'less'
+      'if':[{'key':'a'}]}                         | one of version, value, absent
+      'if':[{'key':'a','version':1,'value':'x'}]} | one of version, value, absent
+      'if':[{'key':'a','version':-1}]}            | whole number
+      'if':[{'key':'a','version':1.5}]}           | whole number
+      'if':[{'key':'a','version':null}]}          | whole number
+      'if':[{'key':'a','absent':'true'}]}         | without quotes
+      'if':{'key':'a','absent':true}}             | not a list
+      'else':[{'put':'a','value':5}]}             | in quotes
+      'else':[{'put':'a'}]}                       | with a value
+      'else':[{'put':'a','delete':'b'}]}          | found {delete, put}
+      'then':[]}                                  | Duplicate field
+      'read':[7]}                                 | key in quotes
+      'read':['a',]}                              | comma before
+      'read':['a']                                | ends before
+      'read':['a']} {}                            | one transaction
+      // done                                     | a comment
+      """)
+  void refusesMistakesWithTheirLineAndStoresNothing(String rest, String cause) {
+    txn("{'then':[{'put':'refused','value':'x'}],\n" + rest)
+        .refused("standard input: line 2", cause);
+    assertThat(node.run("get", "refused").exit()).isEqualTo(1);
+  }
+
+  @Test
+  void refusesWhatIsNoTransactionOrTooLarge() {
+    txn("").refused("empty");
+    txn("[]").refused("not a JSON object");
+    txn("{'read':['']}").refused("key");
+    txn(IntStream.range(0, 129)
+            .mapToObj(key -> "'" + key + "'")
+            .collect(Collectors.joining(",", "{'read':[", "]}")))
+        .refused("128");
+    node.run("txn", temp + "/missing.json").refused("no such file");
+  }
+
+  private static CommandResult txn(String json) {
+    return node.run(json.replace('\'', '"').getBytes(UTF_8), "txn", "-");
+  }
+}
