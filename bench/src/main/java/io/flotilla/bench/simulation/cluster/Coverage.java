@@ -9,6 +9,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.sim.SimMeter;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,6 +34,10 @@ final class Coverage implements Judge, Truth.Listener {
     COPY_RESUMED_BY_ANOTHER_LEADER,
     MOVE_GIVEN_UP_FOR_TOO_MANY_CHANGES,
     LEASE_RENEWED_BY_READS,
+    SHARD_FROZEN_WITH_A_LOCK,
+    SHARD_FROZEN_WITH_A_DECISION,
+    LEADER_CHANGE_WITH_A_LOCK,
+    LEADER_CHANGE_WITH_A_DECISION,
     REPLICA_REPLACED,
     REPLICA_REPLACED_WHILE_SHARDS_MOVED,
     REPLICA_BACK_AFTER_IT_HAD_LEFT,
@@ -51,6 +56,7 @@ final class Coverage implements Judge, Truth.Listener {
   private final TreeMap<Integer, List<Integer>> owners = new TreeMap<>();
   private final TreeSet<Long> resuming = new TreeSet<>();
   private final TreeSet<Long> replaced = new TreeSet<>();
+  private final TreeMap<Place, TreeSet<Long>> countedMoves = new TreeMap<>();
   private long snapshotsSeen;
 
   Coverage(Truth truth, SimMeter meter) {
@@ -99,6 +105,10 @@ final class Coverage implements Judge, Truth.Listener {
     if (replica.status().isLeader() && !before.isLeader()) {
       takenOver(truth.group(replica.group));
     }
+    if (replica.status().isLeader()) {
+      ReplicaViews.transactions(replica.view)
+          .ifPresent(rows -> transactions(truth.group(replica.group), rows, !before.isLeader()));
+    }
     long snapshots = meter.counted("flotilla_raft_snapshots_installed_total");
     if (snapshots > snapshotsSeen && replica.applied() > before.applied().index()) {
       snapshotsSeen = snapshots;
@@ -127,6 +137,30 @@ final class Coverage implements Judge, Truth.Listener {
       if (replaced.add(ended.id())) {
         replaced(ended, controller);
       }
+    }
+  }
+
+  private void transactions(Truth.Group group, TransactionRows rows, boolean isNewLeader) {
+    rows.locks()
+        .forEach(lock -> frozen(group.shard(lock.id().shard()), Place.SHARD_FROZEN_WITH_A_LOCK));
+    rows.decisions()
+        .forEach(
+            decision ->
+                frozen(group.shard(decision.id().home()), Place.SHARD_FROZEN_WITH_A_DECISION));
+    if (isNewLeader && !rows.locks().isEmpty()) {
+      reached(Place.LEADER_CHANGE_WITH_A_LOCK);
+    }
+    if (isNewLeader && !rows.decisions().isEmpty()) {
+      reached(Place.LEADER_CHANGE_WITH_A_DECISION);
+    }
+  }
+
+  private void frozen(ShardState shard, Place place) {
+    if (shard.phase() == Phase.FROZEN
+        && countedMoves
+            .computeIfAbsent(place, absent -> new TreeSet<>())
+            .add(shard.transit().move())) {
+      reached(place);
     }
   }
 

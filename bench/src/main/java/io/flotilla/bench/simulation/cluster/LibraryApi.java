@@ -24,6 +24,11 @@ final class LibraryApi implements ClientApi {
     this.client = cluster.client(machine, deadline);
   }
 
+  /** The client of the current process. */
+  FlotillaClient client() {
+    return client;
+  }
+
   /** Closes the client, which ends its calls, and takes a new one. */
   void reopen() {
     client.close();

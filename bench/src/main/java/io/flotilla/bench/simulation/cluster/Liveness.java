@@ -24,6 +24,7 @@ import java.util.TreeMap;
 final class Liveness {
   private static final int LEADER_TIMEOUTS = 5;
   private static final int SERVED_TIMEOUTS = 10;
+  private static final long TRANSACTIONS_NANOS_MAX = 5_000_000_000L;
 
   private final SimCluster cluster;
   private final ReplicaObserver watch;
@@ -47,6 +48,23 @@ final class Liveness {
   /** Runs until the cluster has settled, at most for {@code nanosMax}. */
   void await(long nanosMax) {
     within(nanosMax, this::problem);
+  }
+
+  /** Runs until the cluster has settled and no group holds a lock or a decision. */
+  void awaitNoTransactions() {
+    within(TRANSACTIONS_NANOS_MAX, () -> problem().or(this::openTransactions));
+  }
+
+  private Optional<Problem> openTransactions() {
+    return truth.controller().orElseThrow().map().groups().values().stream()
+        .flatMap(
+            group ->
+                ReplicaViews.transactions(watch.leader(idOf(group)).orElseThrow().view).stream())
+        .filter(rows -> !rows.isEmpty())
+        .findFirst()
+        .map(
+            rows ->
+                new Problem("locks or decisions stay", List.of(rows.locks(), rows.decisions())));
   }
 
   private void within(long nanosMax, Condition condition) {

@@ -8,6 +8,8 @@ import io.flotilla.sim.history.check.CheckBudget;
 import io.flotilla.sim.history.check.ExactlyOnce;
 import io.flotilla.sim.history.check.LinearizabilityChecker;
 import io.flotilla.sim.history.check.Verdict;
+import io.flotilla.sim.history.serial.ListTransaction;
+import io.flotilla.sim.history.serial.SerializabilityChecker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Optional;
 final class Recorder {
   private final List<Operation> ended = new ArrayList<>();
   private final Map<Long, Operation> open = new LinkedHashMap<>();
+  private final List<ListTransaction> transactions = new ArrayList<>();
   private final Versions versions = new Versions();
   private Optional<Throwable> problem = Optional.empty();
   private Optional<Timeline> timeline = Optional.empty();
@@ -49,6 +52,12 @@ final class Recorder {
     timeline.ifPresent(lines -> lines.ended(operation));
   }
 
+  /** Records a call of the transaction workload that has ended. */
+  void add(ListTransaction transaction) {
+    transactions.add(transaction);
+    timeline.ifPresent(lines -> lines.ended(transaction));
+  }
+
   /** The versions that clients have seen. */
   Versions versions() {
     return versions;
@@ -66,13 +75,18 @@ final class Recorder {
     }
   }
 
-  /** Throws unless what clients saw is linearizable, and every append happened exactly once. */
+  /**
+   * Throws unless what clients saw is linearizable and strictly serializable, and every append
+   * happened exactly once.
+   */
   void judge() {
     List<HistoryLine> history = lines();
     Verdict verdict = LinearizabilityChecker.check(history, CheckBudget.DEFAULT);
     Check.that(verdict.isLinearizable(), "linearizability: %s", verdict.text());
     ExactlyOnce.Counts counts = ExactlyOnce.count(history);
     Check.that(counts.held(), "exactly once: %s", counts);
+    Optional<String> anomaly = SerializabilityChecker.anomaly(transactions);
+    Check.that(anomaly.isEmpty(), "strict serializability: %s", anomaly.orElse(""));
   }
 
   long begun() {

@@ -10,6 +10,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.OperationListener;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -22,6 +23,13 @@ import java.util.SortedMap;
 /** The two kinds of replicas a node of a simulated cluster has. */
 final class ReplicaViews {
   private ReplicaViews() {}
+
+  /** The locks and decisions of a replica; empty for the controller. */
+  static Optional<TransactionRows> transactions(ReplicaView view) {
+    return view instanceof OfGroup group
+        ? Optional.of(group.machine().transactions())
+        : Optional.empty();
+  }
 
   /** A replica of a group of shards. */
   record OfGroup(RaftHost host, GroupId group, KvMachine machine) implements ReplicaView {

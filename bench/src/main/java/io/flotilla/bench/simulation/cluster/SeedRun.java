@@ -27,7 +27,11 @@ final class SeedRun {
   /** One in this many seeds ends with a {@link StarvedMajority}. */
   private static final int STARVED_EVERY = 4;
 
+  /** One in this many seeds has a {@link TransactionWorkload} in place of half its clients. */
+  private static final int TRANSACTIONS_EVERY = 5;
+
   private static final long OPERATIONS_MIN = 680;
+  private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
   private static final int COLD_KEYS_PER_STYLE = 14;
   private static final long BOOTSTRAP_NANOS_MAX = 10 * SECOND;
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
@@ -39,6 +43,7 @@ final class SeedRun {
   private final ReplicaObserver watch;
   private final Coverage coverage;
   private final Workload workload;
+  private final Optional<TransactionWorkload> transactions;
   private final Nemesis nemesis;
   private final Mover mover;
   private final Exclusions exclusions;
@@ -53,20 +58,44 @@ final class SeedRun {
     Judges.of(truth, coverage::answeredAcrossAMove).forEach(watch::add);
     watch.add(coverage);
     Keys keys = new Keys(COLD_KEYS_PER_STYLE);
-    this.workload =
-        new Workload(
-            cluster,
-            keys,
-            new Workload.Size(
-                MACHINES, CLIENTS_EACH, exclusions.clients(), OPERATIONS_MIN, SECOND / 8));
+    this.workload = workload(keys);
+    this.transactions =
+        hasTransactions()
+            ? Optional.of(
+                new TransactionWorkload(cluster, workload.recorder(), exclusions.clients()))
+            : Optional.empty();
     cluster.tap(
         new MoveTap(
-            shard -> workload.chase(keys.ofShard(shard, cluster.config().shards())),
+            shard -> {
+              workload.chase(keys.ofShard(shard, cluster.config().shards()));
+              transactions.ifPresent(load -> load.chase(shard));
+            },
             new ReadsAtFreeze(cluster, keys)::freezing));
     this.nemesis = new Nemesis(cluster, exclusions);
     this.mover = new Mover(cluster, truth, workload.recorder());
     simulation.afterEveryEvent(workload.recorder()::check);
     lines.ifPresent(this::tell);
+  }
+
+  private boolean hasTransactions() {
+    return simulation.seed() % TRANSACTIONS_EVERY == 2;
+  }
+
+  private Workload workload(Keys keys) {
+
+    return new Workload(
+        cluster,
+        keys,
+        new Workload.Size(
+            hasTransactions() ? MACHINES / 2 : MACHINES,
+            CLIENTS_EACH,
+            exclusions.clients(),
+            hasTransactions() ? OPERATIONS_BESIDE_TRANSACTIONS_MIN : OPERATIONS_MIN,
+            SECOND / 8),
+        library ->
+            hasTransactions()
+                ? new TransactingApi(library, simulation.random("other keys"))
+                : library);
   }
 
   private void tell(Consumer<String> lines) {
@@ -108,8 +137,13 @@ final class SeedRun {
     cluster.bootstrap();
     Liveness liveness = new Liveness(cluster, watch, truth);
     liveness.await(BOOTSTRAP_NANOS_MAX);
-    long window = (6 + simulation.random("window").nextInt(10)) * SECOND;
+    if (hasTransactions()) {
+      cluster.awaitLatestLevel();
+    }
+    // A second with transactions costs more processor time.
+    long window = (6 + simulation.random("window").nextInt(hasTransactions() ? 3 : 10)) * SECOND;
     workload.start(window);
+    transactions.ifPresent(load -> load.start(window));
     nemesis.start(window);
     if (exclusions.has(FaultKind.MOVES)) {
       mover.start();
@@ -122,6 +156,13 @@ final class SeedRun {
     liveness.await(HEAL_NANOS_MAX);
     Check.that(
         simulation.runUntil(workload::isDone, LOAD_NANOS_MAX), "liveness: some calls never ended");
+    if (transactions.isPresent()) {
+      transactions.get().awaitCalls();
+      // First, because the leaders must remove locks that no client meets.
+      liveness.awaitNoTransactions();
+      transactions.get().finish();
+      liveness.awaitNoTransactions();
+    }
     workload.readAllKeys();
     Check.that(
         simulation.runUntil(workload::isRead, HEAL_NANOS_MAX),

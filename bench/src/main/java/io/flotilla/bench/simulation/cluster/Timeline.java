@@ -10,6 +10,7 @@ import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
+import io.flotilla.sim.history.serial.ListTransaction;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -70,6 +71,18 @@ final class Timeline implements Judge, Truth.Listener {
             ? operation.answer().toString()
             : operation.status().toString().toLowerCase(Locale.ROOT);
     line(operation.client(), "completes " + textOf(operation) + ": " + outcome);
+  }
+
+  /** A call of the transaction workload is over. */
+  void ended(ListTransaction call) {
+    line(
+        call.name(),
+        String.format(
+            Locale.ROOT,
+            "%s after %.3f ms: %s",
+            call.status().word(),
+            (call.end() - call.call()) / 1e6,
+            call.branches()));
   }
 
   @Override

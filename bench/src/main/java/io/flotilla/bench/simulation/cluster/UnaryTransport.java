@@ -8,6 +8,8 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.DeleteResponse;
@@ -17,6 +19,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.TransactResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
@@ -46,12 +49,29 @@ final class UnaryTransport implements PlainApi.Transport {
         TIMEOUT_NANOS,
         Replies.of(
             response -> heard.complete(outcome(request.getRequestCase(), response)),
-            failure -> {
-              Check.that(failure.code() != RpcFailure.Code.INVALID_ARGUMENT, "%s", failure);
-              Code code = failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME;
-              heard.completeExceptionally(new FlotillaException(code, failure.message()));
-            }));
+            failure -> heard.completeExceptionally(failed(failure))));
     return heard;
+  }
+
+  /** Has a random node run {@code transaction}. */
+  CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    CompletableFuture<TransactionResult> heard = new CompletableFuture<>();
+    rpc.ask(
+        ClusterNode.clientAddress(1 + random.nextInt(nodes)),
+        "flotilla.v1.Kv/Transact",
+        transaction.request().toByteString(),
+        TIMEOUT_NANOS,
+        Replies.parsing(
+            TransactResponse.parser(),
+            response -> heard.complete(TransactionResult.of(response)),
+            failure -> heard.completeExceptionally(failed(failure))));
+    return heard;
+  }
+
+  private static FlotillaException failed(RpcFailure failure) {
+    Check.that(failure.code() != RpcFailure.Code.INVALID_ARGUMENT, "%s", failure);
+    return new FlotillaException(
+        failure.isDefinite() ? Code.UNAVAILABLE : Code.UNKNOWN_OUTCOME, failure.message());
   }
 
   private record Method(String name, ByteString request) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** The clients of a run: they issue concurrent operations, and finally read every key. */
@@ -43,6 +44,11 @@ final class Workload {
   record Size(int machines, int clientsEach, int clientsMax, long operations, long thinkNanos) {}
 
   Workload(SimCluster cluster, Keys keys, Size size) {
+    this(cluster, keys, size, library -> library);
+  }
+
+  /** The first client of each process calls through the API that {@code adapter} makes. */
+  Workload(SimCluster cluster, Keys keys, Size size, Function<LibraryApi, ClientApi> adapter) {
     this.simulation = cluster.simulation();
     this.keys = keys;
     this.operations = size.operations();
@@ -56,7 +62,8 @@ final class Workload {
       for (int client = 1;
           client <= size.clientsEach() && clients.size() < size.clientsMax();
           client++) {
-        machine.clients.add(client(machine.api, "c" + number + "-" + client));
+        ClientApi api = client == 1 ? adapter.apply(machine.api) : machine.api;
+        machine.clients.add(client(api, "c" + number + "-" + client));
         clients.add(machine.clients.get(client - 1));
       }
       machines.add(machine);

@@ -160,7 +160,9 @@ final class WorkloadClient {
    * values are unique, so the history records a compare-and-set on that value.
    */
   private void putIfVersion(ClientApi api, String key, Runnable then) {
-    Optional<VersionedValue> expected = seen.getOrDefault(key, Optional.empty());
+    Optional<VersionedValue> expected =
+        seen.getOrDefault(key, Optional.empty())
+            .filter(old -> old.version() != ClientApi.NO_VERSION);
     String value = values.next();
     write(
         Operation.cas(client(), key, expected.map(WorkloadClient::text), value, simulation.now()),
@@ -291,7 +293,7 @@ final class WorkloadClient {
   }
 
   /** The error code of a failed call. Throws if a client must never see this failure. */
-  private static Code codeOf(Throwable failure) {
+  static Code codeOf(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof FlotillaException known && known.code() != Code.INVALID_ARGUMENT) {
       return known.code();

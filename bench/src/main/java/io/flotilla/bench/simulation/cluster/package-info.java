@@ -14,8 +14,11 @@
  * ├ WorkloadClient, Keys, Values                 one client, its keys and values
  * ├ ClientApi, ClientApis                        the ways to call the cluster
  * │ ├ LibraryApi                                 with the client library
+ * │ ├ TransactingApi                             each call inside a transaction
  * │ └ PlainApi, UnaryTransport, StreamTransport  without it, by unary calls or streams
  * └ Recorder, PageRead                           the history; a scan page as single reads
+ * TransactionWorkload                            transactions, in every fifth seed
+ * └ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * Mover                                          moves shards and replicas all the time
  * Nemesis                                        injects and repairs faults
  * ├ Swarm, FaultKind                             the kinds of faults that a seed draws

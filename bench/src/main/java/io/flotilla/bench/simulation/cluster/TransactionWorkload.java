@@ -1,0 +1,160 @@
+package io.flotilla.bench.simulation.cluster;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Clients that run transactions and single-key calls on the same few keys. */
+final class TransactionWorkload {
+  private static final long MILLI = 1_000_000L;
+  private static final int MACHINES = 4;
+  private static final int CALLERS = 2 * MACHINES;
+
+  /** Callers start together at this interval, so that their calls conflict. */
+  private static final long BEAT_NANOS = 400 * MILLI;
+
+  private static final int CALLS_AT_A_BEAT = 3;
+  private static final int UNARY_OF = 8;
+
+  /** One in this many calls is interrupted. Its locks then block other calls for a second. */
+  private static final int INTERRUPTED_OF = 40;
+
+  /** About the duration of a transaction over two groups. */
+  private static final long CALL_NANOS = 4 * MILLI;
+
+  /** Long enough for the leaders to end the transactions of a paused client. */
+  private static final long PAUSE_NANOS_MAX = 2_500 * MILLI;
+
+  private static final int CALM_ROUNDS = 4;
+  private static final long CALM_NANOS_MAX = 30_000 * MILLI;
+
+  private final SimCluster cluster;
+  private final Simulation simulation;
+  private final Recorder recorder;
+  private final RandomGenerator random;
+  private final ListKeys keys;
+  private final ListCalls calls;
+  private final ListCalls.Sender unary;
+  private final List<TransactionClient> clients = new ArrayList<>();
+  private final int callers;
+  private long endNanos;
+
+  TransactionWorkload(SimCluster cluster, Recorder recorder, int callersMax) {
+    this.cluster = cluster;
+    this.simulation = cluster.simulation();
+    this.recorder = recorder;
+    this.callers = Math.min(CALLERS, callersMax);
+    this.random = simulation.random("transactions");
+    this.keys = new ListKeys(random);
+    this.calls = new ListCalls(keys, random);
+    this.unary =
+        new UnaryTransport(
+                simulation.network().rpc(simulation.node("txn-unary")),
+                cluster.nodes().size(),
+                random)
+            ::transact;
+    for (int number = 1; number <= MACHINES; number++) {
+      Duration deadline = Duration.ofMillis(random.nextInt(500, 6_000));
+      clients.add(new TransactionClient(cluster, "txn" + number, deadline, recorder));
+    }
+  }
+
+  /** Starts calls for {@code nanos}. */
+  void start(long nanos) {
+    endNanos = simulation.now() + nanos;
+    for (int caller = 0; caller < callers; caller++) {
+      next(clients.get(caller % MACHINES), 0);
+    }
+  }
+
+  /**
+   * Starts a transaction in a shard that is about to move, so that its locks or its decision move
+   * too.
+   */
+  void chase(int shard) {
+    Optional<String> moving =
+        keys.names().stream()
+            .filter(
+                key ->
+                    KeySlot.shard(ByteString.copyFromUtf8(key), cluster.config().shards()) == shard)
+            .findFirst();
+    if (moving.isPresent()) {
+      List<String> among =
+          Stream.concat(moving.stream(), keys.draw(random, 2).stream()).distinct().toList();
+      TransactionClient client = clients.get(random.nextInt(MACHINES));
+      after(
+          random.nextLong(CALL_NANOS),
+          "transaction chases a move",
+          () -> client.record(calls.transaction(client.store()::transact, among), failure -> {}));
+    }
+  }
+
+  /** Runs until all calls have ended. */
+  void awaitCalls() {
+    Check.that(
+        simulation.runUntil(
+            () -> clients.stream().noneMatch(TransactionClient::isBusy), CALM_NANOS_MAX),
+        "liveness: some transactions never ended");
+  }
+
+  /** On a healthy cluster: conflicting calls must all be answered. Then reads all keys at once. */
+  void finish() {
+    TransactionClient last =
+        new TransactionClient(cluster, "txn-last", Duration.ofSeconds(20), recorder);
+    clients.add(last);
+    for (int round = 0; round < CALM_ROUNDS; round++) {
+      for (int caller = 0; caller < callers; caller++) {
+        last.record(
+            calls.any(last.store(), last.store()::transact), TransactionWorkload::requireAnswer);
+      }
+      awaitCalls();
+    }
+    List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
+    last.record(calls.snapshot(last.store()::transact, all), TransactionWorkload::requireAnswer);
+    awaitCalls();
+  }
+
+  private static void requireAnswer(Optional<Throwable> failure) {
+    Check.that(failure.isEmpty(), "liveness: a call failed on a healthy cluster: %s", failure);
+  }
+
+  private void next(TransactionClient client, int left) {
+    if (left > 0) {
+      after(1, "next transaction", () -> call(client, left));
+    } else {
+      after(
+          BEAT_NANOS - simulation.now() % BEAT_NANOS,
+          "transactions meet",
+          () -> call(client, CALLS_AT_A_BEAT));
+    }
+  }
+
+  private void call(TransactionClient client, int left) {
+    ListCalls.Sender sender = random.nextInt(UNARY_OF) == 0 ? unary : client.store()::transact;
+    client.record(calls.any(client.store(), sender), failure -> next(client, left - 1));
+    if (random.nextInt(INTERRUPTED_OF) == 0) {
+      after(random.nextLong(CALL_NANOS), "transaction interrupted", () -> interrupt(client));
+    }
+  }
+
+  private void interrupt(TransactionClient client) {
+    switch (random.nextInt(3)) {
+      case 0 -> client.die();
+      case 1 -> client.reopen();
+      default -> client.pause(random.nextLong(PAUSE_NANOS_MAX));
+    }
+  }
+
+  private void after(long nanos, String label, Runnable action) {
+    if (simulation.now() + nanos < endNanos) {
+      simulation.at(nanos, label, action);
+    }
+  }
+}
