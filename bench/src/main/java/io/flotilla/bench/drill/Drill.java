@@ -17,7 +17,8 @@ public enum Drill {
   PARTITION("a node is cut off, in both directions or in one", true),
   ROLLING_RESTART("the nodes are restarted one by one", true),
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
-  REPLACE_NODE("replicas move to other nodes, and nodes are drained", true);
+  REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
+  TRANSFERS("money is transferred during kills, moves and partitions", true);
 
   private final String about;
   private final boolean needsProcesses;
@@ -54,7 +55,7 @@ public enum Drill {
 
   /** Whether the drill needs to cut links between nodes. */
   public boolean needsCuts() {
-    return this == PARTITION;
+    return this == PARTITION || this == TRANSFERS;
   }
 
   /** Whether it needs a node more than a group has replicas. */
@@ -82,6 +83,7 @@ public enum Drill {
       case ROLLING_RESTART -> NodeFaults.rollingRestart(stage);
       case WIPE_NODE -> ReplicaChanges.wipeNode(stage);
       case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
+      case TRANSFERS -> Transfers.play(stage);
     }
   }
 }

@@ -188,7 +188,8 @@ public final class DrillRun {
         writes.audit(),
         stage.moves(),
         load.refusals(),
-        stage.problems());
+        stage.problems(),
+        stage.notes());
   }
 
   private void save(DrillReport report) throws IOException {

@@ -27,7 +27,7 @@ final class MovesAmongKills {
     }
   }
 
-  private MovesAmongKills(Stage stage) {
+  MovesAmongKills(Stage stage) {
     this.stage = stage;
   }
 
@@ -39,7 +39,7 @@ final class MovesAmongKills {
   }
 
   /** Kills a server and waits until it serves again, so that two of three are always up. */
-  private void killOne() throws IOException {
+  void killOne() throws IOException {
     long begun = System.nanoTime();
     List<Integer> nodes = stage.site().nodes();
     int node = nodes.get(stage.random().nextInt(nodes.size()));
@@ -56,6 +56,19 @@ final class MovesAmongKills {
     dead.over();
     stage.collectMoves();
     while (stage.goesOn() && System.nanoTime() - begun < KILL_EVERY_NANOS) {
+      travel();
+    }
+  }
+
+  /** Cuts a node off for a few seconds, and lets the cluster recover. */
+  void cutOne() {
+    NodeFaults.isolate(stage, this::travelFor);
+    travelFor(NodeFaults.REST_MILLIS);
+  }
+
+  private void travelFor(long millis) {
+    long begun = System.nanoTime();
+    while (System.nanoTime() - begun < TimeUnit.MILLISECONDS.toNanos(millis)) {
       travel();
     }
   }

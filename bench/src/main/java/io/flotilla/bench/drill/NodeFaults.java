@@ -5,13 +5,14 @@ import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Drills that kill, pause, isolate or restart nodes. One thread. */
 final class NodeFaults {
   private static final long DEAD_MILLIS_MIN = 2_500;
   private static final int DEAD_MILLIS_SPREAD = 1_500;
-  private static final long REST_MILLIS = 1_500;
+  static final long REST_MILLIS = 1_500;
   private static final int KILL_AGAIN_EVERY = 3;
 
   /** About the startup time of a server. */
@@ -95,29 +96,37 @@ final class NodeFaults {
     }
   }
 
-  /** Isolates one node, sometimes in one direction only. */
+  /** Isolates one node after another. */
   static void partition(Stage stage) {
     while (stage.goesOn()) {
-      int node = victim(stage);
-      int kind = stage.random().nextInt(4);
-      String how = kind == 0 ? "cannot send" : kind == 1 ? "cannot receive" : "is cut off";
-      RecordedLoad.Fault cut = stage.fault("node %d %s, %s", node, how, duties(stage, node));
-      for (int other : stage.site().nodes()) {
-        if (other != node && kind != 1) {
-          stage.site().cut(node, other);
-        }
-        if (other != node && kind != 0) {
-          stage.site().cut(other, node);
-        }
-      }
-      try {
-        stage.holdFully(CUT_MILLIS_MIN + stage.random().nextInt(CUT_MILLIS_SPREAD));
-      } finally {
-        stage.site().heal();
-      }
-      cut.over();
+      isolate(stage, stage::holdFully);
       stage.hold(REST_MILLIS);
     }
+  }
+
+  /**
+   * Isolates one node, sometimes in one direction only, while {@code hold} spends the given
+   * milliseconds.
+   */
+  static void isolate(Stage stage, LongConsumer hold) {
+    int node = victim(stage);
+    int kind = stage.random().nextInt(4);
+    String how = kind == 0 ? "cannot send" : kind == 1 ? "cannot receive" : "is cut off";
+    RecordedLoad.Fault cut = stage.fault("node %d %s, %s", node, how, duties(stage, node));
+    for (int other : stage.site().nodes()) {
+      if (other != node && kind != 1) {
+        stage.site().cut(node, other);
+      }
+      if (other != node && kind != 0) {
+        stage.site().cut(other, node);
+      }
+    }
+    try {
+      hold.accept(CUT_MILLIS_MIN + stage.random().nextInt(CUT_MILLIS_SPREAD));
+    } finally {
+      stage.site().heal();
+    }
+    cut.over();
   }
 
   /** Restarts the nodes one by one, as for an upgrade. */

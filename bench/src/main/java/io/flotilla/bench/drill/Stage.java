@@ -32,6 +32,7 @@ final class Stage {
   private final long endNanos;
   private final TreeMap<Long, MoveMessage> moves = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
   private final long firstMove;
 
   Stage(
@@ -115,6 +116,15 @@ final class Stage {
 
   List<String> problems() {
     return problems;
+  }
+
+  /** Adds a result of the script's own to the report. */
+  void note(String what) {
+    notes.add(what);
+  }
+
+  List<String> notes() {
+    return notes;
   }
 
   /** Every move since the drill began, in the state it was last seen in. */

@@ -39,9 +39,9 @@ import picocli.CommandLine.Parameters;
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, or all of them; upgrade --from"
-            + " DIR; manual, for your own steps on the cluster at --endpoints. Exit code"
-            + " 0 if it was linearizable, exactly once, nothing lost and every shard owned"
+            + " partition, rolling-restart, wipe-node, replace-node, transfers, or all of them;"
+            + " upgrade --from DIR; manual, for your own steps on the cluster at --endpoints."
+            + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
@@ -324,6 +324,7 @@ public final class DrillCommand extends TlsCommand {
             held.seen().all().unavailableMillis(),
             held.seen().all().withoutWriteMillis(),
             plan.directory());
+    held.notes().forEach(note -> shell().out().println("  " + note));
     for (String problem : held.problems()) {
       shell().out().printf(Locale.ROOT, "  %s%n", problem);
     }

@@ -17,6 +17,7 @@ import java.util.SortedMap;
  * @param moves the shard moves
  * @param refusals why operations ended without an acknowledgement
  * @param problems descriptions of other failed checks
+ * @param notes results that only this drill has
  */
 public record DrillReport(
     String drill,
@@ -27,10 +28,12 @@ public record DrillReport(
     WriteAudit audit,
     List<MoveMessage> moves,
     SortedMap<String, Long> refusals,
-    List<String> problems) {
+    List<String> problems,
+    List<String> notes) {
   public DrillReport {
     moves = List.copyOf(moves);
     problems = List.copyOf(problems);
+    notes = List.copyOf(notes);
   }
 
   /** Whether all checks passed: linearizable, exactly once, nothing lost, every shard owned. */

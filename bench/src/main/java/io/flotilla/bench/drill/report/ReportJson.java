@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.List;
 import java.util.Map;
 
 /** A report for programs: one JSON object. */
@@ -53,12 +54,17 @@ public final class ReportJson {
       json.writeNumberField(each.getKey(), each.getValue());
     }
     json.writeEndObject();
-    json.writeArrayFieldStart("problems");
-    for (String problem : report.problems()) {
-      json.writeString(problem);
+    texts("problems", report.problems());
+    texts("notes", report.notes());
+    json.writeEndObject();
+  }
+
+  private void texts(String name, List<String> texts) throws IOException {
+    json.writeArrayFieldStart(name);
+    for (String text : texts) {
+      json.writeString(text);
     }
     json.writeEndArray();
-    json.writeEndObject();
   }
 
   private void latencies(Cost cost) throws IOException {

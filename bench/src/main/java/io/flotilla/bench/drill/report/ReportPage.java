@@ -44,6 +44,7 @@ public final class ReportPage {
     String tone = report.held() ? "good" : report.isUndecided() ? "open" : "bad";
     page.head(report.drill(), tone, report.verdict());
     page.reason(report.judgement().text());
+    report.notes().forEach(page::reason);
     report.problems().forEach(page::problem);
     Cost all = seen.all();
     page.tiles(

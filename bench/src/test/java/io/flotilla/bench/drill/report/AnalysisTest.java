@@ -111,6 +111,7 @@ final class AnalysisTest {
         new WriteAudit(0, 0, 0),
         List.of(MoveMessage.newBuilder().setBytes(5).setPauseMs(1.5).build()),
         new TreeMap<>(),
+        List.of(),
         List.of());
   }
 }

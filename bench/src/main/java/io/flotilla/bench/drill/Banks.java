@@ -1,0 +1,136 @@
+package io.flotilla.bench.drill;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.client.TransactionScope;
+import io.flotilla.sim.history.OpStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Accounts in all shards. Money moves only within a bank, which is small enough for one transaction
+ * to read. Any thread; calls block.
+ */
+final class Banks {
+  static final String PREFIX = "bank/";
+  static final int COUNT = 10;
+  private static final int ACCOUNTS_EACH = 10;
+  private static final long TOTAL_EACH = ACCOUNTS_EACH * Ledger.OPENING_BALANCE;
+  private static final int AMOUNT_MAX = 100;
+
+  private final Ledger ledger = new Ledger();
+  private final AtomicLong receipts = new AtomicLong();
+  private final AtomicLong audits = new AtomicLong();
+  private final Map<Integer, String> wrongTotals = new ConcurrentHashMap<>();
+
+  static List<String> accounts() {
+    return IntStream.range(0, COUNT * ACCOUNTS_EACH)
+        .mapToObj(number -> PREFIX + "account-" + number)
+        .toList();
+  }
+
+  /** Moves a random amount between two accounts of {@code bank}. Accounts may be overdrawn. */
+  void transfer(KeyValueStore store, int bank, RandomGenerator random) {
+    List<String> pair =
+        random.ints(0, ACCOUNTS_EACH).distinct().limit(2).mapToObj(accounts(bank)::get).toList();
+    Ledger.Transfer transfer =
+        new Ledger.Transfer(
+            PREFIX + "receipt-" + receipts.incrementAndGet(),
+            pair.get(0),
+            pair.get(1),
+            1 + random.nextInt(AMOUNT_MAX));
+    ledger.add(
+        transfer,
+        await(
+            store.atomically(
+                tx -> {
+                  tx.append(copyFromUtf8(transfer.receipt()), copyFromUtf8(Ledger.STAMP));
+                  return CompletableFuture.allOf(
+                      add(tx, transfer.from(), -transfer.amount()),
+                      add(tx, transfer.to(), transfer.amount()));
+                })));
+  }
+
+  /** Reads all accounts of {@code bank} at one moment, and checks their total. */
+  void audit(KeyValueStore store, int bank) {
+    Transaction read =
+        Transaction.always().read(accounts(bank).stream().map(ByteString::copyFromUtf8).toList());
+    CompletableFuture<TransactionResult> snapshot = store.transact(read);
+    if (await(snapshot) == OpStatus.OK) {
+      audits.incrementAndGet();
+      long total =
+          snapshot.join().rows().stream()
+              .mapToLong(row -> Long.parseLong(row.getValue().toStringUtf8()))
+              .sum();
+      if (total != TOTAL_EACH) {
+        wrongTotals.putIfAbsent(
+            bank, "an audit of bank " + bank + " found " + total + " instead of " + TOTAL_EACH);
+      }
+    }
+  }
+
+  /**
+   * What the audits found, and what is wrong with the {@code stored} keys after the last transfer.
+   */
+  List<String> problems(Map<String, String> stored) {
+    List<String> problems = new ArrayList<>(wrongTotals.values());
+    problems.addAll(ledger.problems(accounts(), stored));
+    if (ledger.count(OpStatus.OK) == 0 || audits.get() == 0) {
+      problems.add("no transfer or no audit was answered");
+    }
+    return problems;
+  }
+
+  String summary(Map<String, String> stored) {
+    return String.format(
+        Locale.ROOT,
+        "%d transfers, errors %d, unknown %d, audits %d, money %d of %d",
+        ledger.count(OpStatus.OK),
+        ledger.count(OpStatus.FAIL),
+        ledger.count(OpStatus.UNKNOWN),
+        audits.get(),
+        accounts().stream()
+            .mapToLong(account -> Long.parseLong(stored.getOrDefault(account, "0")))
+            .sum(),
+        COUNT * TOTAL_EACH);
+  }
+
+  private static List<String> accounts(int bank) {
+    return accounts().subList(bank * ACCOUNTS_EACH, (bank + 1) * ACCOUNTS_EACH);
+  }
+
+  /** A lost account counts as empty here; the checks report it. */
+  private static CompletableFuture<Void> add(TransactionScope tx, String account, long amount) {
+    return tx.get(account)
+        .thenAccept(
+            balance ->
+                tx.put(account, Long.toString(Long.parseLong(balance.orElse("0")) + amount)));
+  }
+
+  private static OpStatus await(CompletableFuture<?> call) {
+    try {
+      call.join();
+      return OpStatus.OK;
+    } catch (CompletionException failure) {
+      if (failure.getCause() instanceof FlotillaException known) {
+        return known.code() == FlotillaException.Code.UNKNOWN_OUTCOME
+            ? OpStatus.UNKNOWN
+            : OpStatus.FAIL;
+      }
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.flotilla.bench.drill;
+
+import io.flotilla.sim.history.OpStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The transfers that clients have made, to compare with the store at the end. Any thread.
+ *
+ * <p>Each transfer also appends to a receipt key of its own. The receipts show which transfers took
+ * effect, and how often. They must explain every balance.
+ */
+final class Ledger {
+  static final long OPENING_BALANCE = 1_000;
+  static final String STAMP = "x";
+  private static final int PROBLEMS_MAX = 10;
+
+  /** A transfer, with the keys of its receipt and of its accounts. */
+  record Transfer(String receipt, String from, String to, long amount) {}
+
+  private final Map<Transfer, OpStatus> transfers = new ConcurrentHashMap<>();
+
+  void add(Transfer transfer, OpStatus status) {
+    transfers.put(transfer, status);
+  }
+
+  long count(OpStatus status) {
+    return transfers.values().stream().filter(status::equals).count();
+  }
+
+  /** The first differences between the ledger and the {@code stored} receipts and accounts. */
+  List<String> problems(List<String> accounts, Map<String, String> stored) {
+    List<String> problems = new ArrayList<>();
+    Map<String, Long> balances = new TreeMap<>();
+    accounts.forEach(account -> balances.put(account, OPENING_BALANCE));
+    transfers.forEach(
+        (transfer, status) -> {
+          int times = stored.getOrDefault(transfer.receipt(), "").length();
+          if (times < (status == OpStatus.OK ? 1 : 0)
+              || times > (status == OpStatus.FAIL ? 0 : 1)) {
+            problems.add(
+                transfer + " ended as " + status.word() + " and has " + times + " receipts");
+          }
+          balances.merge(transfer.from(), -times * transfer.amount(), Long::sum);
+          balances.merge(transfer.to(), times * transfer.amount(), Long::sum);
+        });
+    balances.forEach(
+        (account, balance) -> {
+          String found = stored.getOrDefault(account, "nothing");
+          if (!found.equals(balance.toString())) {
+            problems.add(account + " holds " + found + ", but the receipts give " + balance);
+          }
+        });
+    return problems.stream().limit(PROBLEMS_MAX).toList();
+  }
+}

@@ -1,0 +1,115 @@
+package io.flotilla.bench.drill;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** Transfers money while shards move, and servers are killed and cut off in turns. */
+final class Transfers {
+  private static final int TELLERS = 16;
+  private static final int AUDIT_EVERY = 8;
+  private static final long THINK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final Stage stage;
+  private final ClientConfig config;
+  private final Banks banks = new Banks();
+  private volatile FlotillaClient client;
+  private volatile boolean isOver;
+
+  private Transfers(Stage stage) {
+    this.stage = stage;
+    this.config = ClientConfig.of(stage.site().endpoints()).withTls(stage.site().tls());
+    this.client = FlotillaClient.connect(config);
+  }
+
+  static void play(Stage stage) throws IOException {
+    Transfers drill = new Transfers(stage);
+    try {
+      drill.openAccounts();
+      drill.run();
+      drill.judge();
+    } finally {
+      drill.client.close();
+    }
+  }
+
+  /** Conditional, because a repeated call may arrive after the first transfers. */
+  private void openAccounts() {
+    ByteString balance = copyFromUtf8(Long.toString(Ledger.OPENING_BALANCE));
+    forEachAccount(account -> client.putIfVersion(account, balance, 0));
+  }
+
+  private void run() throws IOException {
+    ExecutorService threads = Executors.newFixedThreadPool(TELLERS);
+    List<CompletableFuture<Void>> tellers =
+        stage
+            .random()
+            .longs(TELLERS)
+            .mapToObj(
+                seed -> CompletableFuture.runAsync(() -> work(new SplittableRandom(seed)), threads))
+            .toList();
+    try {
+      MovesAmongKills faults = new MovesAmongKills(stage);
+      do {
+        faults.killOne();
+        replaceClient();
+        faults.cutOne();
+      } while (stage.goesOn());
+      stage.settle();
+    } finally {
+      isOver = true;
+      threads.shutdown();
+    }
+    tellers.forEach(CompletableFuture::join);
+  }
+
+  /** Closes the client during its transactions, which leaves their locks to the servers. */
+  private void replaceClient() {
+    FlotillaClient old = client;
+    client = FlotillaClient.connect(config);
+    old.close();
+  }
+
+  private void work(RandomGenerator random) {
+    while (!isOver) {
+      int bank = random.nextInt(Banks.COUNT);
+      if (random.nextInt(AUDIT_EVERY) == 0) {
+        banks.audit(client, bank);
+      } else {
+        banks.transfer(client, bank, random);
+      }
+      LockSupport.parkNanos(THINK_NANOS);
+    }
+  }
+
+  private void judge() {
+    // A write waits for every lock. Its new version also stops transfers that are still under way.
+    forEachAccount(account -> client.append(account, ByteString.EMPTY));
+    Map<String, String> stored = new FinalChecks(stage, client).export(Banks.PREFIX);
+    banks.problems(stored).forEach(stage::problem);
+    stage.note(banks.summary(stored));
+  }
+
+  private void forEachAccount(Function<ByteString, CompletableFuture<?>> call) {
+    stage.ask(
+        () ->
+            CompletableFuture.allOf(
+                Banks.accounts().stream()
+                    .map(ByteString::copyFromUtf8)
+                    .map(call)
+                    .toArray(CompletableFuture<?>[]::new)));
+  }
+}
