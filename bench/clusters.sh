@@ -44,3 +44,37 @@ servers() {
 median() {
   sed "s/.*\"$1\":\([0-9.]*\).*/\1/" | sort -n | awk '{ value[NR] = $1 } END { print value[int((NR + 1) / 2)] }'
 }
+
+# Starts three etcd servers at $theirs, and a playground of four groups at $ours.
+start_with_etcd() {
+  local i peers client peer
+  command -v etcd >/dev/null || die "there is no etcd on the PATH"
+
+  peers=
+  theirs=
+  for i in 1 2 3; do
+    peers+=${peers:+,}e$i=http://127.0.0.1:$((base + 510 + i))
+    theirs+=${theirs:+,}127.0.0.1:$((base + 500 + i))
+  done
+  etcds=
+  for i in 1 2 3; do
+    client=http://127.0.0.1:$((base + 500 + i))
+    peer=http://127.0.0.1:$((base + 510 + i))
+    etcd --name "e$i" --data-dir "$scratch/e$i" --listen-client-urls "$client" --advertise-client-urls "$client" \
+      --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "$peers" \
+      --initial-cluster-state new >"$scratch/e$i.log" 2>&1 &
+    processes+=($!)
+    etcds+=${etcds:+,}$!
+  done
+  start ours "$base" --groups 4
+  ours=127.0.0.1:$((base + 1)),127.0.0.1:$((base + 2)),127.0.0.1:$((base + 3))
+}
+
+# load PROTOCOL OPTION...: after start_with_etcd, runs one load on that protocol's servers and prints JSON lines.
+load() {
+  local protocol=$1 endpoints=$ours pids=$(servers ours)
+  shift
+  [[ $protocol != etcd ]] || { endpoints=$theirs pids=$etcds; }
+  "$flotilla" bench --protocol "$protocol" --endpoints "$endpoints" --cpu-of "$pids" --json "$@" |
+    sed "s/^{/{\"protocol\":\"$protocol\",/"
+}

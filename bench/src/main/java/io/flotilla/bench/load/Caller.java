@@ -1,6 +1,7 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.Transaction;
 import io.flotilla.sim.history.Operation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,17 @@ final class Caller {
   /** Scans are not recorded, because the history format has none. */
   CompletableFuture<?> scan(ByteString prefix, int limit) {
     return target.scan(prefix, limit);
+  }
+
+  CompletableFuture<?> writeBoth(KeyPairs.Pair keys) {
+    ByteString value = values.value(client, ++writes);
+    return target.transact(
+        Transaction.always()
+            .then(Transaction.put(keys.first(), value), Transaction.put(keys.second(), value)));
+  }
+
+  CompletableFuture<?> transfer(KeyPairs.Pair keys) {
+    return target.transfer(keys.first(), keys.second());
   }
 
   /** Whether a call with this failure may still have taken effect. */

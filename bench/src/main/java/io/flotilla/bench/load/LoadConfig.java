@@ -68,6 +68,8 @@ public record LoadConfig(
     require(
         history.isEmpty() || valueBytes >= RECORDED_VALUE_BYTES_MIN,
         "--history needs --value-bytes 20 or more, so that no two values are the same");
+    require(
+        history.isEmpty() || !workload.isTransactional(), "--history cannot record transactions");
     require(!timeout.isNegative() && !timeout.isZero(), "--timeout must be above 0");
     servers = List.copyOf(servers);
   }

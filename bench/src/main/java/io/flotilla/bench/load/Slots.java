@@ -21,6 +21,7 @@ final class Slots {
   private final Workload workload;
   private final KeyNames names;
   private final KeyChooser chooser;
+  private final KeyPairs pairs;
   private final Inserts inserts;
   private final Pace pace;
   private final Tally tally;
@@ -40,6 +41,7 @@ final class Slots {
     this.names = new KeyNames(config.keyBytes());
     this.inserts = new Inserts(config.keys());
     this.chooser = KeyChooser.of(workload, config.keys(), inserts);
+    this.pairs = new KeyPairs(config, targets.get(0));
     this.pace = pace;
     this.tally = tally;
     this.clock = clock;
@@ -137,6 +139,8 @@ final class Slots {
         case SCAN ->
             caller.scan(
                 names.neighbourhood(chooser.next(random)), 1 + random.nextInt(SCAN_ROWS_MAX));
+        case PUT_TWO -> caller.writeBoth(pairs.next(random));
+        case TRANSFER -> caller.transfer(pairs.next(random));
         case READ_MODIFY_WRITE -> {
           ByteString key = names.key(chooser.next(random));
           yield caller.read(key).thenCompose(seen -> caller.write(key));

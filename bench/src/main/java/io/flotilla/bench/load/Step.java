@@ -8,5 +8,9 @@ enum Step {
   INSERT,
   SCAN,
   /** Reads a key, then puts it. */
-  READ_MODIFY_WRITE
+  READ_MODIFY_WRITE,
+  /** Puts two keys in one transaction. */
+  PUT_TWO,
+  /** Reads two accounts and writes both if they are unchanged; repeated after a conflict. */
+  TRANSFER
 }

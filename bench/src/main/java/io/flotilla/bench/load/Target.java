@@ -2,9 +2,12 @@ package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.ToIntFunction;
 
 /** The system under load. Any thread; every future completes eventually. */
 public interface Target {
@@ -15,6 +18,21 @@ public interface Target {
   /** Reads the first {@code limit} keys that start with {@code prefix}; answers how many. */
   default CompletableFuture<Integer> scan(ByteString prefix, int limit) {
     throw new UnsupportedOperationException("this store has no ordered scans");
+  }
+
+  /** Runs a transaction of version compares, puts and reads, without an else branch. */
+  default CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    throw new UnsupportedOperationException("this store has no transactions");
+  }
+
+  /** Moves one unit between two accounts. */
+  default CompletableFuture<Void> transfer(ByteString from, ByteString to) {
+    return Balances.transfer(this, from, to, 0);
+  }
+
+  /** The Raft group of each key. May block. */
+  default ToIntFunction<ByteString> groups() {
+    return key -> 1;
   }
 
   /** Whether a call with this failure may still have taken effect. */

@@ -1,14 +1,19 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.TransactResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 
 /** A cluster reached without the client library: any node takes a call, and passes it on. */
 record UnaryTarget(UnaryCalls calls) implements Target {
@@ -37,5 +42,21 @@ record UnaryTarget(UnaryCalls calls) implements Target {
         ScanRequest.newBuilder().setPrefix(prefix).setLimit(limit).build(),
         ScanResponse.parser(),
         ScanResponse::getRowsCount);
+  }
+
+  @Override
+  public CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    return calls.ask(
+        "flotilla.v1.Kv/Transact",
+        transaction.request(),
+        TransactResponse.parser(),
+        TransactionResult::of);
+  }
+
+  @Override
+  public ToIntFunction<ByteString> groups() {
+    throw new FlotillaException(
+        FlotillaException.Code.INVALID_ARGUMENT,
+        "this workload needs the shard map: use --protocol library");
   }
 }

@@ -13,7 +13,12 @@ public enum Workload {
   C(100, Step.READ, Keys.ZIPFIAN),
   D(95, Step.INSERT, Keys.LATEST),
   E(95, Step.INSERT, Keys.ZIPFIAN),
-  F(50, Step.READ_MODIFY_WRITE, Keys.ZIPFIAN);
+  F(50, Step.READ_MODIFY_WRITE, Keys.ZIPFIAN),
+  /** Two keys of one group. */
+  TXN_LOCAL(0, Step.PUT_TWO, Keys.UNIFORM),
+  /** Two keys of different groups. */
+  TXN_CROSS(0, Step.PUT_TWO, Keys.UNIFORM),
+  TRANSFER(0, Step.TRANSFER, Keys.UNIFORM);
 
   /** How the key of an operation is chosen. */
   enum Keys {
@@ -44,12 +49,18 @@ public enum Workload {
       }
     }
     throw new IllegalArgumentException(
-        "unknown workload '" + word + "': choose one of put, get, mixed, a, b, c, d, e, f");
+        "unknown workload '"
+            + word
+            + "': choose one of put, get, mixed, a, b, c, d, e, f, txn-local, txn-cross, transfer");
   }
 
   /** The name as the command line spells it. */
   public String word() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  boolean isTransactional() {
+    return other == Step.PUT_TWO || other == Step.TRANSFER;
   }
 
   Keys keys() {

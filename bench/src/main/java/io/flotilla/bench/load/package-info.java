@@ -8,6 +8,7 @@
  * │ └ Caller, Recording             one client; the history of all
  * ├ Workload, Step                  the mix of operations; one operation
  * │ ├ KeyChooser, Zipfian, Inserts  choose the next key
+ * │ ├ KeyPairs, Balances            the keys of a transaction; transfers
  * │ └ KeyNames, Values              make keys and values
  * ├ Target, Protocol                the system under load and the way to it
  * │ ├ ClientTarget, Crowd           by the client library; many clients

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,23 @@ class LoadRunTest {
         assertThat(target.rows()).isGreaterThanOrEqualTo(500);
         assertThat(report.errors() + report.unknown()).isZero();
       } while (report.ops() == 0);
+    }
+  }
+
+  @Test
+  void transactionsChooseTheirKeysByGroup() {
+    MemoryTarget target = new MemoryTarget();
+    SplittableRandom random = new SplittableRandom(1);
+    for (Workload workload : List.of(Workload.TXN_LOCAL, Workload.TXN_CROSS)) {
+      KeyPairs pairs = new KeyPairs(config(workload, 0, Optional.empty()), target);
+      for (int draw = 0; draw < 2_000; draw++) {
+        KeyPairs.Pair pair = pairs.next(random);
+        assertThat(pair.first()).isNotEqualTo(pair.second());
+        assertThat(
+                target.groups().applyAsInt(pair.first())
+                    == target.groups().applyAsInt(pair.second()))
+            .isEqualTo(workload == Workload.TXN_LOCAL);
+      }
     }
   }
 

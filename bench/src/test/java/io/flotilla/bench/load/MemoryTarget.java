@@ -1,12 +1,16 @@
 package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.v1.KeyValue;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * A linearizable in-memory store. The test controls when it responds and how calls fail. One
@@ -82,6 +86,29 @@ final class MemoryTarget implements Target {
           }
           return found;
         });
+  }
+
+  /** Ignores compares: calls that are answered at once cannot conflict. */
+  @Override
+  public CompletableFuture<TransactionResult> transact(Transaction transaction) {
+    return call(
+        () -> {
+          List<KeyValue> read =
+              transaction.request().getReadsList().stream()
+                  .map(key -> KeyValue.newBuilder().setKey(key).setValue(rows.get(key)).build())
+                  .toList();
+          transaction
+              .request()
+              .getThenList()
+              .forEach(write -> rows.put(write.getKey(), write.getPut()));
+          return new TransactionResult(true, read);
+        });
+  }
+
+  /** Even and odd keys are in different groups. */
+  @Override
+  public ToIntFunction<ByteString> groups() {
+    return key -> key.byteAt(key.size() - 1) % 2;
   }
 
   @Override

@@ -18,6 +18,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -67,7 +68,7 @@ class RecordingTest {
 
   @Test
   void theHistoryOfALinearizableStoreIsFoundLinearizable() throws IOException {
-    for (Workload workload : Workload.values()) {
+    for (Workload workload : EnumSet.range(Workload.PUT, Workload.F)) {
       now = 0;
       sink.getBuffer().setLength(0);
       try (Recording recording = Recording.into(sink)) {

@@ -37,7 +37,9 @@ final class BenchCommand extends EndpointsCommand {
       names = "--workload",
       required = true,
       paramLabel = "W",
-      description = "put, get, mixed, or the YCSB workloads a to f.")
+      description =
+          "put, get, mixed, the YCSB workloads a to f, or transactions: txn-local,"
+              + " txn-cross, transfer.")
   private String workload = "";
 
   @Option(
