@@ -569,6 +569,7 @@
                 io/flotilla/base/runtime/ThreadEventLoop.java,
                 io/flotilla/base/runtime/WatchedLoop.java,
                 io/flotilla/base/tls/**,
+                io/flotilla/base/port/**,
                 io/flotilla/base/grpc/**,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,

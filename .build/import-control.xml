@@ -26,6 +26,9 @@
       <allow pkg="io.grpc"/>
       <allow pkg="java.nio.file"/>
     </subpackage>
+    <subpackage name="port">
+      <allow pkg="io.grpc"/>
+    </subpackage>
     <subpackage name="runtime">
       <allow pkg="java.nio.file"/>
       <allow pkg="java.nio.channels"/>
@@ -136,6 +139,9 @@
     <allow pkg="java.nio.file"/>
     <allow pkg="java.nio.channels"/>
     <allow pkg="java.util.concurrent.locks"/>
+    <subpackage name="http">
+      <allow pkg="io.grpc.netty.shaded.io.netty"/>
+    </subpackage>
   </subpackage>
 
   <!-- It runs beside the published client, and reaches the server only through a class loader. -->

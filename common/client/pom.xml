@@ -242,12 +242,16 @@
                   <shadedPattern>io.flotilla.shaded.base.grpc</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.flotilla.base.port</pattern>
+                  <shadedPattern>io.flotilla.shaded.base.port</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.flotilla.base.tls.</pattern>
                   <shadedPattern>io.flotilla.base.tls.Shaded</shadedPattern>
                   <includes>
                     <include>io.flotilla.base.tls.GrpcTls*</include>
                     <include>io.flotilla.base.tls.*Handshake*</include>
-                    <include>io.flotilla.base.tls.PortNegotiator*</include>
+                    <include>io.flotilla.base.tls.ServerTls*</include>
                     <include>io.flotilla.base.tls.TlsContexts*</include>
                   </includes>
                 </relocation>

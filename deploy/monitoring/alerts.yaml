@@ -154,3 +154,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses more than 80% of its file descriptors"
           description: Raise the limit of open files.
+      - alert: FlotillaCertificateExpiring
+        expr: flotilla_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate or CA of {{ $labels.instance }} expires within 14 days"
+          description: Renew it and copy the files over the old ones. No restart is needed.
+      - alert: FlotillaConnectionsRejected
+        expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejects connections before their login"
+          description: Its audit.log has the addresses and causes.

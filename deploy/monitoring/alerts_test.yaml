@@ -343,3 +343,31 @@ tests:
             exp_annotations:
               summary: a uses more than 80% of its file descriptors
               description: Raise the limit of open files.
+  - name: FlotillaCertificateExpiring
+    interval: 1m
+    input_series:
+      - series: 'flotilla_tls_expiry_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 1210800x50 # 14 days and 20 minutes
+    alert_rule_test:
+      - {alertname: FlotillaCertificateExpiring, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaCertificateExpiring
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The certificate or CA of a expires within 14 days
+              description: Renew it and copy the files over the old ones. No restart is needed.
+  - name: FlotillaConnectionsRejected
+    interval: 1m
+    input_series:
+      - series: 'flotilla_port_rejected_total{reason="HANDSHAKE",job="flotilla",instance="a"}'
+        values: 0+1x19 600+600x30
+    alert_rule_test:
+      - {alertname: FlotillaConnectionsRejected, eval_time: 24m, exp_alerts: []}
+      - alertname: FlotillaConnectionsRejected
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a rejects connections before their login
+              description: Its audit.log has the addresses and causes.

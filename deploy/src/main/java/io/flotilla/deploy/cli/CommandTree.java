@@ -161,6 +161,13 @@ public final class CommandTree {
   }
 
   private int usage(ParameterException failure, boolean debug, String... arguments) {
+    // The parser's message would quote the secret.
+    if (Arrays.stream(arguments)
+        .anyMatch(each -> each.matches("(?s)--((new-)?password|token)(=.*)?"))) {
+      shell.say(
+          "flotilla: other users can see arguments; give a password or token in a file, see --help");
+      return Exit.USAGE;
+    }
     if (debug) {
       failure.printStackTrace(shell.err());
     }

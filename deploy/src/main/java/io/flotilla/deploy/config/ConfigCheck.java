@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.config.ServerConfig.Advertised;
 import io.flotilla.deploy.config.ServerConfig.Listen;
@@ -25,6 +26,7 @@ final class ConfigCheck {
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
   private static final HostPort ADMIN_DEFAULT = new HostPort("127.0.0.1", 7201);
   private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
+  private static final long LOGIN_BYTES_MIN = 16 << 10;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
 
@@ -183,13 +185,30 @@ final class ConfigCheck {
         new Listen(
             settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT),
             settings.address(Keys.LISTEN_PEER, PEER_DEFAULT),
-            settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT));
+            settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT),
+            loginLimits());
     boolean mayBePublic = settings.flag(Keys.INSECURE) || requiresTls;
     Map<Integer, Keys> taken = new TreeMap<>();
     claim(taken, Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
     claim(taken, Keys.LISTEN_PEER, listen.peer(), mayBePublic);
     claim(taken, Keys.LISTEN_ADMIN, listen.admin(), mayBePublic);
     return listen;
+  }
+
+  private LoginLimits loginLimits() throws ConfigException {
+    LoginLimits usual = LoginLimits.DEFAULT;
+    long bytes = settings.bytes(Keys.LOGIN_BYTES, usual.bytes());
+    if (bytes < LOGIN_BYTES_MIN) {
+      throw settings
+          .need(Keys.LOGIN_BYTES)
+          .wrong("'limits.login-bytes' must be at least 16KiB, to fit a handshake");
+    }
+    long timeout = settings.nanos(Keys.LOGIN_TIMEOUT, usual.timeoutNanos());
+    if (timeout < TimeUnit.SECONDS.toNanos(1)) {
+      throw settings.need(Keys.LOGIN_TIMEOUT).wrong("'limits.login-timeout' must be at least 1s");
+    }
+    return new LoginLimits(
+        settings.number(Keys.LOGIN_CONNECTIONS, 1, usual.connections()), bytes, timeout);
   }
 
   private void claim(Map<Integer, Keys> taken, Keys key, HostPort address, boolean mayBePublic)

@@ -63,6 +63,9 @@ public final class ConfigReference {
       case WAITING_READS -> raft.maxWaitingReads();
       case WATCH_HISTORY -> size(config.watchHistoryBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
+      case LOGIN_CONNECTIONS -> listen.limits().connections();
+      case LOGIN_BYTES -> size(listen.limits().bytes());
+      case LOGIN_TIMEOUT -> Durations.exact(listen.limits().timeoutNanos());
       case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
       case PLACEMENT_AUTO -> config.placement().isAuto();
       case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());

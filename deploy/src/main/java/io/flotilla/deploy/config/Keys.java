@@ -120,6 +120,15 @@ enum Keys {
       Kind.SIZE,
       "64MiB",
       "The space that the node leaves free on its volume."),
+  LOGIN_CONNECTIONS(
+      "limits.login-connections",
+      Kind.NUMBER,
+      "256",
+      "The connections that one address may have on a port before they log in."),
+  LOGIN_BYTES(
+      "limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send. At least 16KiB."),
+  LOGIN_TIMEOUT(
+      "limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay. At least 1s."),
   SLOW_OPERATION(
       "log.slow-operation",
       Kind.DURATION,

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.config;
 
+import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.policy.PlacementConfig;
@@ -53,8 +54,8 @@ public record ServerConfig(
     DATA
   }
 
-  /** The three ports of a node. */
-  public record Listen(HostPort client, HostPort peer, HostPort admin) {}
+  /** The three ports of a node, and the limits of each. */
+  public record Listen(HostPort client, HostPort peer, HostPort admin, LoginLimits limits) {}
 
   /** The two addresses others use, and more host names under which the admin port is opened. */
   public record Advertised(String client, String peer, List<String> adminHosts) {}

@@ -1,9 +1,12 @@
 package io.flotilla.deploy.server;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.Filter;
+import com.sun.net.httpserver.HttpHandler;
+import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.deploy.http.Exchange;
+import io.flotilla.deploy.http.HttpPort;
 import io.flotilla.deploy.page.ClusterPage;
 import io.flotilla.deploy.page.HealthRoutes;
 import io.flotilla.deploy.page.HostCheck;
@@ -11,48 +14,57 @@ import io.flotilla.deploy.page.Responses;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The admin port: metrics, health and the page of the cluster over HTTP. Any thread. */
+/**
+ * The routes of the admin port: probes, metrics and the page. None changes anything. Any thread.
+ */
 final class AdminPort implements AutoCloseable {
-  private static final int OK = 200;
-  private static final int NOT_FOUND = 404;
-  private static final int NOT_NOW = 503;
-  private static final int BACKLOG = 64;
+  private static final Logger LOG = LoggerFactory.getLogger(AdminPort.class);
+  private static final int THREADS_MAX = 4;
+  private static final int WAITING_REQUESTS_MAX = 4_096;
 
-  /**
-   * An incomplete request holds a thread until it times out. With a small pool, a few such requests
-   * would block metrics and health probes.
-   */
-  private static final int THREADS_MAX = 32;
-
-  private static final String REQUEST_SECONDS_MAX = "5";
-  private static final String RESPONSE_SECONDS_MAX = "30";
-
-  private final HttpServer server;
-  private final ExecutorService threads;
+  private final ExecutorService threads =
+      Workers.bounded("flotilla-admin", THREADS_MAX, WAITING_REQUESTS_MAX);
+  private final Health health;
+  private final AdminLogin login;
+  private final HostCheck hostCheck;
+  private final MetricsHandler metrics;
   private final ClusterPage page;
   private final HealthRoutes routes;
+  private final HttpPort port;
+
+  /** Each supplier returns the current problem, or an empty string. Neither blocks. */
+  record Health(Supplier<String> alive, Supplier<String> ready) {}
+
+  /**
+   * What protects the port.
+   *
+   * @param hosts names of this node, for {@link HostCheck}
+   */
+  record Protection(Tls tls, PortGuard guard, AdminLogin login, List<String> hosts) {}
 
   private AdminPort(
-      HttpServer server, ExecutorService threads, ClusterPage page, HealthRoutes routes) {
-    this.server = server;
-    this.threads = threads;
-    this.page = page;
-    this.routes = routes;
+      PrometheusRegistry registry, Health health, String endpoint, Protection protection) {
+    this.health = health;
+    this.login = protection.login();
+    this.hostCheck = new HostCheck(protection.hosts());
+    this.metrics = new MetricsHandler(registry);
+    this.page = new ClusterPage(endpoint, protection.tls(), threads);
+    this.routes = new HealthRoutes(endpoint, protection.tls(), threads);
+    this.port = new HttpPort(protection.tls(), protection.guard(), this::route);
   }
 
   /**
    * Opens the port.
    *
-   * @param health evaluated for each probe
    * @param endpoint the client port that the page queries
-   * @param hosts names of this node, for {@link HostCheck}
-   * @param tls if required, every route but the probes needs a client certificate
    * @throws IOException with one line for the operator
    */
   static AdminPort open(
@@ -60,59 +72,74 @@ final class AdminPort implements AutoCloseable {
       PrometheusRegistry registry,
       Health health,
       String endpoint,
-      List<String> hosts,
-      Tls tls)
+      Protection protection)
       throws IOException {
-    // The JDK reads these once, for its first HTTP server. By default it waits forever.
-    System.setProperty("sun.net.httpserver.maxReqTime", REQUEST_SECONDS_MAX);
-    System.setProperty("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS_MAX);
-    AdminTls guard = new AdminTls(tls);
-    HttpServer server;
+    AdminPort admin = new AdminPort(registry, health, endpoint, protection);
     try {
-      server = guard.listen(new InetSocketAddress(address.host(), address.port()), BACKLOG);
+      admin.port.open(address);
     } catch (IOException taken) {
-      throw new IOException("cannot listen on " + address + ": " + taken.getMessage(), taken);
+      admin.close();
+      throw taken;
     }
-    ExecutorService threads = threads();
-    server.setExecutor(threads);
-    server.createContext("/metrics", new MetricsHandler(registry)).getFilters().add(guard);
-    server.createContext("/livez", exchange -> answer(exchange, "/livez", health.alive()));
-    server.createContext("/readyz", exchange -> answer(exchange, "/readyz", health.ready()));
-    ClusterPage page = new ClusterPage(endpoint, tls, threads);
-    // Probes and Prometheus may come by any name.
-    server.createContext("/", page).getFilters().addAll(List.of(guard, new HostCheck(hosts)));
-    HealthRoutes routes = new HealthRoutes(endpoint, tls, threads);
-    for (String path : HealthRoutes.PATHS) {
-      server.createContext(path, routes).getFilters().addAll(List.of(guard, new HostCheck(hosts)));
-    }
-    server.start();
-    return new AdminPort(server, threads, page, routes);
+    return admin;
   }
 
   @Override
   public void close() {
-    server.stop(0);
+    port.close();
     page.close();
     routes.close();
     threads.shutdownNow();
   }
 
-  private static void answer(HttpExchange exchange, String path, Supplier<String> problem)
-      throws IOException {
-    String found = problem.get();
-    if (!exchange.getRequestURI().getPath().equals(path)) {
-      Responses.line(exchange, NOT_FOUND, "not found");
+  /** Probes wait for no thread. They and Prometheus may come by any host name. */
+  private void route(Exchange exchange) {
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
+    String path = exchange.getRequestURI().getPath();
+    if (path.equals("/livez")) {
+      serve(exchange, status(health.alive().get()));
+    } else if (path.equals("/readyz")) {
+      serve(exchange, status(health.ready().get()));
+    } else if (path.startsWith("/metrics")) {
+      serveLater(exchange, afterLogin(exchange, AdminLogin.Audience.USERS, metrics));
     } else {
-      Responses.line(exchange, found.isEmpty() ? OK : NOT_NOW, found.isEmpty() ? "ok" : found);
+      HttpHandler handler =
+          afterLogin(
+              exchange,
+              AdminLogin.Audience.ADMINS,
+              HealthRoutes.PATHS.contains(path) ? routes : page);
+      serveLater(exchange, new Filter.Chain(List.of(hostCheck), handler)::doFilter);
     }
   }
 
-  private static ExecutorService threads() {
-    ThreadPoolExecutor threads = Workers.bounded("flotilla-admin", THREADS_MAX, BACKLOG);
-    threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
-    return threads;
+  private HttpHandler afterLogin(
+      Exchange exchange, AdminLogin.Audience audience, HttpHandler route) {
+    return same -> login.check(exchange, audience, route, chosen -> serveLater(exchange, chosen));
   }
 
-  /** Each supplier returns the current problem, or an empty string if there is none. */
-  record Health(Supplier<String> alive, Supplier<String> ready) {}
+  private void serveLater(Exchange exchange, HttpHandler handler) {
+    try {
+      threads.execute(() -> serve(exchange, handler));
+    } catch (RejectedExecutionException full) {
+      serve(exchange, status("too many requests are waiting"));
+    }
+  }
+
+  private static void serve(Exchange exchange, HttpHandler handler) {
+    try {
+      handler.handle(exchange);
+    } catch (IOException | RuntimeException failure) {
+      LOG.warn("a request to the admin port failed: {}", failure.toString());
+      exchange.close();
+    }
+  }
+
+  private static HttpHandler status(String problem) {
+    return exchange ->
+        Responses.line(
+            exchange,
+            problem.isEmpty() ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE,
+            problem.isEmpty() ? "ok" : problem);
+  }
 }

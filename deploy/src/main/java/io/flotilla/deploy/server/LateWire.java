@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcWire;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.WireLimits;
+import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.tls.Tls;
@@ -30,10 +31,17 @@ final class LateWire implements Wire, AutoCloseable {
   }
 
   /** Opens the port; one line for the operator if that fails. */
-  synchronized void open(Tls tls) throws IOException {
+  synchronized void open(Tls tls, PortGuard guard) throws IOException {
     GrpcWire wire =
         GrpcWire.open(
-            address.host(), address.port(), WireLimits.DEFAULT, loop, onFatal, tls, Frame::isFrom);
+            address.host(),
+            address.port(),
+            WireLimits.DEFAULT,
+            loop,
+            onFatal,
+            tls,
+            Frame::isFrom,
+            guard);
     listener.ifPresent(wire::listen);
     opened = Optional.of(wire);
   }

@@ -6,23 +6,27 @@ import ch.qos.logback.core.layout.EchoLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * A log of plain lines in two files of bounded size. Any thread.
+ * A log of plain lines in files of bounded size. Any thread.
  *
  * <p>It has its own thread and drops lines when that falls behind: the line that reports a slow
  * disk must not make the loop wait for that disk.
  */
 final class LineLog implements Consumer<String>, AutoCloseable {
-  private static final String FILE_SIZE = "4MB";
+
   private static final int WAITING_LINES_MAX = 4_096;
   private static final long CLOSE_SECONDS_MAX = 1;
 
   private final Path directory;
   private final String name;
+  private final String fileSize;
+  private final int olderFiles;
   private final ThreadPoolExecutor writer;
 
   /** Opened by the writer for the first line. */
@@ -30,15 +34,30 @@ final class LineLog implements Consumer<String>, AutoCloseable {
 
   /** Appends to {@code NAME.log}, which becomes {@code NAME.1.log} when it is full. */
   LineLog(Path directory, String name) {
+    this(directory, name, "4MB", 1);
+  }
+
+  LineLog(Path directory, String name, String fileSize, int olderFiles) {
+    this.fileSize = fileSize;
+    this.olderFiles = olderFiles;
     this.directory = directory;
     this.name = name;
     writer = Workers.bounded("flotilla-" + name + "-log", 1, WAITING_LINES_MAX);
-    writer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
   public void accept(String line) {
-    writer.execute(() -> opened().doAppend(line));
+    offer(() -> line);
+  }
+
+  /** Builds the line on the log's thread. Returns false if it was dropped. */
+  boolean offer(Supplier<String> line) {
+    try {
+      writer.execute(() -> opened().doAppend(line.get()));
+      return true;
+    } catch (RejectedExecutionException full) {
+      return false;
+    }
   }
 
   private LogFile<String> opened() {
@@ -49,7 +68,7 @@ final class LineLog implements Consumer<String>, AutoCloseable {
       encoder.setLayout(new EchoLayout<>());
       encoder.setCharset(StandardCharsets.UTF_8);
       encoder.start();
-      file = Optional.of(Logs.rolling(directory, name, encoder, FILE_SIZE, 1));
+      file = Optional.of(Logs.rolling(directory, name, encoder, fileSize, olderFiles));
     }
     return file.orElseThrow();
   }

@@ -14,6 +14,7 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.deploy.access.AccessGuard;
+import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
@@ -88,13 +89,13 @@ final class MethodRouter implements RpcServer {
   }
 
   /** Makes {@code port} answer every declared method from here. */
-  void connect(GrpcServerHost port) {
+  void connect(GrpcServerHost port, AuditedCalls audit) {
     for (FileDescriptor file : FILES) {
       if (file.getPackage().equals(PUBLIC_PACKAGE)) {
         port.describe(file);
       }
       for (ServiceDescriptor service : file.getServices()) {
-        service.getMethods().forEach(method -> connect(port, method));
+        service.getMethods().forEach(method -> connect(port, method, audit));
       }
     }
     port.bind(PASSED_ON, this::handle);
@@ -102,12 +103,12 @@ final class MethodRouter implements RpcServer {
     port.reflect();
   }
 
-  private void connect(GrpcServerHost port, MethodDescriptor method) {
+  private void connect(GrpcServerHost port, MethodDescriptor method, AuditedCalls audit) {
     String name = nameOf(method);
     if (method.isClientStreaming() || method.isServerStreaming()) {
       port.bindStream(name, stream -> accept(name, stream));
     } else {
-      port.bind(name, this::handle);
+      port.bind(name, audit.around(method, this::handle));
     }
   }
 

@@ -13,6 +13,8 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.client.Secrets;
 import io.flotilla.deploy.access.AccessGuard;
 import io.flotilla.deploy.access.MethodRights;
+import io.flotilla.deploy.audit.AuditedCalls;
+import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -62,12 +64,14 @@ public final class ServerNode implements AutoCloseable {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final Monitoring monitoring;
   private final EventLog events;
+  private final SecurityWatch security;
   private final NetworkLoop loop;
   private final GrpcServerHost clientPort;
   private final LateWire wire;
   private Optional<Node> running = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
+  private volatile boolean isNew;
 
   private volatile String defect = "";
 
@@ -86,6 +90,7 @@ public final class ServerNode implements AutoCloseable {
     this.onDeath = onDeath;
     this.monitoring = open(new Monitoring(config));
     this.events = monitoring.events();
+    this.security = open(new SecurityWatch(config, tls, meter, events));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
     this.users = new LocalUsers(loop, config.users());
     this.logins =
@@ -211,10 +216,14 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void openPorts() throws IOException {
-    wire.open(tls);
-    clientPort.requireLogin(logins);
+    security.start(loop, registry, isNew);
+    wire.open(tls, security.guard("peer"));
+    clientPort.limit(security.guard("client"));
+    Logins audited =
+        new AuditedLogins(logins, name -> users.table().find(name).isPresent(), security.audit());
+    clientPort.requireLogin(audited);
     clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
-    router.connect(clientPort);
+    router.connect(clientPort, new AuditedCalls(security.audit()));
     clientPort.open();
     clientPort.serving(isServing);
     opened.add(
@@ -223,14 +232,21 @@ public final class ServerNode implements AutoCloseable {
             registry,
             new AdminPort.Health(() -> defect, monitoring::notReady),
             config.advertised().client(),
-            config.adminHosts(),
-            tls));
+            new AdminPort.Protection(
+                tls,
+                security.guard("admin"),
+                new AdminLogin(tls, audited, this::areUsersCurrent),
+                config.adminHosts())));
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),
         config.listen().client(),
         config.listen().peer(),
         config.listen().admin());
+  }
+
+  private CompletableFuture<Boolean> areUsersCurrent() {
+    return CompletableFuture.supplyAsync(() -> users.checkCurrent().isEmpty(), loop::execute);
   }
 
   private ThreadEventLoop loop(String name) {
@@ -289,6 +305,7 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void waiting() {
+      isNew = true;
       users.assumeNoUsers();
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());

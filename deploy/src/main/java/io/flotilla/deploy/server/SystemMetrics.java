@@ -60,8 +60,7 @@ final class SystemMetrics {
     return registry;
   }
 
-  private static void gauge(
-      PrometheusRegistry registry, String name, String help, DoubleSupplier value) {
+  static void gauge(PrometheusRegistry registry, String name, String help, DoubleSupplier value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)

@@ -4,6 +4,7 @@ import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -63,6 +64,7 @@ public abstract class TlsCommand extends FlotillaCommand {
                 : Tls.forClient(
                     new TlsFiles(ca, file(certFile, "--cert", CERT), file(keyFile, "--key", KEY)));
         loaded = hasLogin ? secured.withAuthorization(login.header(shell())) : secured;
+        loaded.expiry().flatMap(end -> end.warning(Instant.now())).ifPresent(shell()::warn);
       } catch (TlsFileException unusable) {
         throw CommandFailure.usage("%s", CommandFailure.reasonOf(unusable));
       }

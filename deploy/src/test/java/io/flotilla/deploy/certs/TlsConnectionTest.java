@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortGuard;
+import io.flotilla.base.port.Rejection;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.tls.Expiry;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
@@ -21,6 +26,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -179,6 +185,35 @@ final class TlsConnectionTest {
   }
 
   @Test
+  void theWarningNamesTheFileThatExpiresFirst() throws IOException {
+    new CertificateDirectory(ours, Duration.ofDays(365)).issueNode(3, List.of(HOST));
+    Expiry authority = node(3, true).expiry().orElseThrow();
+    Instant end = authority.until();
+    Expiry yearly = new Expiry(Path.of("a.crt"), end.minus(Duration.ofDays(365)), end);
+
+    assertThat(authority.warning(Instant.now())).isEmpty();
+    assertThat(authority.warning(end.minusSeconds(3_600)).orElseThrow())
+        .contains("ca.crt expires at");
+    assertThat(yearly.warning(end.minus(Duration.ofDays(31)))).isEmpty();
+    assertThat(yearly.warning(end.minus(Duration.ofDays(29)))).isPresent();
+    assertThat(yearly.warning(end.plusSeconds(1)).orElseThrow()).contains("expired at");
+  }
+
+  @Test
+  void aConnectionAboveItsBytesIsClosed() throws Exception {
+    CompletableFuture<Rejection> rejected = new CompletableFuture<>();
+    GrpcServerHost host = open(new GrpcServerHost(HOST, 0, RpcLimits.DEFAULT));
+    host.secure(node(1, true), Map.of());
+    host.limit(new PortGuard(new LoginLimits(1, 100, WAIT.toNanos()), rejected::complete));
+    host.open();
+    Socket socket = open(new Socket(HOST, HostPort.parse(host.address()).port()));
+    socket.getOutputStream().write(Arrays.copyOf(new byte[] {22, 3, 1, 2, 0, 1}, 101));
+
+    assertThat(socket.getInputStream()).isEmpty();
+    assertThat(rejected.get().reason()).isEqualTo(Rejection.Reason.BYTES);
+  }
+
+  @Test
   void filesFromAWindowsEditorWork() throws IOException {
     for (String name : List.of("ca.crt", "ada.crt", "ada.key")) {
       Path file = ours.resolve(name);
@@ -203,7 +238,8 @@ final class TlsConnectionTest {
   }
 
   private GrpcRpc rpc(Tls tls) {
-    return open(new GrpcRpc(RpcLimits.DEFAULT, tls));
+    return open(
+        new GrpcRpc(RpcLimits.DEFAULT, open(new NetworkLoop("caller", failure -> {})), tls));
   }
 
   private String serve(Tls tls) throws IOException {

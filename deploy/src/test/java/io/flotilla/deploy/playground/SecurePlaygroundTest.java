@@ -13,6 +13,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.internal.v1.RegisterRequest;
+import io.flotilla.internal.v1.RegisterResponse;
 import io.flotilla.raft.transport.Frame;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import java.io.ByteArrayOutputStream;
@@ -24,8 +25,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +76,14 @@ final class SecurePlaygroundTest {
   }
 
   @Test
+  void aSecretAmongTheArgumentsIsNotRepeated() {
+    for (String given :
+        List.of("--password=s3cret", "--token=s3cret", "--endpoints=ada:s3cret@127.0.0.1:1")) {
+      assertThat(run("get", "k", given)).startsWith("2 ").doesNotContain("s3cret").hasLineCount(1);
+    }
+  }
+
+  @Test
   void certsReplacesFilesOnlyOnRequest() {
     String dir = "--dir=" + temp.resolve("made");
     assertThat(run("certs", "user", "ada", dir)).startsWith("2 ").contains("has no CA");
@@ -103,8 +116,65 @@ final class SecurePlaygroundTest {
     assertThat(status(anonymous, "/livez")).isEqualTo(200);
     assertThat(status(anonymous, "/readyz")).isIn(200, 503);
     for (String path : List.of("/", "/metrics", "/api/status", "/api/health", "/api/events")) {
-      assertThat(status(anonymous, path)).as(path).isEqualTo(403);
+      assertThat(status(anonymous, path)).as(path).isEqualTo(401);
       assertThat(status(playground.tls().httpsContext(), path)).as(path).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void thePageNeedsAnAdminAndTheAuditLogHasChangesAndRefusalsWithoutSecrets() throws Exception {
+    SSLContext browser = Tls.forClient(certificates.ofAdmin().ca()).httpsContext();
+    Path password = Files.writeString(Files.createTempFile(temp, "", ""), "s3cret:\u00fc");
+    asAdmin("ctl user add ops", "--new-password-file=" + password);
+    String token = asAdmin("ctl user token", "ops");
+    List<String> logins =
+        List.of(basic("ops:s3cret:\u00fc"), "Bearer " + token, basic(":" + token));
+
+    expect(browser, logins, "/metrics", 200);
+    expect(browser, logins, "/api/status", 403);
+    expect(
+        browser,
+        List.of(basic("ops:s3cret"), basic("s3cret:ops"), "Bearer s3cret", "Basic !"),
+        "/",
+        401);
+    assertThat(run("ctl", "pin", "1", "--user=ops", "--password-file=" + password))
+        .startsWith("2 ");
+    asAdmin("ctl user grant ops admin", "");
+    expect(browser, logins, "/api/status", 200);
+    asAdmin("ctl user remove", "ops");
+    expect(browser, logins, "/metrics", 401);
+
+    assertThat(auditWith("remove: true"))
+        .contains("\"start\"", "Node/Init", "password of user:ops", "password of an unknown user")
+        .containsPattern("user:admin.*127.0.0.1:.*Users/Change.*ops.*role: ADMIN.*\"OK\"")
+        .containsPattern("user:ops.*Controller/Pin.*shard: 1.*PERMISSION_DENIED")
+        .doesNotContain("s3cret", token, "hash:", "salt:");
+    assertThat(Files.getPosixFilePermissions(layout.nodeDir(1)))
+        .doesNotContain(PosixFilePermission.OTHERS_EXECUTE);
+  }
+
+  @Test
+  void aNodeOfAnotherClusterIsRefusedDespiteItsCertificate() {
+    RegisterRequest.Builder register = RegisterRequest.newBuilder().setCluster("other");
+    register
+        .getNodeBuilder()
+        .setNode(3)
+        .setStore(1)
+        .setClient("127.0.0.1:1")
+        .setPeer("127.0.0.1:2");
+
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.forClient(certificates.ofNode(3)))) {
+      var result =
+          Replies.future(
+              RegisterResponse.parser(),
+              reply ->
+                  rpc.askWhenConnected(
+                      layout.endpoints().get(0),
+                      "flotilla.internal.v1.Node/Register",
+                      register.build().toByteString(),
+                      TimeUnit.MINUTES.toNanos(1),
+                      reply));
+      assertThat(result.join().failure().orElseThrow().message()).contains("this is cluster");
     }
   }
 
@@ -144,14 +214,49 @@ final class SecurePlaygroundTest {
             });
   }
 
-  private static int status(SSLContext context, String path) throws Exception {
+  private static String asAdmin(String words, String last) {
+    TlsFiles admin = certificates.ofAdmin();
+    List<String> arguments = new ArrayList<>(List.of(words.split(" ")));
+    arguments.addAll(
+        List.of(last, "--cert=" + admin.cert(), "--key=" + admin.key(), "--timeout=1m"));
+    String output = run(arguments.toArray(String[]::new));
+    assertThat(output).startsWith("0 ");
+    return output.substring(2).lines().reduce((first, second) -> second).orElseThrow();
+  }
+
+  private static String basic(String pair) {
+    return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String auditWith(String text) throws Exception {
+    for (int poll = 0; ; poll++) {
+      StringBuilder all = new StringBuilder();
+      for (int node = 1; node <= layout.nodes(); node++) {
+        all.append(Files.readString(layout.nodeDir(node).resolve("logs/audit.log")));
+      }
+      if (all.indexOf(text) >= 0) {
+        return all.toString();
+      }
+      assertThat(poll).isLessThan(600);
+      Thread.sleep(100);
+    }
+  }
+
+  private static void expect(SSLContext context, List<String> logins, String path, int status)
+      throws Exception {
+    for (String login : logins) {
+      assertThat(status(context, path, login)).as("%s as %s", path, login).isEqualTo(status);
+    }
+  }
+
+  private static int status(SSLContext context, String path, String... logins) throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(layout.adminUrl(1) + path));
+    List.of(logins).forEach(login -> request.header("Authorization", login));
     return HttpClient.newBuilder()
         .proxy(HttpClient.Builder.NO_PROXY)
         .sslContext(context)
         .build()
-        .send(
-            HttpRequest.newBuilder(URI.create(layout.adminUrl(1) + path)).build(),
-            HttpResponse.BodyHandlers.discarding())
+        .send(request.build(), HttpResponse.BodyHandlers.discarding())
         .statusCode();
   }
 

@@ -2,6 +2,8 @@ package io.flotilla.deploy.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -11,6 +13,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,8 +39,11 @@ final class AdminPortTest {
             new PrometheusRegistry(),
             new AdminPort.Health(() -> "", () -> "catching up"),
             address.toString(),
-            List.of("kv1.example.com:7101", "proxy.example.com"),
-            Tls.NONE);
+            new AdminPort.Protection(
+                Tls.NONE,
+                new PortGuard(LoginLimits.DEFAULT, rejection -> {}),
+                new AdminLogin(Tls.NONE, (origin, accepted, refused) -> {}, CompletableFuture::new),
+                List.of("kv1.example.com:7101", "proxy.example.com")));
   }
 
   @AfterEach
@@ -61,6 +67,26 @@ final class AdminPortTest {
     assertThat(ask("POST /api/status", "localhost"))
         .startsWith("HTTP/1.1 405")
         .contains("Allow: GET, HEAD");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET /%zz", "GET a:b", "GET / /"})
+  void aMalformedRequestGetsOneLine(String request) throws IOException {
+    assertThat(ask(request, "localhost"))
+        .startsWith("HTTP/1.1 400")
+        .endsWith("malformed HTTP request\n");
+  }
+
+  @Test
+  void aCallerThatHasClosedItsSideStillGetsTheResponse() throws IOException {
+    try (Socket socket = new Socket(HERE, port)) {
+      socket.setSoTimeout(60_000);
+      socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      socket.shutdownOutput();
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.UTF_8)
+          .contains("200 OK", "</html>");
+    }
   }
 
   @ParameterizedTest

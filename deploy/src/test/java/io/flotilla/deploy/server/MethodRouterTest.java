@@ -9,6 +9,8 @@ import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.deploy.access.AccessGuard;
 import io.flotilla.deploy.access.MethodRights;
+import io.flotilla.deploy.audit.AuditLog;
+import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.v1.QueryResponse;
@@ -23,6 +25,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +43,8 @@ final class MethodRouterTest {
   void open() throws IOException {
     MethodRouter router = new MethodRouter(new AccessGuard(loop, rights));
     router.bind("flotilla.v1.Controller/Query", (call, reply) -> reply.answer(call.request()));
-    router.connect(port);
+    router.connect(
+        port, new AuditedCalls(new AuditLog(1, InstantSource.system(), Meter.NONE, line -> true)));
     port.open();
     channel = NettyChannelBuilder.forTarget(port.address()).usePlaintext().build();
   }

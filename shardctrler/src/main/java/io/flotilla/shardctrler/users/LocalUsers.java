@@ -65,7 +65,7 @@ public final class LocalUsers {
     }
   }
 
-  Optional<RpcFailure> checkCurrent() {
+  public Optional<RpcFailure> checkCurrent() {
     if (confirmedNanos.isEmpty()) {
       return STALE;
     }

@@ -72,7 +72,8 @@ public final class UserTable {
     return list;
   }
 
-  Optional<UserRecord> find(String name) {
+  /** The user of this name. */
+  public Optional<UserRecord> find(String name) {
     return Optional.ofNullable(byName.get(name));
   }
 

@@ -106,7 +106,7 @@ final class Connections {
   private ManagedChannel connect(NameLookup lookup, boolean isEncrypted) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(NameLookup.TARGET).nameResolverFactory(lookup);
-    loop.ifPresent(given -> given.carry(builder));
+    loop.ifPresent(given -> given.carry(builder, isEncrypted));
     if (isEncrypted) {
       GrpcTls.secure(builder, tls);
     } else {

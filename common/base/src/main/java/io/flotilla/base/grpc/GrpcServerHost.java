@@ -2,13 +2,15 @@ package io.flotilla.base.grpc;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortGuard;
+import io.flotilla.base.port.PortNegotiator;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.SenderCheck;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.tls.CertificateNames;
-import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -57,6 +59,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private List<String> services = List.of();
   private boolean isServing;
   private boolean reflecting;
+  private PortGuard guard = new PortGuard(LoginLimits.DEFAULT, rejection -> {});
   private Tls tls = Tls.NONE;
   private Optional<Logins> logins = Optional.empty();
   private Map<String, SenderCheck> nodeMethods = Map.of();
@@ -115,6 +118,12 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
     Check.that(server.isEmpty(), "TLS is set before the port opens");
     tls = ofNode;
     nodeMethods = reserved;
+  }
+
+  /** Sets the limits for connections that have not logged in. */
+  public void limit(PortGuard ofPort) {
+    Check.that(server.isEmpty(), "limits are set before the port opens");
+    guard = ofPort;
   }
 
   /** Says by full name which services can be healthy here; by default all that are bound. */
@@ -215,10 +224,10 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
 
   private NettyServerBuilder builder() {
     InetSocketAddress address = new InetSocketAddress(host, port);
-    NettyServerBuilder builder =
-        tls.isEnabled()
-            ? GrpcTls.server(address, tls).intercept(new NodeGuard(nodeMethods))
-            : NettyServerBuilder.forAddress(address);
+    NettyServerBuilder builder = PortNegotiator.server(address, tls, guard);
+    if (tls.isEnabled()) {
+      builder.intercept(new NodeGuard(nodeMethods));
+    }
     logins.filter(any -> tls.isEnabled()).map(LoginGuard::new).ifPresent(builder::intercept);
     loop.ifPresent(given -> given.carry(builder));
     return builder

@@ -1,6 +1,8 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.SenderCheck;
@@ -70,7 +72,15 @@ public final class GrpcWire implements Wire, AutoCloseable {
   public static GrpcWire open(
       String host, int port, WireLimits limits, NetworkLoop loop, Consumer<Throwable> onFatal)
       throws IOException {
-    return open(host, port, limits, loop, onFatal, Tls.NONE, SenderCheck.ANY_NODE);
+    return open(
+        host,
+        port,
+        limits,
+        loop,
+        onFatal,
+        Tls.NONE,
+        SenderCheck.ANY_NODE,
+        new PortGuard(LoginLimits.DEFAULT, rejection -> {}));
   }
 
   /** The same with TLS. A stream ends at its first frame that {@code sender} rejects. */
@@ -81,10 +91,12 @@ public final class GrpcWire implements Wire, AutoCloseable {
       NetworkLoop loop,
       Consumer<Throwable> onFatal,
       Tls tls,
-      SenderCheck sender)
+      SenderCheck sender,
+      PortGuard guard)
       throws IOException {
     GrpcWire wire = new GrpcWire(host, port, limits, loop, onFatal, tls);
     wire.host.secure(tls, Map.of(FRAMES, sender));
+    wire.host.limit(guard);
     wire.host.bindStream(FRAMES, stream -> wire.new Inbound());
     try {
       wire.host.open();

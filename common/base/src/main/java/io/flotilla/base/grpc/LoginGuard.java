@@ -1,5 +1,6 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.Origin;
@@ -99,6 +100,7 @@ final class LoginGuard implements ServerInterceptor {
     }
 
     void accepted(Access access) {
+      Objects.requireNonNull(call.getAttributes().get(InboundConnection.KEY)).loggedIn();
       if (!call.isCancelled()) {
         listener = Contexts.interceptCall(context.withValue(ACCESS, access), call, headers, next);
         missed.forEach(Runnable::run);

@@ -2,8 +2,10 @@ package io.flotilla.base.grpc;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.tls.GrpcTls;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -16,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
+import java.net.InetSocketAddress;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -119,10 +122,19 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
   }
 
   /** Serves the builder's outgoing connection on this thread. */
-  void carry(NettyChannelBuilder builder) {
+  void carry(NettyChannelBuilder builder, boolean isEncrypted) {
     builder
-        .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-        .eventLoopGroup(loop);
+        .eventLoopGroup(loop)
+        .channelFactory(
+            () -> {
+              Channel socket =
+                  Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+              if (isEncrypted) {
+                GrpcTls.offloadHandshake(socket);
+              }
+              return socket;
+            },
+            InetSocketAddress.class);
   }
 
   private void run(Runnable task) {

@@ -29,6 +29,10 @@ public record HostPort(String host, int port) {
    * @throws IllegalArgumentException with one line that says what is wrong with the text
    */
   public static HostPort parse(String text) {
+    // The other messages quote the text, which here may hold a password.
+    if (text.contains("@")) {
+      throw new IllegalArgumentException("an address is host:port, without a user or password");
+    }
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches()) {
       throw new IllegalArgumentException(

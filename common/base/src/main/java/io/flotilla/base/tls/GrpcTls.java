@@ -1,9 +1,7 @@
 package io.flotilla.base.tls;
 
-import io.grpc.netty.shaded.io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import java.net.InetSocketAddress;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,10 +16,9 @@ public final class GrpcTls {
     channel.useTransportSecurity().sslContext(TlsContexts.of(tls).client());
   }
 
-  /** The builder of a node's port. */
-  public static NettyServerBuilder server(InetSocketAddress address, Tls tls) {
-    return NettyServerBuilder.forAddress(
-        address, InternalNettyServerCredentials.create(new PortNegotiator(tls)));
+  /** Keeps the handshake of a new outgoing connection off its loop. */
+  public static void offloadHandshake(Channel socket) {
+    socket.pipeline().addFirst(new OffloadedHandshake(failure -> {}));
   }
 
   /** Logs a node's failed handshake. A client reports the reason to its caller instead. */

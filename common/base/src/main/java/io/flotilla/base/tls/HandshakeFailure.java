@@ -3,6 +3,7 @@ package io.flotilla.base.tls;
 import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
+import java.io.EOFException;
 import java.net.SocketException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -42,6 +43,21 @@ public record HandshakeFailure(String reason, boolean mayBePlaintext) {
         new HandshakeFailure(
             "the TLS handshake did not finish: the node refuses this certificate, or has no TLS 1.3",
             true));
+  }
+
+  /** Why a node's handshake with a caller failed. It quotes nothing that the caller sent. */
+  static String ofClient(Throwable failure) {
+    List<Throwable> causes = Throwables.getCausalChain(failure);
+    String detail = String.valueOf(causes.get(causes.size() - 1).getMessage());
+    if (has(causes, CertificateException.class)) {
+      return "the caller's certificate " + defect(causes, detail).replaceFirst(":.*", "");
+    }
+    if (detail.contains("UNSUPPORTED_PROTOCOL")) {
+      return "the caller has no TLS 1.3";
+    }
+    return failure instanceof EOFException || detail.matches("(?is).*alert.*")
+        ? "the caller ended the handshake; it may not trust this node"
+        : "the TLS handshake failed";
   }
 
   private static String defect(List<Throwable> causes, String detail) {

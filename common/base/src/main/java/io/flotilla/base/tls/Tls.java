@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 
@@ -100,7 +101,7 @@ public final class Tls {
     return isRequired;
   }
 
-  /** A context for the JDK's HTTPS server and clients. TLS must be enabled. */
+  /** A context for the JDK's HTTPS clients. TLS must be enabled. */
   public SSLContext httpsContext() {
     return contexts().https();
   }
@@ -108,6 +109,16 @@ public final class Tls {
   /** Whether the client of {@code session} has presented a certificate that is trusted now. */
   public boolean trustsClient(SSLSession session) {
     return contexts().trustsClient(session);
+  }
+
+  /** Sets the one listener that gets a line about each set of changed files. */
+  public void onReload(Consumer<String> listener) {
+    contexts.ifPresent(enabled -> enabled.onReload(listener));
+  }
+
+  /** When the loaded certificate ends; empty without one. */
+  public Optional<Expiry> expiry() {
+    return contexts.flatMap(TlsContexts::expiry);
   }
 
   /**

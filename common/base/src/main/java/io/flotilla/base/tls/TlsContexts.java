@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * certificate.
  */
 final class TlsContexts {
-  /** Verifies certificates and reads files, so that no event loop does. */
+  /** Runs handshakes and reads files, so that no event loop does. */
   static final ScheduledExecutorService THREADS =
       Executors.newScheduledThreadPool(
           2, new ThreadFactoryBuilder().setDaemon(true).setNameFormat("flotilla-tls-%d").build());
@@ -57,7 +58,9 @@ final class TlsContexts {
   private final SslContext client;
   private volatile Optional<SslContext> loginServer = Optional.empty();
   private volatile Optional<SslContext> server = Optional.empty();
+  private volatile Optional<SslContext> httpServer = Optional.empty();
   private volatile Credentials current;
+  private volatile Consumer<String> onReload = loaded -> {};
   private long installedNanos;
   private String lastProblem = "";
   private Optional<Object> otherCopy = Optional.empty();
@@ -122,12 +125,24 @@ final class TlsContexts {
     return current.chain().stream().findFirst().map(CertificateNames::of);
   }
 
+  SslContext httpServer() {
+    return httpServer.orElseThrow();
+  }
+
+  void onReload(Consumer<String> listener) {
+    onReload = listener;
+  }
+
+  Optional<Expiry> expiry() {
+    return Optional.of(current).filter(loaded -> loaded.own().isPresent()).map(Expiry::of);
+  }
+
   SSLContext https() {
     try {
       SSLContext context = SSLContext.getInstance(Tls.PROTOCOL);
       context.init(
           current.key().isPresent() ? new KeyManager[] {keys} : new KeyManager[0],
-          new TrustManager[] {isOfNode() ? clientTrust : serverTrust},
+          new TrustManager[] {serverTrust},
           null);
       return context;
     } catch (GeneralSecurityException missing) {
@@ -166,6 +181,7 @@ final class TlsContexts {
       if (!found.equals(current)) {
         install(found);
         LOG.info("reloaded the TLS files: {}", found);
+        onReload.accept(found.toString());
       }
       found.requireCurrent();
       lastProblem = "";
@@ -194,6 +210,13 @@ final class TlsContexts {
   private void renewServer() throws SSLException {
     installedNanos = System.nanoTime();
     if (isOfNode()) {
+      httpServer =
+          Optional.of(
+              SslContextBuilder.forServer(keys)
+                  .protocols(Tls.PROTOCOL)
+                  .trustManager(clientTrust)
+                  .clientAuth(ClientAuth.OPTIONAL)
+                  .build());
       server = Optional.of(newServer(ClientAuth.REQUIRE));
       loginServer = Optional.of(newServer(ClientAuth.OPTIONAL));
     }

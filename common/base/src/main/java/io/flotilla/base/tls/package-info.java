@@ -5,9 +5,10 @@
  * Tls                            what a client or node passes to its connections and ports
  * ├ TlsFiles, Pem, Credentials   the three files, parsed and checked
  * ├ CertificateNames             node:ID and user:NAME
+ * ├ Expiry                       when they must be renewed
  * └ TlsContexts                  the engines' settings, updated when the files change
- * GrpcTls                        applies a Tls to gRPC's builders
- * ├ PortNegotiator               TLS or plaintext for each accepted connection
+ * GrpcTls, ServerTls             apply a Tls to outgoing and accepted connections
+ * ├ OffloadedHandshake           runs each HandshakeStep off the loop
  * └ HandshakeFailure             one line for a failed connection
  * </pre>
  */

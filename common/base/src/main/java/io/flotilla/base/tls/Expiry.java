@@ -1,0 +1,49 @@
+package io.flotilla.base.tls;
+
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The certificate that expires first: the own one, an intermediate, or their CA.
+ *
+ * @param file where it came from
+ */
+public record Expiry(Path file, Instant from, Instant until) {
+  private static final Duration NOTICE_MAX = Duration.ofDays(30);
+
+  static Expiry of(Credentials loaded) {
+    List<X509Certificate> chain = loaded.chain();
+    var issuer = chain.get(chain.size() - 1).getIssuerX500Principal();
+    Optional<Expiry> authority =
+        loaded.authorities().stream()
+            .filter(each -> each.getSubjectX500Principal().equals(issuer))
+            .map(each -> of(loaded.files().ca(), each))
+            .max(Comparator.comparing(Expiry::until));
+    return Stream.concat(
+            chain.stream().map(each -> of(loaded.files().cert(), each)), authority.stream())
+        .min(Comparator.comparing(Expiry::until))
+        .orElseThrow();
+  }
+
+  private static Expiry of(Path file, X509Certificate certificate) {
+    return new Expiry(
+        file, certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+  }
+
+  /** One line in the last 30 days, or in the last quarter of a short validity. */
+  public Optional<String> warning(Instant now) {
+    Duration left = Duration.between(now, until);
+    if (left.compareTo(NOTICE_MAX) > 0
+        || left.compareTo(Duration.between(from, until).dividedBy(4)) > 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        file + (left.isNegative() ? " expired at " : " expires at ") + until + "; renew it");
+  }
+}

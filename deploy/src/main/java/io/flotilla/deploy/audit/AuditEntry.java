@@ -1,0 +1,52 @@
+package io.flotilla.deploy.audit;
+
+import com.google.common.base.Ascii;
+import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.deploy.view.JsonText;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * One line of the audit log. No part may hold a secret.
+ *
+ * @param user {@code user:NAME} or {@code node:ID}; empty if the caller has not logged in
+ * @param from {@code host:port}; empty for the node's own actions
+ * @param request what was asked for
+ * @param result {@link #OK} or a code
+ * @param detail the reason of a refusal
+ */
+public record AuditEntry(
+    String user, String from, String action, String request, String result, String detail) {
+  /** The result of a success. */
+  public static final String OK = "OK";
+
+  private static final int FIELD_CHARS_MAX = 4_096;
+
+  /** Something that the node did itself. */
+  public static AuditEntry ofNode(int node, String action, String request) {
+    return new AuditEntry(CertificateNames.node(node), "", action, request, OK, "");
+  }
+
+  String line(Instant time, int node) {
+    byte[] bytes =
+        JsonText.bytes(
+            json -> {
+              json.writeStartObject();
+              json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+              json.writeNumberField("node", node);
+              json.writeStringField("user", cut(user));
+              json.writeStringField("from", from);
+              json.writeStringField("action", action);
+              json.writeStringField("request", cut(request));
+              json.writeStringField("result", result);
+              json.writeStringField("detail", cut(detail));
+              json.writeEndObject();
+            });
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  private static String cut(String text) {
+    return Ascii.truncate(text, FIELD_CHARS_MAX, "...");
+  }
+}

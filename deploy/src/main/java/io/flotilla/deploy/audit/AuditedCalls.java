@@ -1,0 +1,145 @@
+package io.flotilla.deploy.audit;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcReply;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Records the calls that change the cluster or its users, at the node that the caller has asked.
+ */
+public final class AuditedCalls {
+  /** Their methods are recorded unless they are listed as reads, so that no new one is missed. */
+  private static final Set<String> SERVICES = Set.of("Controller", "Users", "Recovery");
+
+  private static final Set<String> READS =
+      Set.of("Query", "WatchAfter", "Moves", "Nodes", "Status", "Placement", "List");
+
+  /** A backup changes nothing, but copies all data. */
+  private static final Set<String> OTHERS = Set.of("Node/Init", "Backup/Open");
+
+  private static final int DENIED_BYTES_MAX = 8 << 10;
+
+  private final AuditLog log;
+
+  public AuditedCalls(AuditLog log) {
+    this.log = log;
+  }
+
+  /**
+   * Wraps a unary method. Calls for keys stay as they are; of other reads, denials are recorded.
+   */
+  public RpcHandler around(MethodDescriptor method, RpcHandler handler) {
+    String service = method.getService().getName();
+    if (!SERVICES.contains(service) && method.getFile().getPackage().equals("flotilla.v1")) {
+      return handler;
+    }
+    boolean isChange =
+        (SERVICES.contains(service) && !READS.contains(method.getName()))
+            || OTHERS.contains(actionOf(method));
+    return (call, reply) -> handler.handle(call, new Recording(method, isChange, call, reply));
+  }
+
+  private static String actionOf(MethodDescriptor method) {
+    return method.getService().getName() + "/" + method.getName();
+  }
+
+  private static String describe(MethodDescriptor method, ByteString request) {
+    try {
+      return TextFormat.printer()
+          .emittingSingleLine(true)
+          .printToString(withoutSecrets(DynamicMessage.parseFrom(method.getInputType(), request)))
+          .strip();
+    } catch (InvalidProtocolBufferException malformed) {
+      return "(malformed)";
+    }
+  }
+
+  /** Drops hashes and salts, and unknown fields, which could hold anything. */
+  private static Message withoutSecrets(Message message) {
+    Message.Builder shown = message.newBuilderForType();
+    message
+        .getAllFields()
+        .forEach(
+            (field, value) -> {
+              if (!field.getName().equals("hash") && !field.getName().equals("salt")) {
+                shown.setField(field, shown(value));
+              }
+            });
+    return shown.build();
+  }
+
+  private static Object shown(Object value) {
+    if (value instanceof List<?> repeated) {
+      return repeated.stream().map(AuditedCalls::shown).toList();
+    }
+    return value instanceof Message nested ? withoutSecrets(nested) : value;
+  }
+
+  private final class Recording implements RpcReply {
+    private final MethodDescriptor method;
+    private final boolean isChange;
+    private final Call call;
+    private final RpcReply reply;
+
+    Recording(MethodDescriptor method, boolean isChange, Call call, RpcReply reply) {
+      this.method = method;
+      this.isChange = isChange;
+      this.call = call;
+      this.reply = reply;
+    }
+
+    @Override
+    public void answer(ByteString response) {
+      if (isChange) {
+        log.record(entry(AuditEntry.OK, ""));
+      }
+      reply.answer(response);
+    }
+
+    /** A call that may have taken effect is exempt from the rate limit. */
+    @Override
+    public void fail(RpcFailure failure) {
+      RpcFailure.Code code = failure.code();
+      if (isChange
+          && (code == RpcFailure.Code.UNKNOWN_OUTCOME || code == RpcFailure.Code.NO_ANSWER)) {
+        log.record(entry(RpcFailure.Code.UNKNOWN_OUTCOME.name(), failure.message()));
+      } else if (isChange || failure.isDenial()) {
+        log.refused(
+            AuditLog.Kind.CALL,
+            call.caller(),
+            call.access().name() + call.method() + code,
+            entry(code.name(), failure.message()));
+      }
+      reply.fail(failure);
+    }
+
+    @Override
+    public void onCancelled(Runnable action) {
+      reply.onCancelled(action);
+    }
+
+    /** A permitted request is shown at any size, or padding would hide a change. */
+    private Supplier<AuditEntry> entry(String result, String detail) {
+      boolean isDenied = result.equals(RpcFailure.Code.PERMISSION_DENIED.name());
+      boolean isShown = isChange && (!isDenied || call.request().size() <= DENIED_BYTES_MAX);
+      return () ->
+          new AuditEntry(
+              call.access().name(),
+              call.caller(),
+              actionOf(method),
+              isShown ? describe(method, call.request()) : "",
+              result,
+              detail);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.flotilla.deploy.http;
+
+import io.flotilla.base.port.InboundConnection;
+import io.flotilla.base.port.PortGuard;
+import io.flotilla.base.port.ProtocolDetector;
+import io.flotilla.base.port.Rejection;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.ServerTls;
+import io.flotilla.base.tls.Tls;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** One listening port. It has its own loop, so that it answers while the node's loop is stalled. */
+public final class HttpPort implements AutoCloseable {
+  private static final int IDLE_SECONDS_MAX = 90;
+  private static final int HEADER_BYTES_MAX = 32 << 10;
+  private static final int BODY_BYTES_MAX = 16 << 10;
+
+  private final EventLoopGroup loop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("flotilla-admin-loop", true), NioIoHandler.newFactory());
+  private final Tls tls;
+  private final PortGuard guard;
+  private final Consumer<Exchange> handler;
+
+  /** {@code handler} runs on the port's loop and must not block. */
+  public HttpPort(Tls tls, PortGuard guard, Consumer<Exchange> handler) {
+    this.tls = tls;
+    this.guard = guard;
+    this.handler = handler;
+  }
+
+  /**
+   * Opens the port.
+   *
+   * @throws IOException with one line for the operator
+   */
+  public void open(HostPort address) throws IOException {
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(new InetSocketAddress(address.host(), address.port()))
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      String reason =
+          Objects.requireNonNullElse(bound.cause().getMessage(), "the host name does not resolve");
+      throw new IOException("cannot listen on " + address + ": " + reason, bound.cause());
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+  }
+
+  private void accept(Channel channel) {
+    InboundConnection connection = guard.accept(channel, tls);
+    if (channel.isOpen()) {
+      channel
+          .pipeline()
+          .addLast(
+              new Detector(connection),
+              new IdleStateHandler(0, IDLE_SECONDS_MAX, 0),
+              new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX)),
+              new HttpObjectAggregator(BODY_BYTES_MAX),
+              new HttpConnection(connection, handler));
+    }
+  }
+
+  private final class Detector extends ProtocolDetector {
+    private final InboundConnection connection;
+
+    Detector(InboundConnection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    protected void detected(ChannelHandlerContext context, boolean isTls) {
+      if (isTls && tls.isEnabled()) {
+        secure(context, connection, ServerTls.forHttp(tls, context.alloc()));
+      } else if (isTls) {
+        connection.report(Rejection.Reason.PROTOCOL, "TLS on a plaintext port");
+        HttpConnection.refuse(context, "this port has no TLS; use http://");
+      } else if (tls.isRequired()) {
+        connection.report(Rejection.Reason.PROTOCOL, "plaintext on a TLS port");
+        HttpConnection.refuse(context, "this port requires TLS; use https://");
+      }
+    }
+  }
+}
