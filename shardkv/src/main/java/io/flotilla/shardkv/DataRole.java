@@ -2,6 +2,7 @@ package io.flotilla.shardkv;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
@@ -19,20 +20,22 @@ public final class DataRole implements NodeRole {
   private final MoveSizes moves;
   private final StoreSizes store;
   private final long historyBytes;
+  private final WallClock clock;
   private Optional<DataNode> node = Optional.empty();
 
   /** A role with {@code memoryBytes} of memory for tables. */
-  public DataRole(long memoryBytes) {
-    this(MoveSizes.DEFAULT, StoreSizes.of(memoryBytes));
+  public DataRole(long memoryBytes, WallClock clock) {
+    this(MoveSizes.DEFAULT, StoreSizes.of(memoryBytes), clock);
   }
 
   /** A role with custom sizes. All nodes of a cluster must use the same move sizes. */
-  public DataRole(MoveSizes moves, StoreSizes store) {
-    this(moves, store, store.memoryBytes() / HISTORY_SHARE);
+  public DataRole(MoveSizes moves, StoreSizes store, WallClock clock) {
+    this(moves, store, store.memoryBytes() / HISTORY_SHARE, clock);
   }
 
   /** A role that keeps {@code historyBytes} of recent changes for watches. */
-  public DataRole(MoveSizes moves, StoreSizes store, long historyBytes) {
+  public DataRole(MoveSizes moves, StoreSizes store, long historyBytes, WallClock clock) {
+    this.clock = clock;
     this.historyBytes = historyBytes;
     this.moves = moves;
     this.store = store;
@@ -45,7 +48,7 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(DataNode.start(access, moves, store, historyBytes));
+    node = Optional.of(DataNode.start(access, moves, store, historyBytes, clock));
   }
 
   @Override

@@ -78,7 +78,9 @@ final class RealNode implements AutoCloseable {
         new Node(
             seams,
             config,
-            List.of(new ControllerRole(ControllerConfig.DEFAULT), new DataRole(TABLE_BYTES)),
+            List.of(
+                new ControllerRole(ControllerConfig.DEFAULT),
+                new DataRole(TABLE_BYTES, System::currentTimeMillis)),
             new StartListener());
     node.start();
     await(waiting);

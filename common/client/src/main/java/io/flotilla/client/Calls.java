@@ -208,6 +208,8 @@ final class Calls {
         call.unanswered();
         fail(call, call.failure("the cluster stopped tracking the operation id"));
       }
+      case LEASE_EXPIRED ->
+          fail(call, new FlotillaException(Code.LEASE_EXPIRED, refusal.getMessage()));
       case INVALID_ARGUMENT ->
           // This depends only on the operation, or is recorded under its id, so retries get it too.
           fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));

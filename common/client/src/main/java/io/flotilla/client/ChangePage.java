@@ -13,8 +13,18 @@ import java.util.Optional;
  * @param version the shard's modification counter; 0 from release 0.1.0, which sends all values
  */
 public record ChangePage(List<Row> rows, boolean hasMore, long version) {
-  /** A key with its value, or with the value's {@link ChangePage#fingerprint} if the row is old. */
-  public record Row(ByteString key, Optional<ByteString> value, long fingerprint) {
+  /**
+   * A key with its value, or with the value's {@link ChangePage#fingerprint} if the row is old.
+   *
+   * @param expiresAtMillis when the key or its lease is due, since 1970; 0 for never
+   */
+  public record Row(
+      ByteString key, Optional<ByteString> value, long fingerprint, long expiresAtMillis) {
+    /** A row that does not expire. */
+    public Row(ByteString key, Optional<ByteString> value, long fingerprint) {
+      this(key, value, fingerprint, 0);
+    }
+
     /** Whether the row holds {@code expected}. */
     public boolean hasValue(ByteString expected) {
       return value.isPresent()

@@ -22,6 +22,8 @@ public final class FlotillaException extends RuntimeException {
      * The cluster is not yet fully upgraded to a release with this call. It did not take effect.
      */
     UNSUPPORTED,
+    /** The lease has expired or was revoked. The key was not written. */
+    LEASE_EXPIRED,
     /** The credentials are missing, wrong or no longer valid. The call did not take effect. */
     UNAUTHENTICATED,
     /** The user lacks the role for this call. The call did not take effect. */

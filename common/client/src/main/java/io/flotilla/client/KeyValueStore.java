@@ -127,6 +127,67 @@ public interface KeyValueStore extends AutoCloseable {
     return put(copyFromUtf8(key), copyFromUtf8(value));
   }
 
+  /** Sets {@code key} with a lifetime, and under a condition if the options have one. */
+  default CompletableFuture<PutResult> put(ByteString key, ByteString value, PutOptions options) {
+    return call(
+        key,
+        () -> ExpiryRequests.put(key, value, options),
+        outcome -> putResult(outcome.getPutWith()));
+  }
+
+  /** Sets {@code key} to text, with options. */
+  default CompletableFuture<PutResult> put(String key, String value, PutOptions options) {
+    return put(copyFromUtf8(key), copyFromUtf8(value), options);
+  }
+
+  /** Lets {@code key} end {@code ttl} from now. The result says whether it exists. */
+  default CompletableFuture<Boolean> touch(ByteString key, Duration ttl) {
+    return Futures.map(touch(key, PutOptions.ttl(ttl)), PutResult::stored);
+  }
+
+  /** Gives an existing key another lifetime and a new version. The value stays. */
+  default CompletableFuture<PutResult> touch(ByteString key, PutOptions options) {
+    return call(
+        key, () -> ExpiryRequests.touch(key, options), outcome -> putResult(outcome.getTouch()));
+  }
+
+  /**
+   * The time that {@code key} or its lease has left; empty if the key is absent or does not expire.
+   */
+  default CompletableFuture<Optional<Duration>> timeToLive(ByteString key) {
+    return call(
+        key,
+        () -> Requests.get(key, ReadLevel.LINEARIZABLE),
+        outcome ->
+            Optional.of(outcome.getGet().getTtlMs())
+                .filter(millis -> millis > 0)
+                .map(Duration::ofMillis));
+  }
+
+  /** Creates a lease for {@code key} and other keys with its {@code {tag}}. No key is written. */
+  default CompletableFuture<Lease> grantLease(ByteString key, Duration ttl) {
+    return call(
+        key,
+        () -> ExpiryRequests.grant(key, ttl),
+        outcome -> new Lease(key, outcome.getLease().getId()));
+  }
+
+  /** Starts the TTL of a lease again. The result is false if the lease and its keys are gone. */
+  default CompletableFuture<Boolean> keepAlive(Lease lease) {
+    return call(
+        lease.key(),
+        () -> ExpiryRequests.keepAlive(lease),
+        outcome -> outcome.getLease().getId() != 0);
+  }
+
+  /** Removes a lease and its keys atomically. The result says whether the lease existed. */
+  default CompletableFuture<Boolean> revoke(Lease lease) {
+    return call(
+        lease.key(),
+        () -> ExpiryRequests.revoke(lease),
+        outcome -> outcome.getLease().getId() != 0);
+  }
+
   /** Sets {@code key} to {@code value}. The result is its new version. */
   default CompletableFuture<Long> putVersioned(ByteString key, ByteString value) {
     return call(key, () -> Requests.put(key, value), outcome -> outcome.getPut().getVersion());
@@ -139,6 +200,14 @@ public interface KeyValueStore extends AutoCloseable {
   default CompletableFuture<Long> increment(ByteString key, long delta) {
     return call(
         key, () -> Requests.increment(key, delta), outcome -> outcome.getIncrement().getValue());
+  }
+
+  /** The same, and a key that this call creates ends after {@code ttlIfNew}. */
+  default CompletableFuture<Long> increment(ByteString key, long delta, Duration ttlIfNew) {
+    return call(
+        key,
+        () -> ExpiryRequests.increment(key, delta, ttlIfNew),
+        outcome -> outcome.getIncrement().getValue());
   }
 
   /** Increments a key that is text. */

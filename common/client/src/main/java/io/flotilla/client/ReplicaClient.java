@@ -129,7 +129,10 @@ public final class ReplicaClient {
             page ->
                 new BackupPage(
                     page.rows().stream()
-                        .map(row -> new BackupPage.Row(row.key(), row.value().orElseThrow()))
+                        .map(
+                            row ->
+                                new BackupPage.Row(
+                                    row.key(), row.value().orElseThrow(), row.expiresAtMillis()))
                         .toList(),
                     page.hasMore()));
   }
@@ -296,7 +299,8 @@ public final class ReplicaClient {
                     new ChangePage.Row(
                         row.getKey(),
                         row.hasFingerprint() ? Optional.empty() : Optional.of(row.getValue()),
-                        row.getFingerprint()))
+                        row.getFingerprint(),
+                        row.getExpiresAtMs()))
             .toList(),
         response.getMore(),
         response.getVersion());

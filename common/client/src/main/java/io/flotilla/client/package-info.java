@@ -10,6 +10,7 @@
  * ├ ClientConfig, ClientSeams             settings; loop, network and randomness
  * ├ ReadLevel                             linearizable or stale
  * ├ VersionedValue, PutResult, ScanPage   results
+ * ├ PutOptions, Lease, ExpiryRequests     lifetimes, leases and their requests
  * ├ FlotillaException                     why a call failed
  * ├ Requests                              checks arguments and builds requests
  * ├ PendingLimit, Inbox                   bound pending calls; pass them to the loop

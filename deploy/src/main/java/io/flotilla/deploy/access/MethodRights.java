@@ -86,6 +86,7 @@ public final class MethodRights {
     SELF_CHECKING.forEach(method -> rules.put(method, (access, request) -> access.checkLogin()));
     add(MethodRights::watch, PUBLIC + "Watches", "Watch");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
+    add(MethodRights::node, INTERNAL + "Clock", "Read");
   }
 
   private void addCluster() {

@@ -97,7 +97,8 @@ public final class RecoveryDirectory implements SaveDirectory {
       Archive.Page page = archive.read(offset);
       for (MovedRow row : page.rows()) {
         if (row.getKind() == MovedRow.Kind.DATA) {
-          part.write(new JsonLine.Change(row.getKey(), Optional.of(row.getValue())));
+          part.write(
+              new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
         }
       }
       offset = page.next();

@@ -16,13 +16,13 @@ import java.util.Optional;
 
 /** Writes the records of a verified backup into a cluster. One thread. */
 final class Restore {
-  private final Importer.Write write;
+  private final FlotillaClient client;
   private final Path directory;
   private final Shell shell;
 
   /** The records of the backup replace those in the cluster. */
   Restore(FlotillaClient client, Path directory, Shell shell) {
-    this.write = client::put;
+    this.client = client;
     this.directory = directory;
     this.shell = shell;
   }
@@ -45,7 +45,7 @@ final class Restore {
       double part = shard.getKey() / (index.shards().lastKey() + 1.0);
       try (SavedRecords saved = new SavedRecords(directory, shard.getValue())) {
         records +=
-            new Importer(write, directory + ", shard " + shard.getKey())
+            new Importer(client, directory + ", shard " + shard.getKey())
                 .run(saved, done -> progress.at(before + done, part));
       }
     }
@@ -71,7 +71,7 @@ final class Restore {
       long bytesBefore = bytes;
       try (CountingInputStream in = new CountingInputStream(Files.newInputStream(file))) {
         records +=
-            new Importer(write, file.toString())
+            new Importer(client, file.toString())
                 .run(
                     new JsonLinesReader(TextLines.of(in)),
                     done -> progress.at(recordsBefore + done, (bytesBefore + in.getCount()) / all));

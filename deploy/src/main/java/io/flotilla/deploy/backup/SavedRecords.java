@@ -46,7 +46,8 @@ final class SavedRecords implements RecordReader, Closeable {
       }
       if (newest.value().isPresent()) {
         count++;
-        return Optional.of(new ImportRecord(newest.key(), newest.value().get()));
+        return Optional.of(
+            new ImportRecord(newest.key(), newest.value().get(), newest.expiresAt()));
       }
     }
     return Optional.empty();

@@ -64,26 +64,29 @@ final class ShardChanges {
     List<ChangePage.Row> rows = page.rows();
     for (int i = 0; i < rows.size(); i++) {
       ChangePage.Row row = rows.get(i);
-      if (savedValue(row.key()).filter(row::hasValue).isEmpty()) {
+      if (savedRecord(row.key())
+          .filter(old -> row.hasValue(old.value()) && row.expiresAtMillis() == old.expiresAt())
+          .isEmpty()) {
         if (row.value().isEmpty()) {
           rows = Await.end(pages.read(after, 0)).rows();
         }
-        sink.write(new JsonLine.Change(row.key(), Optional.of(rows.get(i).value().orElseThrow())));
+        sink.write(
+            new JsonLine.Change(
+                row.key(), Optional.of(rows.get(i).value().orElseThrow()), row.expiresAtMillis()));
       }
     }
   }
 
   /** Advances the base to {@code key}. The keys that it passes were deleted. */
-  private Optional<ByteString> savedValue(ByteString key) throws IOException {
+  private Optional<ImportRecord> savedRecord(ByteString key) throws IOException {
     while (saved.isPresent() && KeyOrder.compare(saved.get().key(), key) < 0) {
       deleteSaved();
     }
-    Optional<ByteString> value =
-        saved.filter(record -> record.key().equals(key)).map(ImportRecord::value);
-    if (value.isPresent()) {
+    Optional<ImportRecord> found = saved.filter(record -> record.key().equals(key));
+    if (found.isPresent()) {
       saved = base.next();
     }
-    return value;
+    return found;
   }
 
   private void deleteSaved() throws IOException {

@@ -13,8 +13,10 @@ import io.flotilla.deploy.data.ExportCommand;
 import io.flotilla.deploy.data.GetCommand;
 import io.flotilla.deploy.data.ImportCommand;
 import io.flotilla.deploy.data.IncrCommand;
+import io.flotilla.deploy.data.LeaseCommand;
 import io.flotilla.deploy.data.PutCommand;
 import io.flotilla.deploy.data.ScanCommand;
+import io.flotilla.deploy.data.TouchCommand;
 import io.flotilla.deploy.data.TxnCommand;
 import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
@@ -70,6 +72,8 @@ public final class CommandTree {
     add("append", AppendCommand::new);
     add("delete", DeleteCommand::new);
     add("cas", CasCommand::new);
+    add("touch", TouchCommand::new);
+    commands.put("lease", LeaseCommand::line);
     add("incr", IncrCommand::new);
     add("exists", ExistsCommand::new);
     add("scan", ScanCommand::new);
@@ -236,6 +240,7 @@ public final class CommandTree {
       case FUTURE_VERSION -> "use a version or token that this cluster has returned";
       case BUSY -> "nothing was changed: try again later";
       case UNSUPPORTED -> "upgrade all nodes first";
+      case LEASE_EXPIRED -> "nothing was changed: grant a new lease";
       case SESSION_EXPIRED -> "nothing was changed: try again";
       case UNKNOWN_OUTCOME -> "it may have taken effect: read before trying again";
     };

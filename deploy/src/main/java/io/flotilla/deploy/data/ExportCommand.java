@@ -1,12 +1,13 @@
 package io.flotilla.deploy.data;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Optional;
@@ -32,25 +33,28 @@ public final class ExportCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    ByteString start = Arguments.key(prefix);
+    ScanRequest.Builder scan =
+        ScanRequest.newBuilder().setPrefix(Arguments.key(prefix)).setLimit(PAGE_ROWS);
     Progress progress = new Progress(shell(), "records");
     PrintStream out = shell().out();
     long records = 0;
-    CompletableFuture<ScanPage> next = client.scan(start, PAGE_ROWS, Optional.empty());
+    CompletableFuture<ScanResponse> next = client.scan(scan.build());
     boolean more = true;
     while (more) {
-      ScanPage page = await(next);
-      more = page.next().isPresent();
+      ScanResponse page = await(next);
+      more = page.getMore();
       if (more) {
         // Fetch the next page while this one is written.
-        next = client.scan(start, PAGE_ROWS, page.next());
+        next = client.scan(scan.setAfter(page.getRows(page.getRowsCount() - 1).getKey()).build());
       }
-      for (ScanPage.Row row : page.rows()) {
-        JsonLine.write(out, row.key(), row.value().value());
+      for (KeyValue row : page.getRowsList()) {
+        JsonLine.write(
+            out,
+            new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
         out.write('\n');
       }
       out.flush();
-      records += page.rows().size();
+      records += page.getRowsCount();
       progress.at(records, 0);
     }
     progress.end("exported", records);

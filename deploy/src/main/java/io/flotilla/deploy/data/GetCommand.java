@@ -31,7 +31,7 @@ public final class GetCommand extends ClientCommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "raw|json",
-      description = "With json, write one line with key, value and version (default raw).")
+      description = "With json, write one line with key, value, version and ttl_ms (default raw).")
   private ValueFormat format = ValueFormat.RAW;
 
   @Option(
@@ -69,6 +69,11 @@ public final class GetCommand extends ClientCommand {
               JsonLine.field(json, "key", key);
               JsonLine.field(json, "value", row.getValue());
               json.writeNumberField("version", row.getVersion());
+              if (row.getTtlMs() > 0) {
+                json.writeNumberField("ttl_ms", row.getTtlMs());
+              } else {
+                json.writeNullField("ttl_ms");
+              }
               json.writeEndObject();
             });
     return ByteString.copyFrom(line).concat(ByteString.copyFromUtf8("\n"));

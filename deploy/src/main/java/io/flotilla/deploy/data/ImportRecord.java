@@ -4,9 +4,28 @@ import static io.flotilla.base.shard.KeyLimits.KEY_BYTES_MAX;
 import static io.flotilla.base.shard.KeyLimits.VALUE_BYTES_MAX;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 
-/** One key with its value, as a file has it. */
-public record ImportRecord(ByteString key, ByteString value) {
+/**
+ * One key with its value, as a file has it.
+ *
+ * @param expiresAt in milliseconds since 1970; 0 for never
+ */
+public record ImportRecord(ByteString key, ByteString value, long expiresAt) {
+  /** A record that does not expire. */
+  public ImportRecord(ByteString key, ByteString value) {
+    this(key, value, 0);
+  }
+
+  /** Stores the record. The servers decide whether its time has passed. */
+  CompletableFuture<?> putInto(FlotillaClient client) {
+    return expiresAt == 0
+        ? client.put(key, value)
+        : client.put(key, value, PutOptions.expiresAt(Instant.ofEpochMilli(expiresAt)));
+  }
 
   /** Refuses what every server would refuse, before any of it is sent. */
   void check() throws BadRecord {

@@ -26,7 +26,7 @@ public final class Importer {
   private static final int IN_FLIGHT_MAX = 512;
   private static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
 
-  private final Write write;
+  private final FlotillaClient client;
   private final String file;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -34,13 +34,8 @@ public final class Importer {
   private final AtomicLong imported = new AtomicLong();
 
   /** Puts every record, overwriting existing keys. */
-  Importer(FlotillaClient client, String file) {
-    this(client::put, file);
-  }
-
-  /** Passes every record to {@code write}. */
-  public Importer(Write write, String file) {
-    this.write = write;
+  public Importer(FlotillaClient client, String file) {
+    this.client = client;
     this.file = file;
   }
 
@@ -82,7 +77,7 @@ public final class Importer {
     while (inFlight.size() >= IN_FLIGHT_MAX || bytesInFlight > IN_FLIGHT_BYTES_MAX) {
       takeOldest();
     }
-    CompletableFuture<?> call = write.write(found.key(), found.value());
+    CompletableFuture<?> call = found.putInto(client);
     inFlight.add(new Sent(line, found.key(), found.value().size(), call));
     bytesInFlight += found.value().size();
     keys.put(found.key(), call);
@@ -128,9 +123,4 @@ public final class Importer {
   }
 
   private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}
-
-  /** Writes one record to the cluster. */
-  public interface Write {
-    CompletableFuture<?> write(ByteString key, ByteString value);
-  }
 }

@@ -1,10 +1,15 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.ClientCommand;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
+import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Adds to a number. */
@@ -22,13 +27,26 @@ public final class IncrCommand extends ClientCommand {
       description = "May be negative (default 1).")
   private long delta = 1;
 
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      description = "If KEY is new, remove it after TIME.")
+  private Optional<Duration> ttl = Optional.empty();
+
   public IncrCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   protected int run(FlotillaClient client) {
-    shell().out().println(await(client.increment(Arguments.key(key), delta)));
+    ByteString name = Arguments.key(key);
+    long sum =
+        await(
+            ttl.isPresent()
+                ? client.increment(name, delta, ttl.get())
+                : client.increment(name, delta));
+    shell().out().println(sum);
     return Exit.DONE;
   }
 }

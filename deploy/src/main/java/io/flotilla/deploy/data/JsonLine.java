@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.text.JsonMistake;
 import io.flotilla.client.watch.KeyChange;
 import java.io.ByteArrayOutputStream;
@@ -18,9 +19,11 @@ import java.util.Optional;
 
 /**
  * A record as one line of JSON: {@code {"key":..,"value":..}}; bytes that are not UTF-8 stand as
- * base64 under {@code key_b64} and {@code value_b64}.
+ * base64 under {@code key_b64} and {@code value_b64}. A key that expires also has {@code
+ * expires_at_ms}.
  */
 public final class JsonLine {
+  private static final String EXPIRES_AT = "expires_at_ms";
   static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -31,7 +34,12 @@ public final class JsonLine {
   private JsonLine() {}
 
   /** A line of a backup. A deletion has no value, and is written as {@code "value":null}. */
-  public record Change(ByteString key, Optional<ByteString> value) {}
+  public record Change(ByteString key, Optional<ByteString> value, long expiresAt) {
+    /** A deletion, or a record that does not expire. */
+    public Change(ByteString key, Optional<ByteString> value) {
+      this(key, value, 0);
+    }
+  }
 
   /** Writes one object, without an end of line. */
   static void write(OutputStream out, ByteString key, ByteString value) throws IOException {
@@ -48,6 +56,9 @@ public final class JsonLine {
         field(json, "value", change.value().get());
       } else {
         json.writeNullField("value");
+      }
+      if (change.expiresAt() != 0) {
+        json.writeNumberField(EXPIRES_AT, change.expiresAt());
       }
       json.writeEndObject();
     }
@@ -78,7 +89,7 @@ public final class JsonLine {
   /** Reads one line; whatever is not exactly a record is refused. */
   static ImportRecord read(String line) throws BadRecord, IOException {
     Change record = parse(line, false);
-    return new ImportRecord(record.key(), record.value().orElseThrow());
+    return new ImportRecord(record.key(), record.value().orElseThrow(), record.expiresAt());
   }
 
   /** Reads a record or a deletion. */
@@ -88,6 +99,7 @@ public final class JsonLine {
 
   private static Change parse(String line, boolean allowsDeletion) throws BadRecord, IOException {
     boolean isDeletion = false;
+    long expiresAt = 0;
     Optional<ByteString> key = Optional.empty();
     Optional<ByteString> value = Optional.empty();
     try (JsonParser json = JSON.createParser(line)) {
@@ -105,9 +117,12 @@ public final class JsonLine {
         switch (name) {
           case "key", "key_b64" -> key = once(key, "key", bytes(name, json));
           case "value", "value_b64" -> value = once(value, "value", bytes(name, json));
+          case EXPIRES_AT -> expiresAt = time(json);
           default ->
               throw new BadRecord(
-                  "unknown field '" + name + "': key or key_b64, value or value_b64 are known");
+                  "unknown field '"
+                      + name
+                      + "': key or key_b64, value or value_b64, and expires_at_ms are known");
         }
       }
       if (json.currentToken() != JsonToken.END_OBJECT) {
@@ -123,7 +138,19 @@ public final class JsonLine {
     if (key.isEmpty() || (value.isEmpty() && !isDeletion)) {
       throw new BadRecord(key.isEmpty() ? "no key" : "no value");
     }
-    return new Change(key.get(), value);
+    return new Change(key.get(), value, expiresAt);
+  }
+
+  private static long time(JsonParser json) throws BadRecord, IOException {
+    if (!json.hasToken(JsonToken.VALUE_NUMBER_INT)
+        || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+      throw new BadRecord("'" + EXPIRES_AT + "' is not a whole number of milliseconds since 1970");
+    }
+    Optional<String> problem = ExpiryLimits.problemOfTime(json.getLongValue());
+    if (problem.isPresent()) {
+      throw new BadRecord(problem.get());
+    }
+    return json.getLongValue();
   }
 
   private static Optional<ByteString> once(

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Shell;
@@ -33,6 +34,8 @@ public final class PutCommand extends ClientCommand {
       description = "Only if KEY has version V, or is absent for 0; exit code 1 if not.")
   private Optional<Long> version = Optional.empty();
 
+  @Mixin private LifetimeOptions lifetime = new LifetimeOptions();
+
   @Mixin private WriteOutput output = new WriteOutput();
 
   public PutCommand(Shell shell) {
@@ -43,6 +46,11 @@ public final class PutCommand extends ClientCommand {
   protected int run(FlotillaClient client) throws IOException {
     ByteString name = Arguments.key(key);
     ByteString bytes = Arguments.value(value, file, shell());
+    Optional<PutOptions> options =
+        lifetime.given().map(given -> version.map(given::ifVersion).orElse(given));
+    if (options.isPresent()) {
+      return output.report(await(client.put(name, bytes, options.get())), shell());
+    }
     PutResult result =
         version.isPresent()
             ? await(client.putIfVersion(name, bytes, version.get()))

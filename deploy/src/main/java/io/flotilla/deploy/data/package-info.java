@@ -9,6 +9,8 @@
  * TxnCommand                    run a transaction
  * └ TransactionFile             its JSON
  *   └ TransactionItem           a condition, write or key in it
+ * TouchCommand, LeaseCommand    change a lifetime; manage leases
+ * LifetimeOptions               --ttl and --lease
  * ImportCommand, ImportOptions  import a file
  * ├ RereadableInput             lets a pipe be read twice
  * ├ RecordFormat, RecordReader  the file's format and its reader

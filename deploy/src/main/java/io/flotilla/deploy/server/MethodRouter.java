@@ -22,6 +22,7 @@ import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.RebuildOuterClass;
+import io.flotilla.internal.v1.TimeProto;
 import io.flotilla.internal.v1.TransactionsOuterClass;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
@@ -52,6 +53,7 @@ final class MethodRouter implements RpcServer {
           UsersOuterClass.getDescriptor(),
           NodeOuterClass.getDescriptor(),
           Move.getDescriptor(),
+          TimeProto.getDescriptor(),
           Ctrl.getDescriptor(),
           TransactionsOuterClass.getDescriptor(),
           AuditOuterClass.getDescriptor(),

@@ -39,6 +39,7 @@ final class ServerRoles {
     return new DataRole(
         MoveSizes.DEFAULT,
         StoreSizes.of(heap / TABLE_SHARE),
-        Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE));
+        Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
+        System::currentTimeMillis);
   }
 }

@@ -31,6 +31,7 @@ public final class Exit {
       case TOO_OLD -> NO;
 
       case UNAVAILABLE, BUSY, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
+      case LEASE_EXPIRED -> NO;
       case UNKNOWN_OUTCOME -> UNKNOWN;
     };
   }

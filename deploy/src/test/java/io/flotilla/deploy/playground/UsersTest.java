@@ -16,6 +16,8 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.deploy.access.MethodRights;
@@ -182,6 +184,21 @@ final class UsersTest {
       assertThat(client.scan(key("tx/"), 10, Optional.empty()).join().rows())
           .hasSize(8)
           .allMatch(row -> row.value().value().equals(key("vv")));
+    }
+  }
+
+  @Test
+  void aLeaseNeedsTheRightToItsKey() {
+    try (FlotillaClient client = FlotillaClient.connect(writer("lee"))) {
+      Lease own = client.grantLease(key("lee/{t}"), Duration.ofHours(1)).join();
+      Lease foreign = new Lease(key("other/{t}"), own.id());
+      assertThat(client.put("lee/{t}", "v", PutOptions.lease(own)).join().stored()).isTrue();
+      assertThat(
+              List.of(
+                  code(client.put("lee/{t}", "v", PutOptions.lease(foreign))),
+                  code(client.touch(foreign.key(), PutOptions.lease(own))),
+                  code(client.revoke(foreign))))
+          .containsOnly(Code.PERMISSION_DENIED);
     }
   }
 

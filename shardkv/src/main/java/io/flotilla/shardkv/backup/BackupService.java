@@ -229,6 +229,8 @@ public final class BackupService {
         .setEpoch(state.epoch())
         .setRows(state.tally().rows())
         .setExpireBefore(state.tally().expireBefore())
+        .setTimeMs(state.tally().time().now())
+        .setLastLease(state.tally().time().lastLease())
         .build();
   }
 
@@ -299,7 +301,8 @@ public final class BackupService {
             .setMore(page.more())
             .setVersion(group.shard(request.getShard()).tally().counter());
     for (PageRow row : page.rows()) {
-      BackupRow.Builder sent = BackupRow.newBuilder().setKey(row.key());
+      BackupRow.Builder sent =
+          BackupRow.newBuilder().setKey(row.key()).setExpiresAtMs(row.row().lifetime().expiresAt());
       ByteString value = row.row().value();
       response.addRows(
           row.row().counter() > request.getSinceVersion()

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.digest;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 
@@ -31,6 +32,11 @@ public final class ShardSum {
     };
     for (long word : words) {
       counters.mix(word);
+    }
+    if (!tally.time().equals(ShardTime.UNUSED)) {
+      counters.mix(tally.time().now());
+      counters.mix(tally.time().nextDue());
+      counters.mix(tally.time().lastLease());
     }
   }
 

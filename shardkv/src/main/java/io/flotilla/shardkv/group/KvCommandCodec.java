@@ -58,6 +58,10 @@ public final class KvCommandCodec {
 
   /** The bytes of a command. */
   public static ByteString encode(KvCommand command) {
+    if (ExpiryCodec.encodes(command)) {
+      return ExpiryCodec.encode(command);
+    }
+
     if (command instanceof KvCommand.Mutate operation) {
       return mutate(operation);
     } else if (command instanceof KvCommand.Decide decide) {
@@ -103,7 +107,8 @@ public final class KvCommandCodec {
     boolean isOperation = tag >= PUT && tag <= INCREMENT;
     boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
     boolean isOfTransaction = tag >= PREPARE && tag <= SETTLE;
-    return bytes.byteAt(0) == VERSION && (isOperation || isOfTransaction || isOfGroup);
+    return bytes.byteAt(0) == VERSION
+        && (isOperation || isOfTransaction || isOfGroup || ExpiryCodec.hasTag(tag));
   }
 
   /** Decodes a command; empty if the bytes are malformed. */
@@ -114,6 +119,10 @@ public final class KvCommandCodec {
     byte tag = bytes.byteAt(1);
     ByteString body = bytes.substring(2);
     try {
+      if (ExpiryCodec.hasTag(tag)) {
+        return ExpiryCodec.decode(tag, body);
+      }
+
       return switch (tag) {
         case CONTROL -> MoveMessages.command(GroupCommandRequest.parseFrom(body));
         case PIECE -> MoveMessages.piece(PieceRequest.parseFrom(body)).map(KvCommand.class::cast);
@@ -154,7 +163,7 @@ public final class KvCommandCodec {
             .isPresent();
   }
 
-  private static ByteString tagged(byte tag, ByteString message) {
+  static ByteString tagged(byte tag, ByteString message) {
     return ByteString.copyFrom(new byte[] {VERSION, tag}).concat(message);
   }
 

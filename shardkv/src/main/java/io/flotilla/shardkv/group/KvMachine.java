@@ -366,6 +366,11 @@ public final class KvMachine implements StateMachine<KvResult> {
     return guard.ask(() -> rules.parts().look(part));
   }
 
+  /** Whether a key or lease of any shard may have a deadline. */
+  public boolean hasDeadlines() {
+    return states.hasDeadlines();
+  }
+
   /** Read access to the rows. */
   public ShardReads reads() {
     return reads;

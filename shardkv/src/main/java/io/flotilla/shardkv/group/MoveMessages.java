@@ -25,6 +25,7 @@ import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardStatus;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.Lifetime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ public final class MoveMessages {
       }
       rows.add(
           new KvCommand.MovedRow(
-              kind(row.getKind()), row.getKey(), row.getValue(), row.getCounter()));
+              kind(row.getKind()), row.getKey(), row.getValue(), row.getCounter(), lifetime(row)));
     }
     Optional<KvCommand.FinalCounts> last = Optional.empty();
     if (request.hasLast()) {
@@ -129,7 +130,9 @@ public final class MoveMessages {
                   counts.getBytes(),
                   counts.getSessionRows(),
                   counts.getCounter(),
-                  counts.getExpireBefore()));
+                  counts.getExpireBefore(),
+                  counts.getTimeMs(),
+                  counts.getLastLease()));
     }
     return Optional.of(
         new KvCommand.Piece(stamp.get(), request.getFrom(), request.getTo(), rows, last));
@@ -155,7 +158,9 @@ public final class MoveMessages {
                         .setBytes(last.bytes())
                         .setSessionRows(last.sessions())
                         .setCounter(last.counter())
-                        .setExpireBefore(last.expireBefore())));
+                        .setExpireBefore(last.expireBefore())
+                        .setTimeMs(last.time())
+                        .setLastLease(last.lastLease())));
     return request.setCrc32C(crc(request.getRowsList())).build();
   }
 
@@ -166,6 +171,8 @@ public final class MoveMessages {
         .setKey(row.key())
         .setValue(row.value())
         .setCounter(row.counter())
+        .setExpiresAtMs(row.lifetime().expiresAt())
+        .setLease(row.lifetime().lease())
         .build();
   }
 
@@ -251,7 +258,14 @@ public final class MoveMessages {
     };
   }
 
+  private static Lifetime lifetime(MovedRow row) {
+    return new Lifetime(row.getLease() == 0 ? row.getExpiresAtMs() : 0, row.getLease());
+  }
+
   private static boolean fits(MovedRow row) {
+    if (row.getExpiresAtMs() < 0 || row.getLease() < 0) {
+      return false;
+    }
     int key = row.getKey().size();
     int value = row.getValue().size();
     boolean isKey = key >= 1 && key <= KeyLimits.KEY_BYTES_MAX;

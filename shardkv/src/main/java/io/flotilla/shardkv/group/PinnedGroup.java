@@ -9,6 +9,7 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.shardkv.rules.CheckpointMeta;
 import io.flotilla.shardkv.rules.GroupRules;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Phase;
@@ -18,6 +19,7 @@ import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -125,7 +127,7 @@ public final class PinnedGroup implements AutoCloseable {
     long bytes = 0;
     while (cursor.next()) {
       if (!cursor.key().equals(after) && !cursor.row().isTombstone()) {
-        page.add(new PageRow(cursor.key(), cursor.row(), 0));
+        page.add(new PageRow(cursor.key(), withDeadline(shard, cursor.row()), 0));
         bytes += ROW_OVERHEAD_BYTES + cursor.key().size() + cursor.row().value().size();
         if (bytes >= Limits.SCAN_BYTES_MAX) {
           return new ScanPage(page, true, List.of(shard));
@@ -145,12 +147,18 @@ public final class PinnedGroup implements AutoCloseable {
     while (!isFull && cursor.next()) {
       Row row = cursor.row();
       if (!cursor.key().equals(after) && !row.isTombstone()) {
-        isFull = !cut.take(new KvCommand.MovedRow(moved, cursor.key(), row.value(), row.counter()));
+        isFull = !cut.take(new KvCommand.MovedRow(moved, cursor.key(), withDeadline(shard, row)));
       }
     }
     BackupRows.Builder page = BackupRows.newBuilder().setMore(isFull);
     cut.rows().forEach(row -> page.addRows(MoveMessages.toProto(row)));
     return page.build();
+  }
+
+  /** A backup has no leases, so it needs the time at which a leased key would end. */
+  private Row withDeadline(int shard, Row row) throws StoreDamage {
+    long deadline = LeaseRows.deadline(rows, states.get(shard).namespace(shard), row.lifetime());
+    return Row.of(row.value(), row.counter(), new Lifetime(deadline, row.lifetime().lease()));
   }
 
   @Override

@@ -2,7 +2,9 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.Entry;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
@@ -70,6 +72,10 @@ final class Prefetch {
           .filter(row -> row.kind() != KvCommand.MovedRow.Kind.SESSION)
           .forEach(row -> rows.add(new RowKey(namespace, RowKind.DATA, row.key())));
     }
+    if (command instanceof KvCommand.ReapKey reap) {
+      rows.add(
+          new RowKey(states.get(reap.shard()).namespace(reap.shard()), RowKind.DATA, reap.key()));
+    }
     RowWalks.of(command, states).ifPresent(this::walk);
   }
 
@@ -78,6 +84,11 @@ final class Prefetch {
     if (state.phase().serves()) {
       Namespace namespace = state.namespace(operation.shard());
       rows.add(new RowKey(namespace, RowKind.DATA, operation.key()));
+      if (operation.change() instanceof Change.Timed timed && timed.action().term().lease() != 0) {
+        rows.add(
+            new RowKey(
+                namespace, RowKind.SESSION, LeaseRows.rowKey(timed.action().term().lease())));
+      }
       if (operation.id().hasSession()) {
         ByteString session = SessionRows.key(operation.id().session());
         rows.add(new RowKey(namespace, RowKind.SESSION, session));

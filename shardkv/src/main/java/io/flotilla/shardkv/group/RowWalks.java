@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.group;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.digest.DigestRun;
+import io.flotilla.shardkv.rules.ExpiryIndex;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.SessionRows;
@@ -8,6 +10,10 @@ import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.RowSource;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +41,9 @@ final class RowWalks {
     } else if (command instanceof KvCommand.Activate activate) {
       List<Integer> shards = activate.stamps().stream().map(Stamp::shard).toList();
       return Optional.of(sweep(shards, states, states.expireBefore()));
+    } else if (command instanceof KvCommand.Reap reap) {
+      ShardStates now = states.copy();
+      return Optional.of(files -> readDue(reap, now, files));
     } else if (command instanceof KvCommand.End end) {
       return Optional.of(sweep(List.of(end.stamp().shard()), states, states.expireBefore()));
     }
@@ -50,5 +59,33 @@ final class RowWalks {
         left -= SessionRows.before(files, namespace, block, left).size();
       }
     };
+  }
+
+  /**
+   * A row and its index entry are written together, so the index in files names the rows in files.
+   */
+  private static void readDue(KvCommand.Reap reap, ShardStates states, RowSource files)
+      throws StoreDamage {
+    int left = reap.rowsMax();
+    for (int shard : reap.shards()) {
+      Namespace namespace = states.get(shard).namespace(shard);
+      RowCursor index =
+          ExpiryIndex.from(files, namespace, states.get(shard).tally().time().nextDue());
+      while (left-- > 0 && index.next()) {
+        ExpiryIndex.Due due = ExpiryIndex.Due.at(index);
+        if (due.time() > reap.now()) {
+          break;
+        }
+        List<ByteString> keys =
+            due.lease() == 0
+                ? List.of(due.key())
+                : ExpiryIndex.keysOf(files, namespace, due.lease());
+        for (ByteString key : keys) {
+          RowCursor row = files.scan(namespace, RowKind.DATA, key);
+          left -= row.next() ? row.row().value().size() / Limits.REAP_BYTES_PER_ROW : 0;
+        }
+        left -= Math.max(0, keys.size() - 1);
+      }
+    }
   }
 }

@@ -4,13 +4,16 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.PieceBuilder;
 import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -61,6 +64,24 @@ public final class ShardReads {
       return true;
     }
     return store.read(state.namespace(shard), RowKind.DATA, key, reader);
+  }
+
+  /** When a lease ends unless it is kept alive; in the past if it is gone. */
+  public long leaseDeadline(int shard, long lease) throws StoreDamage {
+    Namespace namespace = states.get().get(shard).namespace(shard);
+    return guard.ask(() -> LeaseRows.deadline(rows, namespace, new Lifetime(0, lease)));
+  }
+
+  /**
+   * When a key of a served shard is due; {@link ShardTime#NEVER} if it is absent or does not
+   * expire.
+   */
+  public long deadline(int shard, ByteString key) throws StoreDamage {
+    Lifetime lifetime = Lifetime.of(get(shard, key));
+    if (lifetime.lease() != 0) {
+      return leaseDeadline(shard, lifetime.lease());
+    }
+    return lifetime.isLimited() ? lifetime.expiresAt() : ShardTime.NEVER;
   }
 
   /** All local data rows of a shard, served or not, by key. */

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.node;
 
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
@@ -13,6 +14,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.audit.DigestService;
 import io.flotilla.shardkv.backup.BackupService;
+import io.flotilla.shardkv.expiry.VoterClocks;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.KvService;
@@ -40,13 +42,15 @@ public final class DataNode {
   private final WatchService watches;
   private final Settler settler;
 
-  private DataNode(NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes) {
+  private DataNode(
+      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes, WallClock clock) {
     this.seams = node.seams();
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
     ControllerCalls calls = new ControllerCalls(seams, controllers);
-    this.operations = new Operations(seams.loop(), seams.meter(), node.level()::value);
+    VoterClocks clocks = new VoterClocks(node, clock);
+    this.operations = new Operations(seams.loop(), seams.meter(), node.level()::value, clocks);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(
@@ -69,6 +73,7 @@ public final class DataNode {
     new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
     new TransferService(seams.loop(), operations).bind(seams.server());
     new MembersService(seams.loop(), operations).bind(seams.server());
+    clocks.bind(seams.server());
     moves.bind(seams.server());
     sessions.bind(seams.server());
     chains.bind(seams.server());
@@ -79,8 +84,8 @@ public final class DataNode {
 
   /** Reopens the groups on disk and starts to follow the map. */
   public static DataNode start(
-      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes) {
-    DataNode started = new DataNode(node, sizes, store, historyBytes);
+      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes, WallClock clock) {
+    DataNode started = new DataNode(node, sizes, store, historyBytes, clock);
     started.watch.onMap(started::mapChanged);
     started.memory.recall(map -> started.recalled(map, node));
     started.sessions.start();

@@ -96,7 +96,11 @@ final class Saver {
         .setShard(shard.getShard())
         .setGid(group.gid())
         .setEpoch(shard.getEpoch())
-        .setCounts(FinalCounts.newBuilder().setExpireBefore(shard.getExpireBefore()));
+        .setCounts(
+            FinalCounts.newBuilder()
+                .setExpireBefore(shard.getExpireBefore())
+                .setTimeMs(shard.getTimeMs())
+                .setLastLease(shard.getLastLease()));
   }
 
   private void offer(NodeAddress node, long backup, SavedShard.Builder copy) throws IOException {

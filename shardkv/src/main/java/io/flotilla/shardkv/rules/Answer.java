@@ -42,7 +42,13 @@ public record Answer(Kind kind, long version) {
     /** Increment found a value that is not a number. */
     NOT_A_NUMBER(15),
     /** The sum of an increment does not fit 64 bits. */
-    OVERFLOW(16);
+    OVERFLOW(16),
+    /** The lease is gone. */
+    NO_LEASE(17),
+    /** The key belongs to another lease. */
+    OTHER_LEASE(18),
+    /** The lease has as many keys as it may. */
+    LEASE_FULL(19);
 
     private static final Kind[] BY_CODE = byCode();
 

@@ -25,4 +25,7 @@ public sealed interface Change {
 
   /** Sets the value if the key's version is the given one; 0 means the key must be absent. */
   record PutIfVersion(long version, ByteString value) implements Change {}
+
+  /** An action with the time at which the leader proposed it. */
+  record Timed(Now now, TimedAction action) implements Change {}
 }

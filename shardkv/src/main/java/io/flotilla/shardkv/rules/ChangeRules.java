@@ -49,6 +49,12 @@ final class ChangeRules {
     }
   }
 
+  /** Increments a key. A key that this creates gets {@code ifNew}. */
+  Answer count(int shard, ByteString key, long delta, Lifetime ifNew) throws StoreDamage {
+    Optional<Row> row = keys.get(shard, key);
+    return increment(new Place(shard, key, row), delta, row.map(Row::lifetime).orElse(ifNew));
+  }
+
   /** A key and its row before the change. */
   private record Place(int shard, ByteString key, Optional<Row> row) {
     long version() {

@@ -19,11 +19,13 @@ import java.io.UncheckedIOException;
  * the watermark an expired session could run.
  *
  * <p>Format: version byte, gid, incarnation, chain, expireBefore, number of shards, then each
- * shard's number and state in the order of the record's fields. The manifest's checksum covers
- * these bytes, so a parse error is a bug and not corruption.
+ * shard's number and state in the order of the record's fields. The times of the shards that have
+ * used expiry follow, each after a tag. The manifest's checksum covers these bytes, so a parse
+ * error is a bug and not corruption.
  */
 public final class CheckpointMeta {
   private static final byte VERSION = 2;
+  private static final byte TIME_TAG = 1;
 
   private CheckpointMeta() {}
 
@@ -47,6 +49,7 @@ public final class CheckpointMeta {
           write(out, states.get(shard));
         }
       }
+      writeTimes(out, states);
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory failed", e);
@@ -71,10 +74,28 @@ public final class CheckpointMeta {
         int shard = in.readUInt32();
         states.set(shard, read(in));
       }
-      Check.that(in.isAtEnd(), "checkpoint of group state has a tail");
+      while (!in.isAtEnd()) {
+        Check.that(in.readRawByte() == TIME_TAG, "checkpoint of group state has a tail");
+        states.setTime(
+            in.readUInt32(), new ShardTime(in.readUInt64(), in.readUInt64(), in.readUInt64()));
+      }
       return chain;
     } catch (IOException e) {
       throw new AssertionError("checkpoint of group state can't be read", e);
+    }
+  }
+
+  private static void writeTimes(CodedOutputStream out, ShardStates states) throws IOException {
+    for (int shard = 0; shard < states.bound(); shard++) {
+      ShardTime time = states.time(shard);
+      // SAFETY time-is-checkpointed: a restarted replica must reap the same rows as the others
+      if (!time.equals(ShardTime.UNUSED)) {
+        out.writeRawByte(TIME_TAG);
+        out.writeUInt32NoTag(shard);
+        out.writeUInt64NoTag(time.now());
+        out.writeUInt64NoTag(time.nextDue());
+        out.writeUInt64NoTag(time.lastLease());
+      }
     }
   }
 

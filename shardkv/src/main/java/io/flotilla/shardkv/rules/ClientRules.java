@@ -17,6 +17,7 @@ final class ClientRules {
   private final ShardStates states;
   private final SessionRows sessions;
   private final ChangeRules changes;
+  private final TimedRules timed;
   private final TransactionRows transactions;
   private final Effect<KvCommand.Mutate> mutation = this::execute;
 
@@ -28,11 +29,16 @@ final class ClientRules {
   }
 
   ClientRules(
-      ShardStates states, ShardRows rows, ChangeRules changes, TransactionRows transactions) {
+      ShardStates states,
+      ShardRows rows,
+      ChangeRules changes,
+      TimedRules timed,
+      TransactionRows transactions) {
     this.states = states;
     this.sessions = new SessionRows(rows);
     this.changes = changes;
     this.transactions = transactions;
+    this.timed = timed;
   }
 
   KvResult apply(KvCommand.Mutate operation) throws StoreDamage {
@@ -55,6 +61,7 @@ final class ClientRules {
     if (!id.isWellFormed()) {
       return new KvResult.Refused(Reason.MALFORMED);
     }
+
     // Outside a session nothing is retried, so the answer is not recorded.
     return id.hasSession()
         ? once(shard, id, operation, effect, isBounded)
@@ -62,12 +69,17 @@ final class ClientRules {
   }
 
   private KvResult execute(KvCommand.Mutate operation) throws StoreDamage {
+    if (operation.change() instanceof Change.Timed change && !change.action().writesKey()) {
+      return timed.apply(operation.shard(), operation.key(), change);
+    }
     // SAFETY writes-respect-locks: a transaction has voted on this key
     if (transactions.isLocked(operation.key())) {
       return new KvResult.Locked();
     }
-    return new KvResult.Answered(
-        changes.apply(operation.shard(), operation.key(), operation.change()));
+    return operation.change() instanceof Change.Timed change
+        ? timed.apply(operation.shard(), operation.key(), change)
+        : new KvResult.Answered(
+            changes.apply(operation.shard(), operation.key(), operation.change()));
   }
 
   private <T> KvResult once(int shard, OpId id, T operation, Effect<T> effect, boolean isBounded)

@@ -17,6 +17,7 @@ public final class GroupRules {
   private final PartRules parts;
   private final LockRules locks;
   private final DecisionRules decisions;
+  private final ReapRules reaping;
 
   /** Rules that read and change {@code states} and {@code rows} and nothing else. */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes) {
@@ -29,7 +30,9 @@ public final class GroupRules {
     KeyRules keys = new KeyRules(states, rows, changes, listener);
     ChangeRules writes = new ChangeRules(keys);
     this.transactions = new TransactionRows(states, rows);
-    this.client = new ClientRules(states, rows, writes, transactions);
+    this.reaping = new ReapRules(states, rows, keys, transactions);
+    TimedRules timed = new TimedRules(states, rows, keys, reaping);
+    this.client = new ClientRules(states, rows, writes, timed, transactions);
     this.parts = new PartRules(states, keys, writes, transactions);
     this.locks = new LockRules(states, transactions, parts);
     this.decisions = new DecisionRules(states, transactions, parts, locks, client);
@@ -62,6 +65,10 @@ public final class GroupRules {
       return decisions.settle(settle);
     } else if (command instanceof KvCommand.Piece piece) {
       return pieces.apply(piece);
+    } else if (command instanceof KvCommand.Reap reap) {
+      return reaping.apply(reap);
+    } else if (command instanceof KvCommand.ReapKey reap) {
+      return reaping.apply(reap);
     } else if (command instanceof KvCommand.ExpireBefore expire) {
       return new KvResult.Swept(expiry.expire(expire));
     }

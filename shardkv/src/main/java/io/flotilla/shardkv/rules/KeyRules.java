@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -9,20 +10,24 @@ import java.util.Optional;
 
 /**
  * The only way to read, write or remove a client's key in a served shard. It keeps the shard's
- * tally and the change log of an export in step with the rows. Callers check ownership and limits.
- * Pure over states and rows.
+ * tally, the expiry index and the change log of an export in step with the rows. Callers check
+ * ownership and limits. Pure over states and rows.
  */
 final class KeyRules {
   private final ShardStates states;
   private final ShardRows rows;
   private final ChangedKeys changed;
   private final KeyListener listener;
+  private final ExpiryIndex index;
+  private final LeaseRows leases;
 
   KeyRules(ShardStates states, ShardRows rows, ChangedKeys changed, KeyListener listener) {
     this.states = states;
     this.rows = rows;
     this.changed = changed;
     this.listener = listener;
+    this.index = new ExpiryIndex(rows);
+    this.leases = new LeaseRows(states, rows);
   }
 
   /** The row of a key; empty if the key is absent. */
@@ -44,8 +49,13 @@ final class KeyRules {
             ? state.tally().changed(0, value.size() - before.get().value().size())
             : state.tally().changed(1, key.size() + value.size());
     Row row = Row.of(value, tally.counter(), lifetime);
-    rows.put(state.namespace(shard), RowKind.DATA, key, row);
-    commit(shard, key, state.with(tally));
+    Namespace namespace = state.namespace(shard);
+    rows.put(namespace, RowKind.DATA, key, row);
+    if (before.isPresent()) {
+      unlink(namespace, before.get());
+    }
+    leases.count(shard, row, 1);
+    commit(shard, key, state.with(index.add(namespace, tally, key, row)));
     listener.changed(
         shard,
         key,
@@ -58,12 +68,28 @@ final class KeyRules {
 
   /** Removes a key whose current row is {@code before}. */
   void remove(int shard, ByteString key, Row before) throws StoreDamage {
+    drop(shard, key, before, false);
+  }
+
+  /** Removes a key whose lifetime has ended. */
+  void expire(int shard, ByteString key, Row before) throws StoreDamage {
+    drop(shard, key, before, true);
+  }
+
+  private void drop(int shard, ByteString key, Row before, boolean isExpired) throws StoreDamage {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
         state.tally().changed(-1, -((long) key.size() + before.value().size()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
+    unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));
-    listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), false);
+    listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), isExpired);
+  }
+
+  private void unlink(Namespace namespace, Row old) throws StoreDamage {
+    // SAFETY old-lifetime-is-forgotten: it would end the key's next value
+    index.remove(namespace, old);
+    leases.count(namespace.shard(), old, -1);
   }
 
   private void commit(int shard, ByteString key, ShardState after) {

@@ -7,6 +7,8 @@ import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +16,8 @@ import java.util.Optional;
 /**
  * A command in the log of a data group. Immutable. {@link Mutate}, {@link Prepare} and {@link
  * Decide} come from clients; {@link Freeze}, {@link Trim} and {@link Piece} from the leader of a
- * move's source; {@link Digest} from an operator; all others but {@link Settle} from the
- * controller.
+ * move's source; {@link Digest} from an operator; {@link Settle}, {@link Reap} and {@link ReapKey}
+ * from leaders; all others from the controller.
  */
 public sealed interface KvCommand {
   /** Changes one key of a shard, once. */
@@ -142,8 +144,36 @@ public sealed interface KvCommand {
   /** Finishes transactions; comes from the leaders of data groups. */
   record Settle(List<Step> steps) implements KvCommand {}
 
+  /**
+   * Advances the time of shards, and removes their due keys and leases, shard by shard.
+   *
+   * @param rowsMax bounds the work
+   */
+  record Reap(long now, int rowsMax, List<Integer> shards) implements KvCommand {
+    public Reap {
+      shards = List.copyOf(shards);
+    }
+  }
+
+  /** Advances the time of a shard, and removes one key if it or its lease is due. */
+  record ReapKey(long now, int shard, ByteString key) implements KvCommand {}
+
   /** A row in a piece. */
-  record MovedRow(Kind kind, ByteString key, ByteString value, long counter) {
+  record MovedRow(Kind kind, ByteString key, ByteString value, long counter, Lifetime lifetime) {
+    /** A row that does not expire. */
+    public MovedRow(Kind kind, ByteString key, ByteString value, long counter) {
+      this(kind, key, value, counter, Lifetime.FOREVER);
+    }
+
+    /** A stored row. */
+    public MovedRow(Kind kind, ByteString key, Row row) {
+      this(kind, key, row.value(), row.counter(), row.lifetime());
+    }
+
+    Row stored() {
+      return Row.of(value, counter, lifetime);
+    }
+
     /** The kind of a moved row. */
     public enum Kind {
       /** A key and its value. */
@@ -156,5 +186,17 @@ public sealed interface KvCommand {
   }
 
   /** A shard's totals, and the counters that move with it. */
-  record FinalCounts(long rows, long bytes, long sessions, long counter, long expireBefore) {}
+  record FinalCounts(
+      long rows,
+      long bytes,
+      long sessions,
+      long counter,
+      long expireBefore,
+      long time,
+      long lastLease) {
+    /** The totals of a shard that has never used expiry. */
+    public FinalCounts(long rows, long bytes, long sessions, long counter, long expireBefore) {
+      this(rows, bytes, sessions, counter, expireBefore, 0, 0);
+    }
+  }
 }

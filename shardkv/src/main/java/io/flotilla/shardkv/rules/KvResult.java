@@ -45,6 +45,9 @@ public sealed interface KvResult {
   /** The watermark was raised. {@code isDone} says whether all expired sessions are removed. */
   record Swept(boolean isDone) implements KvResult {}
 
+  /** How many of a reap's shards, or keys, need no further command. */
+  record Reaped(int finished) implements KvResult {}
+
   /** The progress of an import. The next piece starts at {@code cursor}. */
   record Received(ShardStatus status, ByteString cursor) implements KvResult {}
 

@@ -21,6 +21,12 @@ public final class Limits {
   /** Session rows that one command removes; the next expiry goes on from there. */
   public static final int SWEEP_ROWS_MAX = 65_536;
 
+  /** The largest budget of one reap. */
+  public static final int REAP_ROWS_MAX = 8_192;
+
+  /** A reap reads the values that it removes. This many bytes count as one more row. */
+  public static final int REAP_BYTES_PER_ROW = 8 << 10;
+
   /** Bytes of one page of a scan; a single row may be larger. */
   public static final int SCAN_BYTES_MAX = 1 << 20;
 

@@ -89,7 +89,7 @@ public final class PieceBuilder {
     }
     if (cut.at().stage() == Stage.SESSIONS && takeAll(namespace, RowKind.SESSION, cut)) {
       cut.enter(Stage.END);
-      return Optional.of(counts(state.tally()));
+      return Optional.of(state.tally().moved());
     }
     return Optional.empty();
   }
@@ -121,7 +121,7 @@ public final class PieceBuilder {
       return cut.take(new MovedRow(MovedRow.Kind.DELETED, key, ByteString.EMPTY, counter));
     }
     return row.get().counter() != counter
-        || cut.take(new MovedRow(MovedRow.Kind.DATA, key, row.get().value(), counter));
+        || cut.take(new MovedRow(MovedRow.Kind.DATA, key, row.get()));
   }
 
   /** Adds rows of one kind while they fit; true if none is left. */
@@ -134,16 +134,11 @@ public final class PieceBuilder {
       if (key.equals(after) || cursor.row().isTombstone()) {
         continue;
       }
-      if (!cut.take(new MovedRow(moved, key, cursor.row().value(), cursor.row().counter()))) {
+      if (!cut.take(new MovedRow(moved, key, cursor.row()))) {
         return false;
       }
       cut.at(new PieceCursor(cut.at().stage(), key, cut.at().counter()));
     }
     return true;
-  }
-
-  private static FinalCounts counts(ShardState.Tally tally) {
-    return new FinalCounts(
-        tally.rows(), tally.bytes(), tally.sessions(), tally.counter(), tally.expireBefore());
   }
 }

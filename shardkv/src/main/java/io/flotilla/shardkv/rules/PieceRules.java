@@ -21,10 +21,12 @@ import java.util.Optional;
 final class PieceRules {
   private final ShardStates states;
   private final ShardRows rows;
+  private final ExpiryIndex index;
 
   PieceRules(ShardStates states, ShardRows rows) {
     this.states = states;
     this.rows = rows;
+    this.index = new ExpiryIndex(rows);
   }
 
   KvResult.Received apply(KvCommand.Piece piece) throws StoreDamage {
@@ -73,23 +75,36 @@ final class PieceRules {
 
   /** Session rows come only from a frozen source, so that each comes once. */
   private Tally session(Namespace namespace, Tally tally, MovedRow row) {
-    rows.put(namespace, RowKind.SESSION, row.key(), Row.of(row.value(), row.counter()));
-    return tally.withSessions(tally.sessions() + 1);
+    rows.put(namespace, RowKind.SESSION, row.key(), row.stored());
+    Tally counted = tally.withSessions(tally.sessions() + 1);
+    // SAFETY moved-leases-expire: the destination builds its own index
+    if (row.lifetime().isLimited()) {
+      return index.addLease(
+          namespace, counted, LeaseRows.idOf(row.key()), row.lifetime().expiresAt());
+    }
+    return counted;
   }
 
   private Tally data(Namespace namespace, Tally tally, MovedRow row) throws StoreDamage {
     Optional<Row> before = rows.get(namespace, RowKind.DATA, row.key());
     long oldBytes = before.map(old -> (long) row.key().size() + old.value().size()).orElse(0L);
     int oldRows = before.isPresent() ? 1 : 0;
+    // SAFETY copied-lifetime-is-forgotten: the key has changed during the copy
+    before.ifPresent(old -> index.remove(namespace, old));
     if (row.kind() == Kind.DELETED) {
       if (before.isPresent()) {
         rows.remove(namespace, RowKind.DATA, row.key());
       }
       return tally.counting(-oldRows, -oldBytes);
     }
-    rows.put(namespace, RowKind.DATA, row.key(), Row.of(row.value(), row.counter()));
+    rows.put(namespace, RowKind.DATA, row.key(), row.stored());
     long newBytes = (long) row.key().size() + row.value().size();
-    return tally.counting(1 - oldRows, newBytes - oldBytes);
+    Tally counted =
+        index.add(
+            namespace, tally.counting(1 - oldRows, newBytes - oldBytes), row.key(), row.stored());
+    long lease = row.lifetime().lease();
+    // A forced recovery from a partial copy brings keys without their lease. They must end too.
+    return lease == 0 ? counted : index.addLease(namespace, counted, lease, ExpiryIndex.AT_ONCE);
   }
 
   /** Whether the piece carries changes to rows that were already copied. */
@@ -103,7 +118,13 @@ final class PieceRules {
   private static ShardState complete(
       ShardState state, Transit transit, Tally come, FinalCounts last) {
     Tally tally =
-        new Tally(last.counter(), last.expireBefore(), come.rows(), come.bytes(), come.sessions());
+        new Tally(
+            last.counter(),
+            last.expireBefore(),
+            come.rows(),
+            come.bytes(),
+            come.sessions(),
+            new ShardTime(last.time(), come.time().nextDue(), last.lastLease()));
     // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()

@@ -124,12 +124,19 @@ public record ShardState(
    * @param rows live data rows
    * @param bytes bytes of their keys and values
    * @param sessions session rows
+   * @param time the replicated time
    */
-  public record Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
+  public record Tally(
+      long counter, long expireBefore, long rows, long bytes, long sessions, ShardTime time) {
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
     /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
     public static final long CHANGES_OF_EPOCH = 1L << 40;
+
+    /** The counters of a shard that has never used expiry. */
+    public Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
+      this(counter, expireBefore, rows, bytes, sessions, ShardTime.UNUSED);
+    }
 
     /**
      * The tally of a shard without a source. An abandoned group may have owned it, and versions
@@ -140,20 +147,31 @@ public record ShardState(
     }
 
     Tally changed(long rowsMore, long bytesMore) {
-      return new Tally(counter + 1, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
+      return new Tally(
+          counter + 1, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time);
     }
 
     /** Counts imported rows without advancing the modification counter. */
     Tally counting(long rowsMore, long bytesMore) {
-      return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions);
+      return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time);
     }
 
     Tally withSessions(long count) {
-      return new Tally(counter, expireBefore, rows, bytes, count);
+      return new Tally(counter, expireBefore, rows, bytes, count, time);
     }
 
     Tally expiredBefore(long block) {
-      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions);
+      return new Tally(counter, Math.max(expireBefore, block), rows, bytes, sessions, time);
+    }
+
+    /** The part that moves with the shard. The destination derives the next deadline. */
+    public KvCommand.FinalCounts moved() {
+      return new KvCommand.FinalCounts(
+          rows, bytes, sessions, counter, expireBefore, time.now(), time.lastLease());
+    }
+
+    Tally with(ShardTime newTime) {
+      return new Tally(counter, expireBefore, rows, bytes, sessions, newTime);
     }
   }
 

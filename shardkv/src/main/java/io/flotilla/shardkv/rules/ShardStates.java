@@ -13,6 +13,7 @@ public final class ShardStates {
   private ShardState[] byShard = new ShardState[0];
   private long expireBefore;
   private long sessionRows;
+  private int withDeadlines;
 
   /** Starts empty. {@code listener} is called within {@link #set}. */
   public ShardStates(GroupId group, ShardListener listener) {
@@ -26,6 +27,7 @@ public final class ShardStates {
     copy.byShard = byShard.clone();
     copy.expireBefore = expireBefore;
     copy.sessionRows = sessionRows;
+    copy.withDeadlines = withDeadlines;
     return copy;
   }
 
@@ -54,6 +56,8 @@ public final class ShardStates {
     ShardState before = byShard[shard];
     byShard[shard] = state;
     sessionRows += state.tally().sessions() - before.tally().sessions();
+    withDeadlines +=
+        Boolean.compare(state.tally().time().hasDeadlines(), before.tally().time().hasDeadlines());
     if (!before.standsLike(state)) {
       listener.changed(shard, before, state);
     }
@@ -78,5 +82,19 @@ public final class ShardStates {
   /** Session rows of all shards together. */
   public long sessionRows() {
     return sessionRows;
+  }
+
+  /** Whether a row of any shard may have a deadline. */
+  public boolean hasDeadlines() {
+    return withDeadlines > 0;
+  }
+
+  ShardTime time(int shard) {
+    return get(shard).tally().time();
+  }
+
+  void setTime(int shard, ShardTime time) {
+    ShardState state = get(shard);
+    set(shard, state.with(state.tally().with(time)));
   }
 }

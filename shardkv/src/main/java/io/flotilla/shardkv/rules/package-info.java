@@ -11,6 +11,9 @@
  * ├ KeyRules, KeyListener              read, write and remove keys; observe that
  * ├ LockRules, DecisionRules           a transaction at a participant, and at home
  * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
+ * ├ TimedRules, TimedAction, Now       set lifetimes; grant, keep and revoke leases
+ * ├ ReapRules, ShardTime               remove what is due by the shard's time
+ * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
  * ├ ExpiryRules                        expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.Answer;
@@ -12,6 +13,7 @@ import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.IncrementResponse;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.LeaseResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionResponse;
@@ -36,8 +38,12 @@ final class Answers {
       case NOT_FOUND -> deleted(false);
       case SWAPPED -> swapped(true, answer.version());
       case NOT_SWAPPED -> swapped(false, answer.version());
-      case STORED -> stored(true, answer.version());
-      case NOT_STORED -> stored(false, answer.version());
+      case STORED -> stored(operation, true, answer.version());
+      case NOT_STORED -> stored(operation, false, answer.version());
+      case NO_LEASE -> operation.hasLease() ? stored(operation, false, 0) : Refusals.leaseExpired();
+      case OTHER_LEASE -> Refusals.invalid("the key already has another lease");
+      case LEASE_FULL ->
+          Refusals.invalid("a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
       case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
       case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);
@@ -50,7 +56,13 @@ final class Answers {
   static Outcome got(Optional<Row> row) {
     GetResponse.Builder response = GetResponse.newBuilder();
     row.ifPresent(
-        found -> response.setFound(true).setValue(found.value()).setVersion(found.counter()));
+        found ->
+            response
+                .setFound(true)
+                .setValue(found.value())
+                .setVersion(found.counter())
+                .setExpiresAtMs(found.lifetime().expiresAt())
+                .setLease(found.lifetime().lease()));
     return Outcome.newBuilder().setGet(response).build();
   }
 
@@ -64,7 +76,11 @@ final class Answers {
             .setMore(page.more())
             .addAllCovered(page.covered())
             .addAllPositions(page.counters());
-    int skipped = scan.getCountOnly() ? Math.max(0, page.rows().size() - 1) : 0;
+    // The ExpiryGate must see rows that expire, and skips them afterwards.
+    boolean isCounted =
+        scan.getCountOnly()
+            && page.rows().stream().noneMatch(each -> each.row().lifetime().isLimited());
+    int skipped = isCounted ? Math.max(0, page.rows().size() - 1) : 0;
     response.setSkipped(skipped).setRanged(scan.getReverse() || !scan.getFrom().isEmpty());
     for (PageRow each : page.rows().subList(skipped, page.rows().size())) {
       response.addRows(
@@ -72,6 +88,8 @@ final class Answers {
               .setKey(each.key())
               .setValue(each.row().value())
               .setVersion(each.row().counter())
+              .setExpiresAtMs(each.row().lifetime().expiresAt())
+              .setLease(each.row().lifetime().lease())
               .setOmittedBytes(each.omittedBytes()));
     }
     return Outcome.newBuilder().setScan(response).build();
@@ -105,9 +123,17 @@ final class Answers {
         .build();
   }
 
-  private static Outcome stored(boolean stored, long version) {
-    return Outcome.newBuilder()
-        .setPutIfVersion(PutIfVersionResponse.newBuilder().setStored(stored).setVersion(version))
-        .build();
+  /** The outcome of a conditional write, or of a call on a lease. */
+  private static Outcome stored(Operation operation, boolean isStored, long version) {
+    PutIfVersionResponse.Builder response =
+        PutIfVersionResponse.newBuilder().setStored(isStored).setVersion(version);
+    Outcome.Builder outcome = Outcome.newBuilder();
+    switch (operation.getRequestCase()) {
+      case PUT_WITH -> outcome.setPutWith(response);
+      case TOUCH -> outcome.setTouch(response);
+      case LEASE -> outcome.setLease(LeaseResponse.newBuilder().setId(version));
+      default -> outcome.setPutIfVersion(response);
+    }
+    return outcome.build();
   }
 }

@@ -5,6 +5,7 @@ import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.ExpiryRequests;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
@@ -70,11 +71,16 @@ final class Intake {
     if (operation.hasGet() && operation.getGet().getLevel() == GetRequest.Level.UNRECOGNIZED) {
       return Optional.of("there is no read level " + operation.getGet().getLevelValue());
     }
-    return opProblem(operation);
+    Optional<String> problem = ExpiryRequests.problemOf(operation);
+    return problem.isPresent() ? problem : opProblem(operation);
   }
 
   /** The command for a valid mutation. */
   static KvCommand.Mutate command(Operation operation) {
+    return command(operation, change(operation));
+  }
+
+  static KvCommand.Mutate command(Operation operation, Change change) {
     OpId id =
         operation.hasOp()
             ? new OpId(
@@ -82,7 +88,7 @@ final class Intake {
                 operation.getOp().getSeq(),
                 operation.getOp().getFirstIncomplete())
             : OpId.NONE;
-    return new KvCommand.Mutate(operation.getShard(), id, keyOf(operation), change(operation));
+    return new KvCommand.Mutate(operation.getShard(), id, keyOf(operation), change);
   }
 
   static boolean isRead(Operation operation) {
@@ -98,6 +104,9 @@ final class Intake {
     return switch (operation.getRequestCase()) {
       case GET -> operation.getGet().getKey();
       case PUT -> operation.getPut().getKey();
+      case PUT_WITH -> operation.getPutWith().getKey();
+      case TOUCH -> operation.getTouch().getKey();
+      case LEASE -> operation.getLease().getKey();
       case APPEND -> operation.getAppend().getKey();
       case DELETE -> operation.getDelete().getKey();
       case DELETE_IF_VERSION -> operation.getDeleteIfVersion().getKey();
@@ -152,6 +161,7 @@ final class Intake {
   private static int valueBytes(Operation operation) {
     return switch (operation.getRequestCase()) {
       case PUT -> operation.getPut().getValue().size();
+      case PUT_WITH -> operation.getPutWith().getValue().size();
       case APPEND -> operation.getAppend().getValue().size();
       case COMPARE_AND_SET ->
           Math.max(

@@ -54,6 +54,9 @@ public final class KvService {
         stream -> new BatchConnection(stream, loop, forwarding, operations.stats()));
     bindUnary(server, "Get", Operation.RequestCase.GET);
     bindUnary(server, "Put", Operation.RequestCase.PUT);
+    bindUnary(server, "PutWith", Operation.RequestCase.PUT_WITH);
+    bindUnary(server, "Touch", Operation.RequestCase.TOUCH);
+    bindUnary(server, "Lease", Operation.RequestCase.LEASE);
     bindUnary(server, "Append", Operation.RequestCase.APPEND);
     bindUnary(server, "Delete", Operation.RequestCase.DELETE);
     bindUnary(server, "DeleteIfVersion", Operation.RequestCase.DELETE_IF_VERSION);

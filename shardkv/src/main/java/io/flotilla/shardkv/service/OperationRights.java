@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
@@ -45,6 +46,9 @@ public final class OperationRights {
       case PUT, APPEND, DELETE, DELETE_IF_VERSION, INCREMENT, COMPARE_AND_SET, PUT_IF_VERSION ->
           access.check(Role.WRITE, Intake.keyOf(operation));
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
+      case LEASE -> access.check(Role.WRITE, operation.getLease().getKey());
+      case PUT_WITH -> checkTimed(operation, operation.getPutWith().getExpiry(), access);
+      case TOUCH -> checkTimed(operation, operation.getTouch().getExpiry(), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
       // It may be an operation of a newer release, which another node would execute.
       case REQUEST_NOT_SET -> access.check(Role.ADMIN, ByteString.EMPTY);
@@ -63,6 +67,15 @@ public final class OperationRights {
       refusal = refusal.or(() -> access.check(Role.READ, key));
     }
     return refusal;
+  }
+
+  /** A key takes up room in its lease, so it needs the right to that lease too. */
+  private static Optional<RpcFailure> checkTimed(
+      Operation operation, Expiry expiry, Access access) {
+    Optional<RpcFailure> refusal = access.check(Role.WRITE, Intake.keyOf(operation));
+    return refusal.isPresent() || !expiry.hasLease()
+        ? refusal
+        : access.check(Role.WRITE, expiry.getLease().getKey());
   }
 
   /** The longest prefix of all keys that a scan can return. */

@@ -5,6 +5,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class Operations {
   private final ShardGate gate;
   private final Traffic traffic;
   private final OperationStats stats;
+  private final ExpiryGate expiry;
   private final Reads reads;
   private final Writes writes;
   private final LockQueues locks;
@@ -42,17 +44,23 @@ public final class Operations {
     this(loop, meter, () -> FeatureLevel.LATEST);
   }
 
+  /** Takes the loop's clock for the wall time. */
   public Operations(EventLoop loop, Meter meter, IntSupplier level) {
+    this(loop, meter, level, GroupTime.of(() -> loop.nanoTime() / 1_000_000));
+  }
+
+  public Operations(EventLoop loop, Meter meter, IntSupplier level, GroupTime time) {
     this.level = level;
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
     this.gate = new ShardGate(parkedCalls, this::map);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter);
+    this.expiry = new ExpiryGate(loop, time, meter, this::admit);
     this.locks = new LockQueues(loop, meter, this::admit);
     this.lockedReads = new LockedReads(loop, meter);
-    this.reads = new Reads(loop, gate, traffic, lockedReads);
-    this.writes = new Writes(loop, this::admit, locks, meter);
+    this.reads = new Reads(loop, gate, expiry, traffic, lockedReads);
+    this.writes = new Writes(loop, expiry, this::admit, locks, meter);
   }
 
   /** A replica was opened here. */
@@ -66,17 +74,20 @@ public final class Operations {
               locks.changed(group, shard);
               lockedReads.changed(shard);
             });
+    expiry.opened(group);
     group.machine().listen((shard, before, after) -> loop.execute(() -> release(gid, shard)));
   }
 
   /** A replica was removed from here. */
   public void closed(int gid) {
     groups.remove(gid);
+    expiry.closed(gid);
     parkedCalls.takeAll(gid).forEach(waiting -> waiting.complete(Refusals.notLeader(0)));
   }
 
   /** Refuses a group's parked calls if its replica has lost the leadership. */
   public void roleChanged(int gid) {
+    expiry.roleChanged(gid);
     OpenGroup group = groups.get(gid);
     if (group != null && !group.isLedHere()) {
       Outcome refusal = Refusals.notLeader(group.raft().status().leader());

@@ -20,14 +20,16 @@ import java.util.function.Consumer;
 final class Reads {
   private final EventLoop loop;
   private final ShardGate gate;
+  private final ExpiryGate expiry;
   private final Traffic traffic;
   private final Scans scans;
   private final LockedReads locked;
 
-  Reads(EventLoop loop, ShardGate gate, Traffic traffic, LockedReads locked) {
+  Reads(EventLoop loop, ShardGate gate, ExpiryGate expiry, Traffic traffic, LockedReads locked) {
     this.locked = locked;
     this.loop = loop;
     this.gate = gate;
+    this.expiry = expiry;
     this.traffic = traffic;
     this.scans = new Scans(loop, traffic);
   }
@@ -50,7 +52,7 @@ final class Reads {
     if (!group.machine().isOpen()) {
       operation.complete(Refusals.notLeader(0));
     } else if (state.phase().serves()) {
-      lookUp(group, operation.request(), operation::complete);
+      lookUp(group, operation.request(), found -> expiry.answerStale(group, operation, found));
     } else {
       operation.complete(Refusals.wrongOwner(state.forward()));
     }
@@ -71,7 +73,13 @@ final class Reads {
               // SAFETY follower-reads-respect-locks: the leader makes the get wait
               if (isServed && writersOf(group, get).isEmpty()) {
                 traffic.count(get.getShard());
-                lookUp(group, get, found -> answer.accept(Optional.of(found)));
+                // Only the leader knows the time, and can remove a due key.
+                lookUp(
+                    group,
+                    get,
+                    found ->
+                        answer.accept(
+                            Optional.of(found).filter(any -> !ExpiryGate.expires(any.getGet()))));
               } else {
                 answer.accept(Optional.empty());
               }
@@ -190,7 +198,7 @@ final class Reads {
       operation.complete(Refusals.notLeader(group.raft().status().leader()));
       // SAFETY row-of-an-owned-shard: the shard may have left while the row was read from files
     } else if (gate.pass(group, operation)) {
-      operation.complete(found);
+      expiry.answer(group, operation, found);
     }
   }
 

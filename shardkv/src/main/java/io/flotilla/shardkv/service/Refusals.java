@@ -41,6 +41,10 @@ final class Refusals {
         "the call needs feature level " + needed + ", and the cluster uses " + level);
   }
 
+  static Outcome leaseExpired() {
+    return of(Refusal.Code.LEASE_EXPIRED, "the lease has expired or was revoked");
+  }
+
   static Outcome outOfTime() {
     return of(Refusal.Code.UNAVAILABLE, "deadline exceeded; nothing was changed");
   }
@@ -72,7 +76,10 @@ final class Refusals {
 
   static Outcome refused(KvResult.Reason reason) {
     return switch (reason) {
-      case BUSY -> of(Refusal.Code.BUSY, "the session table is full");
+      case BUSY ->
+          of(
+              Refusal.Code.BUSY,
+              "the table of sessions and leases is full, or a leased key is locked");
       case TRANSACTIONS_FULL -> of(Refusal.Code.BUSY, "too many transactions are unfinished");
       case READ_LIMIT -> invalid(TransactionLimits.READS_TOO_LARGE);
       case STALE -> of(Refusal.Code.STALE, "seq is below first_incomplete");

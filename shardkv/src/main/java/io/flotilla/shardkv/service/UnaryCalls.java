@@ -51,6 +51,7 @@ final class UnaryCalls {
       case WRONG_OWNER -> unavailable("the shard has just moved");
       case BUSY -> new RpcFailure(RpcFailure.Code.BUSY, message);
       case INVALID_ARGUMENT -> new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, message);
+      case LEASE_EXPIRED -> new RpcFailure(RpcFailure.Code.LEASE_EXPIRED, message);
       case SESSION_EXPIRED -> new RpcFailure(RpcFailure.Code.SESSION_EXPIRED, message);
       case UNSUPPORTED -> new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, message);
       case UNAVAILABLE -> unavailable(message);

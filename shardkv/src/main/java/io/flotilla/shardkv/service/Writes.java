@@ -7,6 +7,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
@@ -22,14 +23,16 @@ final class Writes {
   }
 
   private final WriteBrake brake;
+  private final ExpiryGate expiry;
   private final Admission admission;
   private final LockQueues locks;
   private final Meter meter;
 
-  Writes(EventLoop loop, Admission admission, LockQueues locks, Meter meter) {
+  Writes(EventLoop loop, ExpiryGate expiry, Admission admission, LockQueues locks, Meter meter) {
     this.locks = locks;
     this.meter = meter;
     this.brake = new WriteBrake(loop);
+    this.expiry = expiry;
     this.admission = admission;
   }
 
@@ -62,9 +65,21 @@ final class Writes {
     return true;
   }
 
+  /** A plain put replaces its key, due or not. */
   private void propose(OpenGroup group, PendingOperation operation) {
-    KvCommand command = command(operation);
-    if (!locks.pass(group, operation, command)) {
+    Operation request = operation.request();
+    if (TimedCalls.isTimed(request)) {
+      expiry
+          .timeFor(group, operation)
+          .map(now -> new Change.Timed(now, TimedCalls.action(request)))
+          .ifPresent(change -> propose(group, operation, Intake.command(request, change)));
+    } else if (request.hasPut() || expiry.clear(group, operation)) {
+      propose(group, operation, command(operation));
+    }
+  }
+
+  private void propose(OpenGroup group, PendingOperation operation, KvCommand command) {
+    if (!operation.request().hasLease() && !locks.pass(group, operation, command)) {
       return;
     }
     ByteString entry = KvCommandCodec.encode(command);

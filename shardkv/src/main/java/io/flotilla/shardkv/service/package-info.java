@@ -16,6 +16,8 @@
  *   ├ LockedReads                holds reads that meet a lock
  *   ├ TransactionIntake          validates the calls of transactions
  *   ├ TransactionAnswers         builds their outcomes
+ *   ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile
+ *   ├ TimedCalls                 converts calls on lifetimes and leases
  *   ├ OperationStats             measures calls; reports each SlowOperation
  *   └ Answers, Refusals          build outcomes
  * TaskLimiter, Pace              limit concurrent tasks; limit a byte rate

@@ -35,6 +35,9 @@ final class ClusterNode {
   private static final String NO_SPACE = "no space";
   private static final String OLDER_COPY = "older copy";
 
+  /** The wall time at which every simulation starts. */
+  private static final long START_MILLIS = 1_800_000_000_000L;
+
   private final Simulation simulation;
   private final SimNode process;
   private final ClusterConfig config;
@@ -54,6 +57,7 @@ final class ClusterNode {
   private boolean isRestored;
   private Optional<UsersConfig> usersConfig = Optional.empty();
   private Optional<Logins> logins = Optional.empty();
+  private long wallErrorMillis;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private final List<String> lines = new ArrayList<>();
 
@@ -125,6 +129,15 @@ final class ClusterNode {
     return running.orElseThrow().loop().nanoTime();
   }
 
+  /** Sets its wall clock ahead of the true time, or behind it if negative. A restart keeps that. */
+  void skewWallClock(long millis) {
+    wallErrorMillis = millis;
+  }
+
+  private long wallMillis() {
+    return START_MILLIS + simulation.now() / 1_000_000 + wallErrorMillis;
+  }
+
   /** Makes checkpoints wait for {@code nanos}. */
   void stallCheckpoints(long nanos) {
     process.occupy(running.orElseThrow().fileLoop(), nanos);
@@ -185,7 +198,7 @@ final class ClusterNode {
     boolean isController = id <= config.controllers();
     List<NodeRole> roles = new ArrayList<>();
 
-    DataRole dataRole = new DataRole(config.moves(), config.store());
+    DataRole dataRole = new DataRole(config.moves(), config.store(), this::wallMillis);
     data = Optional.of(dataRole);
     roles.add(dataRole);
     List<String> controllers = new ArrayList<>();

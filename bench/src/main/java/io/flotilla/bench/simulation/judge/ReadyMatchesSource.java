@@ -50,7 +50,7 @@ final class ReadyMatchesSource implements Truth.Listener {
     boolean isFrozen =
         source.phase() == Phase.FROZEN && source.transit().move() == ready.transit().move();
     Check.that(
-        isBurnt || (isFrozen && source.tally().equals(ready.tally())),
+        isBurnt || (isFrozen && source.tally().moved().equals(ready.tally().moved())),
         "ready matches source: shard %d of group %s is ready with %s, group %s is %s with %s",
         shard,
         group.id,

@@ -10,6 +10,8 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -17,6 +19,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -73,6 +76,24 @@ final class RecoveryTest {
     tool.run();
 
     outage.verify();
+  }
+
+  @Test
+  void keepsDeadlinesAndLeases() {
+    ByteString leased = bytes(outage.keysOf(outage.shardsOf(3).get(0)).get(0));
+    ByteString timed = bytes(outage.keysOf(outage.shardsOf(3).get(1)).get(0));
+    Lease lease = outage.await(outage.client.grantLease(leased, Duration.ofHours(1)));
+    outage.await(outage.client.touch(leased, PutOptions.lease(lease)));
+    outage.await(outage.client.touch(timed, Duration.ofHours(1)));
+    outage.simulation.runFor(Outage.SECOND);
+    outage.strike();
+
+    tool.run();
+
+    assertThat(outage.await(outage.client.timeToLive(timed)).orElseThrow())
+        .isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
+    assertThat(outage.await(outage.client.revoke(lease))).isTrue();
+    assertThat(outage.await(outage.client.get(leased))).isEmpty();
   }
 
   @Test

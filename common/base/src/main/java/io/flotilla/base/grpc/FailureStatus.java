@@ -91,6 +91,7 @@ final class FailureStatus {
       case UNSENT, UNAVAILABLE -> Status.UNAVAILABLE;
       case TOO_OLD, FUTURE_VERSION -> Status.OUT_OF_RANGE;
       case BUSY -> Status.RESOURCE_EXHAUSTED;
+      case LEASE_EXPIRED -> Status.NOT_FOUND;
       case SESSION_EXPIRED -> Status.FAILED_PRECONDITION;
       case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
       case PERMISSION_DENIED -> Status.PERMISSION_DENIED;

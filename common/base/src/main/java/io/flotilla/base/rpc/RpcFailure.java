@@ -25,6 +25,8 @@ public record RpcFailure(Code code, String message) {
     SESSION_EXPIRED,
     /** The receiver may have executed it but cannot say. */
     UNKNOWN_OUTCOME,
+    /** The lease is gone; no effect. */
+    LEASE_EXPIRED,
     /** The credentials are missing, wrong or no longer valid; no effect. */
     UNAUTHENTICATED,
     /** The user lacks a role; no effect. */

@@ -1,0 +1,128 @@
+package io.flotilla.client;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.LeaseRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.PutWithRequest;
+import io.flotilla.v1.TouchRequest;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Builds and checks the requests for lifetimes and leases. Servers use the same checks. Pure. */
+public final class ExpiryRequests {
+  private ExpiryRequests() {}
+
+  static Operation.Builder put(ByteString key, ByteString value, PutOptions options) {
+    Requests.checkPair(key, value);
+    PutWithRequest.Builder put =
+        PutWithRequest.newBuilder().setKey(key).setValue(value).setExpiry(options.expiry());
+    options.version().ifPresent(put::setIfVersion);
+    return checked(key, Operation.newBuilder().setPutWith(put));
+  }
+
+  static Operation.Builder touch(ByteString key, PutOptions options) {
+    TouchRequest.Builder touch = TouchRequest.newBuilder().setKey(key).setExpiry(options.expiry());
+    options.version().ifPresent(touch::setIfVersion);
+    return checked(key, Operation.newBuilder().setTouch(touch));
+  }
+
+  static Operation.Builder increment(ByteString key, long delta, Duration ttl) {
+    return checked(
+        key,
+        Operation.newBuilder()
+            .setIncrement(
+                IncrementRequest.newBuilder()
+                    .setKey(key)
+                    .setDelta(delta)
+                    .setTtlMs(PutOptions.millis(ttl))));
+  }
+
+  static Operation.Builder grant(ByteString key, Duration ttl) {
+    return lease(key, LeaseRequest.newBuilder().setGrantTtlMs(PutOptions.millis(ttl)));
+  }
+
+  static Operation.Builder keepAlive(Lease lease) {
+    return lease(lease.key(), LeaseRequest.newBuilder().setKeepAlive(lease.id()));
+  }
+
+  static Operation.Builder revoke(Lease lease) {
+    return lease(lease.key(), LeaseRequest.newBuilder().setRevoke(lease.id()));
+  }
+
+  /** Why the lifetime, lease or condition of an operation is invalid; empty if it is valid. */
+  public static Optional<String> problemOf(Operation operation) {
+    return switch (operation.getRequestCase()) {
+      case PUT_WITH ->
+          writeProblem(
+              operation.getPutWith().getKey(),
+              operation.getPutWith().getExpiry(),
+              operation.getPutWith().getIfVersion());
+      case TOUCH ->
+          writeProblem(
+              operation.getTouch().getKey(),
+              operation.getTouch().getExpiry(),
+              operation.getTouch().getIfVersion());
+      case LEASE -> leaseProblem(operation.getLease());
+      case INCREMENT ->
+          operation.getIncrement().hasTtlMs()
+              ? ExpiryLimits.problemOfTtl(operation.getIncrement().getTtlMs())
+              : Optional.empty();
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> writeProblem(ByteString key, Expiry expiry, long version) {
+    if (version < 0) {
+      return Optional.of("a version is 0 to " + Long.MAX_VALUE);
+    }
+    return switch (expiry.getWhenCase()) {
+      case TTL_MS -> ExpiryLimits.problemOfTtl(expiry.getTtlMs());
+      case AT_MS -> ExpiryLimits.problemOfTime(expiry.getAtMs());
+      case LEASE ->
+          isBeside(key, expiry.getLease().getKey())
+              ? idProblem(expiry.getLease().getId())
+              : Optional.of("the key and the key of its lease need the same {tag}");
+      case NEVER, WHEN_NOT_SET ->
+          expiry.getNever()
+              ? Optional.empty()
+              : Optional.of("'expiry' needs ttl_ms, at_ms, lease or 'never: true'");
+    };
+  }
+
+  /** Compares slots, so that a program works with any number of shards. */
+  private static boolean isBeside(ByteString key, ByteString leaseKey) {
+    return leaseKey.size() <= KeyLimits.KEY_BYTES_MAX
+        && KeySlot.slot(key) == KeySlot.slot(leaseKey);
+  }
+
+  private static Optional<String> leaseProblem(LeaseRequest request) {
+    return switch (request.getActionCase()) {
+      case GRANT_TTL_MS -> ExpiryLimits.problemOfTtl(request.getGrantTtlMs());
+      case KEEP_ALIVE -> idProblem(request.getKeepAlive());
+      case REVOKE -> idProblem(request.getRevoke());
+      case ACTION_NOT_SET -> Optional.of("Lease needs grant_ttl_ms, keep_alive or revoke");
+    };
+  }
+
+  private static Optional<String> idProblem(long id) {
+    return id > 0 ? Optional.empty() : Optional.of("the id of a lease is above 0, not " + id);
+  }
+
+  private static Operation.Builder lease(ByteString key, LeaseRequest.Builder request) {
+    return checked(key, Operation.newBuilder().setLease(request.setKey(key)));
+  }
+
+  private static Operation.Builder checked(ByteString key, Operation.Builder operation) {
+    Requests.checkKey(key);
+    Optional<String> problem = problemOf(operation.build());
+    if (problem.isPresent()) {
+      throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
+    }
+    return operation;
+  }
+}

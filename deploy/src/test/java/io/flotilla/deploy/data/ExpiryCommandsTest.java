@@ -1,0 +1,122 @@
+package io.flotilla.deploy.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lifetimes through the commands, on a real node. */
+final class ExpiryCommandsTest {
+  @TempDir static Path temp;
+  private static SingleNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(temp.resolve("cluster"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void touchReplacesTheTtlOfAPut() throws IOException {
+    node.run("put", "session", "v", "--ttl", "1h").succeeded();
+    assertThat(ttl("session").asLong()).isBetween(1L, 3_600_000L);
+    node.run("touch", "session", "--ttl", "3h").succeeded();
+    assertThat(ttl("session").asLong()).isGreaterThan(3_600_000L);
+    node.run("touch", "session", "--forever").succeeded();
+    assertThat(ttl("session").isNull()).isTrue();
+    assertThat(node.run("touch", "absent", "--ttl", "1h").exit()).isEqualTo(1);
+  }
+
+  @Test
+  void counterKeepsItsFirstTtl() throws IOException {
+    node.run("incr", "rate", "--ttl", "1h").succeeded();
+    assertThat(node.run("incr", "rate", "--ttl", "9h").out().strip()).isEqualTo("2");
+    assertThat(ttl("rate").asLong()).isBetween(1L, 3_600_000L);
+  }
+
+  @Test
+  void lockGoesWithItsLease() {
+    String mine = grant("lock");
+    String other = grant("lock");
+    node.run("put", "lock", "me", "--if-version", "0", "--lease", mine).succeeded();
+    assertThat(node.run("put", "lock", "you", "--if-version", "0", "--lease", other).exit())
+        .isEqualTo(1);
+    node.run("put", "lock", "you", "--lease", other).refused("another lease");
+    node.run("lease", "keep-alive", mine).succeeded();
+    node.run("lease", "revoke", mine).succeeded();
+    assertThat(node.run("lease", "keep-alive", mine, "--every", "1s").exit()).isEqualTo(1);
+    assertThat(node.run("put", "lock", "me", "--lease", mine).err())
+        .contains("expired or was revoked");
+    assertThat(node.run("get", "lock").exit()).isEqualTo(1);
+  }
+
+  @Test
+  void badLifetimesStoreNothing() {
+    node.run("put", "bad", "v", "--ttl", "0s").refused("1 ms to 10 years");
+    node.run("put", "bad", "v", "--ttl", "99999h").refused("1 ms to 10 years");
+    node.run("put", "bad", "v", "--ttl", "-5s").refused("not a duration");
+    node.run("put", "bad", "v", "--ttl", "1s", "--lease", "1@bad").refused("not both");
+    node.run("put", "bad", "v", "--lease", "7").refused("ID@KEY");
+    node.run("put", "bad", "v", "--lease", grant("far")).refused("same {tag}");
+    node.run("touch", "bad").refused("--ttl");
+    importWithTime("bad", "1.5").refused("whole number");
+    importWithTime("bad", "-1").refused("after 1970");
+    assertThat(node.run("get", "bad").exit()).isEqualTo(1);
+  }
+
+  @Test
+  void exportAndIncrementalBackupKeepDeadlines() throws IOException {
+    String lease = grant("leased");
+    node.run("put", "leased", "v".repeat(5_000), "--lease", lease).succeeded();
+    node.run("put", "touched", "v").succeeded();
+    importWithTime("past", "1000").succeeded();
+    importWithTime("future", "99000000000000").succeeded();
+    Path series = temp.resolve("series");
+    node.run("ctl", "backup", "--into", series.toString(), "--keep", "1").succeeded();
+    node.run("touch", "touched", "--ttl", "1h").succeeded();
+    node.run("lease", "keep-alive", lease).succeeded();
+    CommandResult increment =
+        node.run("ctl", "backup", "--into", series.toString(), "--keep", "1").succeeded();
+
+    assertThat(increment.err()).contains("saved 2 changes");
+    String exported = node.run("export").out();
+    assertThat(exported).doesNotContain("past").contains("\"expires_at_ms\":99000000000000");
+    try (SingleNode target = new SingleNode(temp.resolve("target"));
+        Stream<Path> backups = Files.list(series)) {
+      target
+          .run("ctl", "restore", backups.max(Path::compareTo).orElseThrow().toString())
+          .succeeded();
+      assertThat(target.run("export").out()).isEqualTo(exported);
+    }
+  }
+
+  private static CommandResult importWithTime(String key, String time) {
+    String line = "{\"key\":\"" + key + "\",\"value\":\"v\",\"expires_at_ms\":" + time + "}";
+    return node.run(line.getBytes(StandardCharsets.UTF_8), "import", "--format", "jsonl", "-");
+  }
+
+  private static String grant(String key) {
+    return node.run("lease", "grant", key, "--ttl", "1h").succeeded().out().strip();
+  }
+
+  private static JsonNode ttl(String key) throws IOException {
+    return new ObjectMapper()
+        .readTree(node.run("get", key, "-o", "json").succeeded().out())
+        .get("ttl_ms");
+  }
+}

@@ -1,0 +1,30 @@
+package io.flotilla.shardkv.expiry;
+
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.rules.Now;
+import java.util.List;
+import java.util.Optional;
+
+/** Combines the clocks of voters, so that a minority of wrong ones never ends a key early. Pure. */
+final class ClockQuorum {
+  private ClockQuorum() {}
+
+  /**
+   * Bounds on the median of {@code voters} clocks, whatever the unread ones show. Empty without a
+   * majority.
+   */
+  static Optional<Now> median(List<Now> readings, int voters) {
+    int majority = voters / 2 + 1;
+    if (readings.size() < majority) {
+      return Optional.empty();
+    }
+    long[] earliest = readings.stream().mapToLong(Now::earliest).sorted().toArray();
+    long[] latest = readings.stream().mapToLong(Now::latest).sorted().toArray();
+    return Optional.of(
+        new Now(inRange(earliest[earliest.length - majority]), inRange(latest[majority - 1])));
+  }
+
+  private static long inRange(long millis) {
+    return Math.max(1, Math.min(millis, ExpiryLimits.TIME_MILLIS_MAX));
+  }
+}

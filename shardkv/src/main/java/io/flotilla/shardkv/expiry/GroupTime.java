@@ -1,0 +1,31 @@
+package io.flotilla.shardkv.expiry;
+
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.rules.Now;
+import java.util.Optional;
+
+/** The wall time of the groups on this node. On the loop. */
+public interface GroupTime {
+  /** The time by the clocks of the group's voters. If it is empty, ask again soon. */
+  Optional<Now> now(RaftGroup<?> group);
+
+  /** This node's own clock, for estimates only. */
+  long localMillis();
+
+  /** Trusts one clock. */
+  static GroupTime of(WallClock clock) {
+    return new GroupTime() {
+      @Override
+      public Optional<Now> now(RaftGroup<?> group) {
+        long millis = clock.millis();
+        return Optional.of(new Now(millis, millis));
+      }
+
+      @Override
+      public long localMillis() {
+        return clock.millis();
+      }
+    };
+  }
+}

@@ -1,0 +1,181 @@
+package io.flotilla.shardkv.expiry;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.raft.ProposeResult;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.ShardTime;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Proposes the removal of a group's due keys while this replica leads. A pass covers all shards
+ * that are due at one time, with one bounded entry in flight. Without deadlines no timer runs.
+ * Owned by the loop.
+ */
+public final class Reaper {
+  private static final int ROWS_PER_ENTRY = 64;
+  private static final int SHARDS_PER_ENTRY = 256;
+
+  /** Clients' commands run alone during this pause between two entries. */
+  private static final long PAUSE_MILLIS = 4;
+
+  /** Deadlines gather for this long between two passes. */
+  private static final long REST_MILLIS = 50;
+
+  /** Clocks may be set while the reaper sleeps. */
+  private static final long SLEEP_MILLIS_MAX = 1_000;
+
+  private final EventLoop loop;
+  private final RaftGroup<KvResult> raft;
+  private final KvMachine machine;
+  private final GroupTime time;
+  private final Meter meter;
+  private final ArrayDeque<Integer> pass = new ArrayDeque<>();
+  private long passTime;
+  private long reapedUpTo;
+  private long wantedUpTo;
+
+  /** The deadline that the timer waits for; 0 if a step follows soon anyway. */
+  private long sleepsUntil = ShardTime.NEVER;
+
+  private Optional<Timeout> timer = Optional.empty();
+
+  /** Each new lifetime adds to the next entry's budget, so that removal keeps up with any load. */
+  private int credit;
+
+  public Reaper(
+      EventLoop loop, RaftGroup<KvResult> raft, KvMachine machine, GroupTime time, Meter meter) {
+    this.loop = loop;
+    this.raft = raft;
+    this.machine = machine;
+    this.time = time;
+    this.meter = meter;
+    machine.listen((shard, before, after) -> wake());
+    machine.listen((operation, result) -> applied(operation));
+    machine.listenToKeys(
+        (shard, key, counter, previous, after, isExpired) -> countRemoval(isExpired));
+  }
+
+  /** Looks for deadlines soon. Call it when the replica's role has changed. */
+  public void wake() {
+    if (sleepsUntil != 0 && machine.hasDeadlines() && raft.status().isLeader()) {
+      stepIn(PAUSE_MILLIS);
+    }
+  }
+
+  /** Whether a pass has covered {@code millis}. Until then the reaper works without pauses. */
+  public boolean catchUp(long millis) {
+    if (reapedUpTo >= millis || nextDue() > millis) {
+      return true;
+    }
+    wantedUpTo = Math.max(wantedUpTo, millis);
+    wake();
+    return false;
+  }
+
+  private void applied(KvCommand.Mutate operation) {
+    if (operation.change() instanceof Change.Timed) {
+      credit = Math.min(credit + 2, Limits.REAP_ROWS_MAX - ROWS_PER_ENTRY);
+      if (dueOf(operation.shard()) < sleepsUntil) {
+        wake();
+      }
+    }
+  }
+
+  private void countRemoval(boolean isExpired) {
+    if (isExpired) {
+      meter.count("flotilla_expiry_keys_total", 1);
+    }
+  }
+
+  private void stepIn(long millis) {
+    timer.ifPresent(Timeout::cancel);
+    sleepsUntil = 0;
+    timer = Optional.of(loop.schedule(millis * 1_000_000, this::step));
+  }
+
+  private void step() {
+    if (!machine.isOpen() || !raft.status().isLeader() || !machine.hasDeadlines()) {
+      pass.clear();
+      sleepsUntil = ShardTime.NEVER;
+    } else if (pass.isEmpty()) {
+      time.now(raft).ifPresentOrElse(now -> plan(now.earliest()), () -> stepIn(REST_MILLIS));
+    } else {
+      propose();
+    }
+  }
+
+  private void plan(long now) {
+    long due = nextDue();
+    if (due > now) {
+      stepIn(Math.min(due - now, SLEEP_MILLIS_MAX));
+      sleepsUntil = due;
+      return;
+    }
+    passTime = now;
+    credit = 0;
+    IntStream.range(0, machine.shardBound())
+        .filter(shard -> dueOf(shard) <= now)
+        .forEach(pass::add);
+    propose();
+  }
+
+  private void propose() {
+    pass.removeIf(this::wouldOutrunCopy);
+    if (pass.isEmpty()) {
+      stepIn(REST_MILLIS);
+      return;
+    }
+    List<Integer> shards = pass.stream().limit(SHARDS_PER_ENTRY).toList();
+    KvCommand reap = new KvCommand.Reap(passTime, ROWS_PER_ENTRY + credit, shards);
+    credit = 0;
+    raft.propose(KvCommandCodec.encode(reap), this::proposed);
+  }
+
+  private void proposed(ProposeResult<KvResult> result) {
+    if (result instanceof ProposeResult.Applied<KvResult> applied
+        && applied.result() instanceof KvResult.Reaped reaped) {
+      meter.count("flotilla_expiry_reaps_total", 1);
+      for (int i = 0; i < reaped.finished(); i++) {
+        pass.remove();
+      }
+      if (pass.isEmpty()) {
+        reapedUpTo = passTime;
+      }
+      long pause = pass.isEmpty() ? REST_MILLIS : PAUSE_MILLIS;
+      stepIn(wantedUpTo > reapedUpTo ? 0 : pause);
+      wantedUpTo = pass.isEmpty() ? 0 : wantedUpTo;
+    } else {
+      stepIn(REST_MILLIS);
+    }
+  }
+
+  /** Removals fill the change log of an export. They stop before clients' writes are slowed. */
+  private boolean wouldOutrunCopy(int shard) {
+    ShardState.Transit transit = machine.shard(shard).transit();
+    return !transit.isStuck() && transit.changes().bytes() > machine.sizes().changeBytes() / 4;
+  }
+
+  private long nextDue() {
+    return IntStream.range(0, machine.shardBound())
+        .mapToLong(this::dueOf)
+        .min()
+        .orElse(ShardTime.NEVER);
+  }
+
+  private long dueOf(int shard) {
+    ShardState state = machine.shard(shard);
+    return state.phase().serves() ? state.tally().time().nextDue() : ShardTime.NEVER;
+  }
+}

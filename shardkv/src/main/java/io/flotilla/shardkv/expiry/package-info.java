@@ -1,0 +1,11 @@
+/**
+ * A leader's part in expiry: it finds the time and proposes removals. The rules decide what is
+ * removed.
+ *
+ * <pre>
+ * VoterClocks, ClockQuorum  read the voters' wall clocks; their median
+ * GroupTime                 that time, as the service sees it
+ * Reaper                    proposes the removal of a group's due keys
+ * </pre>
+ */
+package io.flotilla.shardkv.expiry;

@@ -1,0 +1,159 @@
+package io.flotilla.shardkv.group;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.internal.v1.ReapCommand;
+import io.flotilla.internal.v1.ReapKeyCommand;
+import io.flotilla.internal.v1.TimedCommand;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.TimedAction;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Encodes the commands that carry a time; see docs/formats/commands.md. Stateless; any thread. */
+final class ExpiryCodec {
+  private static final byte TIMED = 9;
+  private static final byte REAP = 10;
+  private static final byte REAP_KEY = 11;
+
+  private ExpiryCodec() {}
+
+  static boolean hasTag(byte tag) {
+    return tag >= TIMED && tag <= REAP_KEY;
+  }
+
+  static boolean encodes(KvCommand command) {
+    return command instanceof KvCommand.Mutate operation
+        ? operation.change() instanceof Change.Timed
+        : command instanceof KvCommand.Reap || command instanceof KvCommand.ReapKey;
+  }
+
+  static ByteString encode(KvCommand command) {
+    if (command instanceof KvCommand.Reap reap) {
+      return KvCommandCodec.tagged(
+          REAP,
+          ReapCommand.newBuilder()
+              .setNowMs(reap.now())
+              .setRowsMax(reap.rowsMax())
+              .addAllShards(reap.shards())
+              .build()
+              .toByteString());
+    } else if (command instanceof KvCommand.ReapKey reap) {
+      return KvCommandCodec.tagged(
+          REAP_KEY,
+          ReapKeyCommand.newBuilder()
+              .setNowMs(reap.now())
+              .setShard(reap.shard())
+              .setKey(reap.key())
+              .build()
+              .toByteString());
+    }
+    return KvCommandCodec.tagged(TIMED, toProto((KvCommand.Mutate) command).toByteString());
+  }
+
+  /** Empty if a field is out of range. */
+  static Optional<KvCommand> decode(byte tag, ByteString body)
+      throws InvalidProtocolBufferException {
+    return switch (tag) {
+      case REAP -> reap(ReapCommand.parseFrom(body));
+      case REAP_KEY -> reapKey(ReapKeyCommand.parseFrom(body));
+      default -> timed(TimedCommand.parseFrom(body));
+    };
+  }
+
+  private static TimedCommand toProto(KvCommand.Mutate operation) {
+    Change.Timed timed = (Change.Timed) operation.change();
+    TimedAction action = timed.action();
+    TimedCommand.Builder message =
+        TimedCommand.newBuilder()
+            .setShard(operation.shard())
+            .setSession(operation.id().session())
+            .setSeq(operation.id().seq())
+            .setFirstIncomplete(operation.id().firstIncomplete())
+            .setKey(operation.key())
+            .setEarliestMs(timed.now().earliest())
+            .setLatestMs(timed.now().latest())
+            .setKind(action.kind().code())
+            .setTtlMs(action.term().ttlMillis())
+            .setExpiresAtMs(action.term().expiresAt())
+            .setLease(action.term().lease())
+            .setLeaseKey(action.term().leaseKey())
+            .setValue(action.value())
+            .setDelta(action.delta());
+    action.ifVersion().ifPresent(message::setIfVersion);
+    return message.build();
+  }
+
+  private static Optional<KvCommand> reap(ReapCommand reap) {
+    boolean isSound =
+        isTime(reap.getNowMs())
+            && reap.getRowsMax() >= 1
+            && reap.getRowsMax() <= Limits.REAP_ROWS_MAX
+            && reap.getShardsList().stream().allMatch(ExpiryCodec::isShard);
+    return isSound
+        ? Optional.of(new KvCommand.Reap(reap.getNowMs(), reap.getRowsMax(), reap.getShardsList()))
+        : Optional.empty();
+  }
+
+  private static Optional<KvCommand> reapKey(ReapKeyCommand reap) {
+    return isTime(reap.getNowMs()) && isShard(reap.getShard()) && isKey(reap.getKey())
+        ? Optional.of(new KvCommand.ReapKey(reap.getNowMs(), reap.getShard(), reap.getKey()))
+        : Optional.empty();
+  }
+
+  private static Optional<KvCommand> timed(TimedCommand timed) {
+    for (TimedAction.Kind kind : TimedAction.Kind.values()) {
+      if (kind.code() == timed.getKind() && isSound(timed) && hasTerm(timed, kind)) {
+        TimedAction.Term term =
+            new TimedAction.Term(
+                timed.getTtlMs(), timed.getExpiresAtMs(), timed.getLease(), timed.getLeaseKey());
+        OptionalLong ifVersion =
+            timed.hasIfVersion() ? OptionalLong.of(timed.getIfVersion()) : OptionalLong.empty();
+        Change change =
+            new Change.Timed(
+                new Now(timed.getEarliestMs(), timed.getLatestMs()),
+                new TimedAction(kind, term, ifVersion, timed.getValue(), timed.getDelta()));
+        OpId id = new OpId(timed.getSession(), timed.getSeq(), timed.getFirstIncomplete());
+        return Optional.of(new KvCommand.Mutate(timed.getShard(), id, timed.getKey(), change));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isSound(TimedCommand timed) {
+    return isShard(timed.getShard())
+        && isKey(timed.getKey())
+        && timed.getValue().size() <= KeyLimits.VALUE_BYTES_MAX
+        && isTime(timed.getEarliestMs())
+        && isTime(timed.getLatestMs())
+        && isTime(timed.getTtlMs())
+        && isTime(timed.getExpiresAtMs())
+        && timed.getLease() >= 0;
+  }
+
+  private static boolean hasTerm(TimedCommand timed, TimedAction.Kind kind) {
+    return switch (kind) {
+      case PUT, TOUCH -> true;
+      case INCREMENT, GRANT -> timed.getTtlMs() > 0;
+      case KEEP_ALIVE, REVOKE -> timed.getLease() > 0;
+    };
+  }
+
+  private static boolean isTime(long millis) {
+    return millis >= 0 && millis <= ExpiryLimits.TIME_MILLIS_MAX;
+  }
+
+  private static boolean isShard(int shard) {
+    return shard >= 0 && shard < Limits.SHARDS_MAX;
+  }
+
+  private static boolean isKey(ByteString key) {
+    return !key.isEmpty() && key.size() <= KeyLimits.KEY_BYTES_MAX;
+  }
+}

@@ -1,0 +1,10 @@
+package io.flotilla.shardkv.rules;
+
+/**
+ * Bounds on the median of the voters' wall clocks, in milliseconds since 1970. Lifetimes start at
+ * the upper bound and end by the lower one, so uncertainty never shortens them.
+ *
+ * @param earliest a majority of the clocks has reached this time
+ * @param latest a majority of the clocks has not passed this time
+ */
+public record Now(long earliest, long latest) {}

@@ -1,0 +1,178 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Removes keys and leases that are due by their shard's time. A key exists until this removes its
+ * row, so no reader compares times and all replicas agree. A key that a transaction has locked
+ * stays until the lock is gone, and so does its whole lease. Pure over states and rows.
+ */
+final class ReapRules {
+  /** The cost of opening a cursor, in rows. */
+  private static final int CURSOR_COST = 4;
+
+  private final ShardStates states;
+  private final ShardRows rows;
+  private final KeyRules keys;
+  private final TransactionRows locks;
+  private final LeaseRows leases;
+  private final ExpiryIndex index;
+
+  ReapRules(ShardStates states, ShardRows rows, KeyRules keys, TransactionRows locks) {
+    this.states = states;
+    this.rows = rows;
+    this.keys = keys;
+    this.locks = locks;
+    this.leases = new LeaseRows(states, rows);
+    this.index = new ExpiryIndex(rows);
+  }
+
+  KvResult apply(KvCommand.Reap reap) throws StoreDamage {
+    int left = reap.rowsMax();
+    int finished = 0;
+    for (int shard : reap.shards()) {
+      if (advance(shard, reap.now())) {
+        left -= reapShard(shard, left);
+      }
+      if (left <= 0) {
+        break;
+      }
+      finished++;
+      left -= CURSOR_COST;
+    }
+    return new KvResult.Reaped(finished);
+  }
+
+  KvResult apply(KvCommand.ReapKey reap) throws StoreDamage {
+    return new KvResult.Reaped(
+        advance(reap.shard(), reap.now()) && reapKey(reap.shard(), reap.key()) ? 1 : 0);
+  }
+
+  /** Advances the time of a shard; false if the shard is not served here. */
+  boolean advance(int shard, long now) {
+    // SAFETY reap-only-served-shards: a frozen shard and its copy must stay equal
+    if (!states.get(shard).phase().serves()) {
+      return false;
+    }
+    states.setTime(shard, states.time(shard).advancedTo(now));
+    return true;
+  }
+
+  /** Removes a key if it is due; false if a lock prevents that. */
+  boolean reapKey(int shard, ByteString key) throws StoreDamage {
+    Optional<Row> row = keys.get(shard, key);
+    Lifetime lifetime = Lifetime.of(row);
+    if (lifetime.lease() != 0) {
+      return reapLease(shard, lifetime.lease());
+    }
+    // SAFETY due-at-apply: the key may have been written since the leader saw it
+    if (!isDue(shard, lifetime)) {
+      return true;
+    }
+    if (locks.isLocked(key)) {
+      return false;
+    }
+    keys.expire(shard, key, row.orElseThrow());
+    return true;
+  }
+
+  /** Removes a lease with its keys if it is due; false if a lock prevents that. */
+  boolean reapLease(int shard, long lease) throws StoreDamage {
+    if (!isDue(shard, new Lifetime(0, lease))) {
+      return true;
+    }
+    if (hasLockedKey(shard, lease)) {
+      return false;
+    }
+    endLease(shard, lease);
+    return true;
+  }
+
+  boolean hasLockedKey(int shard, long lease) throws StoreDamage {
+    return ExpiryIndex.keysOf(rows, namespace(shard), lease).stream().anyMatch(locks::isLocked);
+  }
+
+  /** Removes a lease and all its keys in one step. */
+  void endLease(int shard, long lease) throws StoreDamage {
+    leases.get(shard, lease).ifPresent(held -> leases.remove(shard, held));
+    for (ByteString key : ExpiryIndex.keysOf(rows, namespace(shard), lease)) {
+      expireIndexed(shard, key);
+    }
+  }
+
+  /** Returns the cost in rows, which is below {@code budget} only if the shard is finished. */
+  private int reapShard(int shard, int budget) throws StoreDamage {
+    ShardTime time = states.time(shard);
+    List<ExpiryIndex.Due> batch = new ArrayList<>();
+    long nextDue = ShardTime.NEVER;
+    RowCursor cursor = ExpiryIndex.from(rows, namespace(shard), time.nextDue());
+    while (cursor.next()) {
+      ExpiryIndex.Due due = ExpiryIndex.Due.at(cursor);
+      if (due.time() > time.now() || batch.size() >= budget) {
+        nextDue = Math.min(nextDue, due.time());
+        break;
+      }
+      // SAFETY locked-keys-stay: a prepared transaction relies on its compares
+      if (isHeldBack(shard, due)) {
+        nextDue = Math.min(nextDue, due.time());
+      } else {
+        batch.add(due);
+      }
+    }
+    int cost = 0;
+    for (ExpiryIndex.Due due : batch) {
+      if (cost < budget) {
+        cost += remove(shard, due);
+      } else {
+        nextDue = Math.min(nextDue, due.time());
+      }
+    }
+    states.setTime(shard, time.dueAt(nextDue));
+    return cost;
+  }
+
+  private boolean isHeldBack(int shard, ExpiryIndex.Due due) throws StoreDamage {
+    return due.lease() == 0 ? locks.isLocked(due.key()) : hasLockedKey(shard, due.lease());
+  }
+
+  /** Returns the cost in rows. */
+  private int remove(int shard, ExpiryIndex.Due due) throws StoreDamage {
+    ShardState.Tally before = states.get(shard).tally();
+    if (due.lease() == 0) {
+      expireIndexed(shard, due.key());
+    } else {
+      index.removeLease(namespace(shard), due.lease(), due.time());
+      reapLease(shard, due.lease());
+    }
+    ShardState.Tally after = states.get(shard).tally();
+    long removed =
+        before.rows() - after.rows() + (before.bytes() - after.bytes()) / Limits.REAP_BYTES_PER_ROW;
+    return (int) removed + (due.lease() == 0 ? 0 : CURSOR_COST);
+  }
+
+  private void expireIndexed(int shard, ByteString key) throws StoreDamage {
+    Optional<Row> row = keys.get(shard, key);
+    if (!Lifetime.of(row).isLimited()) {
+      throw new StoreDamage(
+          namespace(shard).toString(), "the expiry index names a key without a lifetime");
+    }
+    keys.expire(shard, key, row.orElseThrow());
+  }
+
+  private boolean isDue(int shard, Lifetime lifetime) throws StoreDamage {
+    return lifetime.isLimited()
+        && LeaseRows.deadline(rows, namespace(shard), lifetime) <= states.time(shard).now();
+  }
+
+  private Namespace namespace(int shard) {
+    return states.get(shard).namespace(shard);
+  }
+}

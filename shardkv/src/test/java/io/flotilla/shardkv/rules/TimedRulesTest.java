@@ -1,0 +1,202 @@
+package io.flotilla.shardkv.rules;
+
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.rules.TimedAction.Kind;
+import io.flotilla.shardkv.rules.TimedAction.Term;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Lifetimes and leases under the replicated time of one shard. */
+final class TimedRulesTest {
+  private final TestGroup group = TestGroup.serving(1);
+  private final TestGroup target = new TestGroup(2);
+
+  @Test
+  void appendKeepsATtlAndPutEndsIt() {
+    put(100, "appended", Term.ofTtl(10));
+    put(100, "replaced", Term.ofTtl(10));
+    group.append(0, 0, 0, "appended", "x");
+    group.put(0, 0, 0, "replaced", "x");
+    reap(group, 109);
+    assertThat(group.value("appended")).contains("vx");
+    reap(group, 110);
+    assertThat(group.value("appended")).isEmpty();
+    assertThat(group.rows()).hasSize(1);
+    assertThat(group.states.hasDeadlines()).isFalse();
+  }
+
+  @Test
+  void lateReapSparesAKeyThatWasTouched() {
+    put(100, "k", Term.ofTtl(10));
+    act(105, "k", TimedAction.of(Kind.TOUCH, Term.ofTtl(10)));
+    group.apply(new KvCommand.ReapKey(110, SHARD, bytes("k")));
+    assertThat(group.value("k")).contains("v");
+    assertThat(act(115, "k", TimedAction.of(Kind.TOUCH, Term.ofTtl(10))).kind())
+        .isEqualTo(Answer.Kind.NOT_STORED);
+  }
+
+  @Test
+  void ttlStartsAtTheShardsTimeIfTheLeaderIsBehind() {
+    reap(group, 500);
+    put(100, "k", Term.ofTtl(10));
+    reap(group, 509);
+    assertThat(group.value("k")).isPresent();
+  }
+
+  @Test
+  void onlyTheFirstIncrementOfAWindowSetsItsTtl() {
+    TimedAction count =
+        new TimedAction(Kind.INCREMENT, Term.ofTtl(10), OptionalLong.empty(), ByteString.EMPTY, 1);
+    assertThat(LongStream.of(100, 109, 110, 119).map(now -> act(now, "k", count).version()))
+        .containsExactly(1L, 2L, 1L, 2L);
+  }
+
+  @Test
+  void oneReapRemovesNoMoreThanItsBudget() {
+    for (int i = 0; i < 150; i++) {
+      put(100, "k" + i, Term.ofTtl(10));
+    }
+    assertThat(reap(group, 200)).isEqualTo(new KvResult.Reaped(0));
+    assertThat(group.state().tally().rows()).isEqualTo(50);
+    assertThat(reap(group, 200)).isEqualTo(new KvResult.Reaped(1));
+    assertThat(group.rows()).isEmpty();
+  }
+
+  @Test
+  void leaseHoldsABoundedNumberOfKeysAndEndsWithAllOfThem() {
+    Term lease = grant();
+    for (int i = 0; i < ExpiryLimits.LEASE_KEYS_MAX; i++) {
+      put(100, "k" + i, lease);
+    }
+    assertThat(put(100, "more", lease)).isEqualTo(Answer.Kind.LEASE_FULL);
+    assertThat(put(100, "k0", lease)).isEqualTo(Answer.Kind.STORED);
+    group.delete(0, 0, 0, "k0");
+    assertThat(put(100, "more", lease)).isEqualTo(Answer.Kind.STORED);
+    reap(group, 110);
+    assertThat(group.rows()).isEmpty();
+    assertThat(put(100, "k0", lease)).isEqualTo(Answer.Kind.NO_LEASE);
+  }
+
+  @Test
+  void secondLeaseAndLeaseUnderAnotherKeyAreRefused() {
+    Term first = grant();
+    Term second = grant();
+    put(100, "k", first);
+    List<Row> before = group.rows();
+    assertThat(put(100, "k", second)).isEqualTo(Answer.Kind.OTHER_LEASE);
+    assertThat(
+            act(100, "x", TimedAction.of(Kind.REVOKE, Term.ofLease(first.lease(), bytes("x"))))
+                .kind())
+        .isEqualTo(Answer.Kind.NO_LEASE);
+    assertThat(group.rows()).isEqualTo(before);
+  }
+
+  @Test
+  void lifetimesThatChangeDuringACopyArriveWithTheShard() {
+    Term lease = grant();
+    put(100, "leased", lease);
+    put(100, "touched", Term.ofTtl(10));
+    target.beginImport(2, 2, 1);
+    group.beginExport(2, 2, target);
+    group.copyTo(target);
+    act(105, "touched", TimedAction.of(Kind.TOUCH, Term.ofTtl(10)));
+    act(105, "owner", TimedAction.of(Kind.KEEP_ALIVE, lease));
+    group.freeze(2, 2);
+    reap(group, 900);
+    reap(target, 900);
+    group.copyTo(target);
+    target.activate(2, 2);
+    assertThat(target.state().tally().time().now()).isEqualTo(105);
+    reap(target, 114);
+    assertThat(target.state().tally().rows()).isEqualTo(2);
+    reap(target, 115);
+    assertThat(target.rows()).isEmpty();
+  }
+
+  @Test
+  void keyThatIsRecoveredWithoutItsLeaseEnds() {
+    target.beginImport(2, 2, 1);
+    var row =
+        new KvCommand.MovedRow(
+            KvCommand.MovedRow.Kind.DATA, bytes("k"), bytes("v"), 1, new Lifetime(0, 7));
+    target.receive(
+        new KvCommand.Piece(
+            target.stamp(2, 2),
+            ByteString.EMPTY,
+            ByteString.EMPTY,
+            List.of(row),
+            Optional.of(new KvCommand.FinalCounts(1, 2, 0, 1, 0))));
+    target.activate(2, 2);
+    assertThat(target.value("k")).isPresent();
+    reap(target, 100);
+    assertThat(target.rows()).isEmpty();
+  }
+
+  @Test
+  void lockedKeyAndItsLeaseOutliveTheirDeadline() {
+    Term lease = grant();
+    put(100, "locked", Term.ofTtl(5));
+    put(100, "locked and leased", lease);
+    put(100, "leased", lease);
+    put(100, "free", Term.ofTtl(20));
+    List<Part.Key> reads =
+        List.of(
+            new Part.Key(SHARD, bytes("locked")), new Part.Key(SHARD, bytes("locked and leased")));
+    group.apply(
+        new KvCommand.Prepare(
+            SHARD,
+            SHARD + 1,
+            new OpId(TestGroup.EARLY, 1, 1),
+            0,
+            new Part(List.of(), List.of(), List.of(), reads)));
+
+    reap(group, 200);
+    reads.forEach(key -> group.apply(new KvCommand.ReapKey(200, SHARD, key.bytes())));
+    Change revoke = new Change.Timed(new Now(200, 200), TimedAction.of(Kind.REVOKE, lease));
+
+    assertThat(group.apply(0, 0, 0, "owner", revoke))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
+    assertThat(group.value("free")).isEmpty();
+    assertThat(group.state().tally().rows()).isEqualTo(3);
+    assertThat(group.states.time(SHARD).nextDue()).isEqualTo(105);
+  }
+
+  @Test
+  void checkpointKeepsTheTime() {
+    grant();
+    ShardStates loaded = new ShardStates(group.id, (shard, before, after) -> {});
+    CheckpointMeta.decode(CheckpointMeta.encode(group.states, 0), loaded);
+    assertThat(loaded.time(SHARD)).isEqualTo(new ShardTime(100, 110, 100));
+  }
+
+  private Term grant() {
+    return Term.ofLease(
+        act(100, "owner", TimedAction.of(Kind.GRANT, Term.ofTtl(10))).version(), bytes("owner"));
+  }
+
+  private Answer.Kind put(long now, String key, Term term) {
+    return act(now, key, new TimedAction(Kind.PUT, term, OptionalLong.empty(), bytes("v"), 0))
+        .kind();
+  }
+
+  private Answer act(long now, String key, TimedAction action) {
+    return ((KvResult.Answered)
+            group.apply(0, 0, 0, key, new Change.Timed(new Now(now, now), action)))
+        .answer();
+  }
+
+  private static KvResult reap(TestGroup at, long now) {
+    return at.apply(new KvCommand.Reap(now, 100, List.of(SHARD)));
+  }
+}

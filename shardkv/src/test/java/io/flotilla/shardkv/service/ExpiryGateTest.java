@@ -1,0 +1,131 @@
+package io.flotilla.shardkv.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.Meter;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.sim.SimEventLoop;
+import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.LeaseId;
+import io.flotilla.v1.LeaseRequest;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PutIfVersionRequest;
+import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.PutWithRequest;
+import io.flotilla.v1.Refusal;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** No call sees a due key, although the reaper has not reached it. */
+final class ExpiryGateTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+  private static final long MILLI = 1_000_000;
+
+  private final Simulation simulation = new Simulation(1);
+  private final SimEventLoop loop = simulation.node("node").loop("main");
+  private long millis = 1_000;
+  private int level = FeatureLevel.THIRD;
+  private final Operations operations =
+      new Operations(loop, Meter.NONE, () -> level, GroupTime.of(() -> millis));
+  private final SoloGroup group = new SoloGroup(1, loop);
+
+  @BeforeEach
+  void putAKeyForAMinute() {
+    operations.opened(group.open());
+    operations.mapChanged(ShardMap.empty(1));
+    group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
+    group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
+    put(Expiry.newBuilder().setTtlMs(60_000));
+  }
+
+  @Test
+  void getRemovesADueKeyBeforeItAnswers() {
+    Operation.Builder get = Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(KEY));
+    millis += 59_000;
+    assertThat(call(get).getGet().getTtlMs()).isEqualTo(1_000);
+    millis += 1_000;
+    assertThat(call(get).getGet().getFound()).isFalse();
+    assertThat(group.machine().shard(0).tally().rows()).isZero();
+  }
+
+  @Test
+  void conditionalWriteFindsADueKeyAbsent() {
+    millis += 60_000;
+    assertThat(
+            call(Operation.newBuilder()
+                    .setPutIfVersion(PutIfVersionRequest.newBuilder().setKey(KEY)))
+                .getPutIfVersion()
+                .getStored())
+        .isTrue();
+  }
+
+  @Test
+  void countLeavesOutADueKey() {
+    call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
+    Operation.Builder count =
+        Operation.newBuilder()
+            .setScan(ScanRequest.newBuilder().addShards(0).setLimit(9).setCountOnly(true));
+    assertThat(call(count).getScan().getSkipped()).isEqualTo(1);
+    millis += 61_000;
+    ScanResponse page = call(count).getScan();
+    assertThat(page.getSkipped() + page.getRowsCount()).isEqualTo(1);
+  }
+
+  @Test
+  void badLifetimesAreNeverProposed() {
+    int before = group.proposals;
+    assertThat(
+            List.of(
+                put(Expiry.newBuilder()),
+                put(Expiry.newBuilder().setNever(false)),
+                put(Expiry.newBuilder().setTtlMs(0)),
+                put(Expiry.newBuilder().setTtlMs(-1)),
+                put(Expiry.newBuilder().setTtlMs(Long.MAX_VALUE)),
+                put(Expiry.newBuilder().setAtMs(0)),
+                put(Expiry.newBuilder().setLease(LeaseId.newBuilder().setKey(KEY))),
+                call(Operation.newBuilder().setLease(LeaseRequest.newBuilder().setKey(KEY))),
+                call(
+                    Operation.newBuilder()
+                        .setIncrement(IncrementRequest.newBuilder().setKey(KEY).setTtlMs(0)))))
+        .allMatch(outcome -> outcome.getRefusal().getCode() == Refusal.Code.INVALID_ARGUMENT);
+    level--;
+    assertThat(put(Expiry.newBuilder().setTtlMs(1)).getRefusal().getCode())
+        .isEqualTo(Refusal.Code.UNSUPPORTED);
+    assertThat(group.proposals).isEqualTo(before);
+  }
+
+  private Outcome put(Expiry.Builder expiry) {
+    return call(
+        Operation.newBuilder()
+            .setPutWith(PutWithRequest.newBuilder().setKey(KEY).setExpiry(expiry)));
+  }
+
+  private Outcome call(Operation.Builder operation) {
+    List<Outcome> outcomes = new ArrayList<>();
+    operations.execute(
+        operation.setGroup(1).setShardCount(1).build(),
+        loop.nanoTime() + 100 * MILLI,
+        outcomes::add);
+    for (int turn = 0; turn < 20; turn++) {
+      group.grantReads();
+      group.commit();
+      simulation.runFor(MILLI);
+    }
+    assertThat(outcomes)
+        .hasSize(1)
+        .noneMatch(outcome -> outcome.getRefusal().getCode() == Refusal.Code.UNAVAILABLE);
+    return outcomes.get(0);
+  }
+}
