@@ -14,7 +14,12 @@ import java.util.function.Supplier;
  * the loop.
  */
 public final class LevelDriver {
-  private static final long ASK_NANOS = 5_000_000_000L;
+  /**
+   * A new cluster can be raised as soon as its nodes have registered, so the pauses start short.
+   */
+  private static final long ASK_NANOS_MIN = 100_000_000L;
+
+  private static final long ASK_NANOS_MAX = 5_000_000_000L;
 
   private final EventLoop loop;
   private final Supplier<ControllerState> state;
@@ -52,7 +57,7 @@ public final class LevelDriver {
   /** This node leads, and has applied what was committed before. */
   public void start() {
     generation++;
-    ask(generation);
+    ask(generation, ASK_NANOS_MIN);
   }
 
   /** Called when this node loses leadership. */
@@ -60,7 +65,7 @@ public final class LevelDriver {
     generation++;
   }
 
-  private void ask(long asking) {
+  private void ask(long asking, long pauseNanos) {
     if (asking == generation && state.get().featureLevel() < understood) {
       nodes.ask(
           announced -> {
@@ -69,7 +74,7 @@ public final class LevelDriver {
                   .ifPresent(raise -> decisions.propose(raise, isApplied -> {}));
             }
           });
-      loop.schedule(ASK_NANOS, () -> ask(asking));
+      loop.schedule(pauseNanos, () -> ask(asking, Math.min(2 * pauseNanos, ASK_NANOS_MAX)));
     }
   }
 }
