@@ -101,6 +101,10 @@ final class Calls {
     }
   }
 
+  List<PendingCall> pending() {
+    return pending.entries();
+  }
+
   /** Drops {@code call} without completing it. */
   void cancel(PendingCall call) {
     if (!call.isDone()) {
@@ -124,6 +128,10 @@ final class Calls {
 
   private void dispatch(PendingCall call) {
     if (call.isDone()) {
+      return;
+    }
+    if (call.completion.isCancelled()) {
+      fail(call, call.failure("cancelled"));
       return;
     }
     long now = loop.nanoTime();
@@ -410,6 +418,11 @@ final class Calls {
         attempt.call.over(attempt);
       }
       attempts.forEach(attempt -> deny(attempt.call, denial));
+    }
+
+    @Override
+    public void onCancelled(Attempt attempt) {
+      fail(attempt.call, attempt.call.failure("cancelled"));
     }
 
     @Override

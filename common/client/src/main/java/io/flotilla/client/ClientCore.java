@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.Operation;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The parts of one client, which all its views share. Any thread may start a call or close. */
 final class ClientCore {
@@ -32,6 +34,7 @@ final class ClientCore {
   final ConflictBackoff conflicts;
 
   private final RangeCall.Context ranges;
+  private final Flushes flushes;
   private final Runnable onClosed;
   private final Inbox<PendingCall> inbox;
   private final Inbox<TransactionRun> transactionInbox;
@@ -60,7 +63,18 @@ final class ClientCore {
     issuers.onDenied(this::deny);
     this.watchers = new Watchers(seams, config.endpoints(), watch);
     this.transactionInbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
-    this.scanInbox = new Inbox<>(seams.loop(), this::start, RangeCall::refuse);
+    this.scanInbox =
+        new Inbox<>(
+            seams.loop(),
+            this::start,
+            call -> {
+              pending.release(0);
+              call.refuse();
+            });
+    this.flushes =
+        new Flushes(
+            seams.loop(),
+            () -> Stream.concat(inbox.waiting().stream(), calls.pending().stream()).toList());
     this.ranges = new RangeCall.Context(seams, router, watch, calls, this::over);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
@@ -93,7 +107,9 @@ final class ClientCore {
             new Scan(ranges, deadline, request, page, rows -> page.complete(result.apply(rows))));
   }
 
-  CompletableFuture<Long> count(CallOptions options, ScanRequest request) {
+  CompletableFuture<Long> count(CallOptions options, ScanRequest range) {
+    ScanRequest request =
+        range.toBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).clearLimitBytes().build();
     CompletableFuture<Long> count = seams.loop().newFuture();
     return read(options, request, count, deadline -> new Count(ranges, deadline, request, count));
   }
@@ -105,14 +121,14 @@ final class ClientCore {
       LongFunction<RangeCall> withDeadline) {
     try {
       Requests.checkScan(request);
-      enter(0);
+      enter(options, 0);
       RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
       scanInbox.add(call);
       Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
     } catch (FlotillaException refused) {
       result.completeExceptionally(refused);
     }
-    return result;
+    return options.deliver(result);
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
@@ -123,10 +139,10 @@ final class ClientCore {
       if (problem.isPresent()) {
         throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
       }
-      enter(bytes);
+      enter(options, bytes);
     } catch (FlotillaException refused) {
       result.completeExceptionally(refused);
-      return result;
+      return track(options, result);
     }
     TransactionRun run =
         new TransactionRun(
@@ -140,7 +156,7 @@ final class ClientCore {
             });
     transactionInbox.add(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
-    return result;
+    return track(options, result);
   }
 
   private void begin(TransactionRun run) {
@@ -194,6 +210,7 @@ final class ClientCore {
   }
 
   private void refuse() {
+    flushes.close();
     inbox.close();
     scanInbox.close();
     transactionInbox.close();
@@ -220,26 +237,61 @@ final class ClientCore {
       Supplier<Operation.Builder> request,
       Function<Outcome, T> result) {
     CompletableFuture<T> future = seams.loop().newFuture();
+    // An invalid call has no operation that says whether it writes.
+    boolean isWrite = true;
     try {
       Operation.Builder operation = request.get();
+      isWrite = !Requests.isRead(operation);
       int bytes = Requests.bytes(operation);
-      enter(bytes);
+      enter(options, bytes);
       PendingCall call =
           new PendingCall(
               operation,
-              !Requests.isRead(operation),
+              isWrite,
               KeySlot.slot(key),
               seams.loop().nanoTime() + options.deadlineNanos(),
-              new FutureCompletion<>(future, result, pending, bytes));
+              new FutureCompletion<>(future, result, pending, bytes, options, isWrite));
       inbox.add(call);
     } catch (FlotillaException refused) {
+      if (isWrite) {
+        options.writeFailed(refused);
+      }
       future.completeExceptionally(refused);
     }
-    return future;
+    return options.deliver(future);
   }
 
-  private void enter(int bytes) {
-    if (!pending.tryAcquire(bytes)) {
+  /**
+   * @param parts makes the calls for the single keys
+   */
+  <T> CompletableFuture<T> bulk(CallOptions options, Bulk<?, T> bulk, KeyValueStore parts) {
+    CompletableFuture<T> result = seams.loop().newFuture();
+    try { // Only checks for room. From now on the parts count.
+      enter(options, 0);
+      pending.release(0);
+      bulk.run(parts, pending::hasRoomForBulk, result);
+    } catch (FlotillaException busy) {
+      result.completeExceptionally(busy);
+    }
+    return bulk.isWrite() ? track(options, result) : options.deliver(result);
+  }
+
+  /** Returns the caller's future for a write that consists of several calls. */
+  <T> CompletableFuture<T> track(CallOptions options, CompletableFuture<T> write) {
+    flushes.track(options, write);
+    return options.deliver(write);
+  }
+
+  CompletableFuture<Void> flush(CallOptions options) {
+    return options.deliver(flushes.flush(options));
+  }
+
+  private void enter(CallOptions options, int bytes) {
+    if (options.window() == CallOptions.ADMITTED) {
+      pending.force(bytes);
+    } else if (options.window() != CallOptions.NO_WINDOW && !seams.loop().inLoop()) {
+      pending.acquire(bytes, options.window());
+    } else if (!pending.tryAcquire(bytes)) {
       throw new FlotillaException(
           FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
     }
@@ -247,13 +299,18 @@ final class ClientCore {
 
   /** Converts an outcome to the caller's result and completes the future. */
   private record FutureCompletion<T>(
-      CompletableFuture<T> future, Function<Outcome, T> result, PendingLimit pending, int bytes)
+      CompletableFuture<T> future,
+      Function<Outcome, T> convert,
+      PendingLimit pending,
+      int bytes,
+      CallOptions options,
+      boolean isWrite)
       implements PendingCall.Completion {
     @Override
     public void answered(Outcome outcome) {
       pending.release(bytes);
       try {
-        future.complete(result.apply(outcome));
+        future.complete(convert.apply(outcome));
       } catch (RuntimeException unconvertible) {
         // The function is the caller's, and must not stop the loop.
         future.completeExceptionally(unconvertible);
@@ -263,7 +320,20 @@ final class ClientCore {
     @Override
     public void failed(FlotillaException failure) {
       pending.release(bytes);
+      if (isWrite && !future.isCancelled()) {
+        options.writeFailed(failure);
+      }
       future.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return future.isCancelled();
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> result() {
+      return Optional.of(future);
     }
   }
 }

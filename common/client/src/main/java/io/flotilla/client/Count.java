@@ -1,7 +1,6 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
@@ -27,13 +26,7 @@ final class Count extends RangeCall {
       CompletableFuture<Long> result) {
     super(client, deadlineNanos, result);
     this.result = result;
-    this.request =
-        range.toBuilder()
-            .setCountOnly(true)
-            .setValueBytes(0)
-            .setLimit(KeyLimits.SCAN_ROWS_MAX)
-            .clearLimitBytes()
-            .build();
+    this.request = range.toBuilder().setCountOnly(true).setValueBytes(0).build();
   }
 
   @Override

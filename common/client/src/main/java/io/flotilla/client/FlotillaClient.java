@@ -12,11 +12,14 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,10 +29,12 @@ import java.util.function.Supplier;
  * once however often the client retries it.
  *
  * <p>Thread-safe. Calls in flight are limited by {@link ClientConfig#maxPending} and to 256 MiB of
- * keys and values; beyond that, a call returns a future that has already failed with BUSY. Futures
- * are completed on the client's own thread, so continuations must not block. A continuation that
- * waits for another call gets an {@link IllegalStateException}. A failed call completes with a
- * {@link FlotillaException}, whose code says whether the call may have taken effect.
+ * keys and values; beyond that, a call returns a future that has already failed with BUSY. See
+ * {@link #withWindow} to wait instead. Futures are completed on the client's own thread, so
+ * continuations must not block. A continuation that waits for another call gets an {@link
+ * IllegalStateException}; see {@link #withExecutor}. Cancelling the future of a call stops all
+ * attempts that are not yet sent. A failed call completes with a {@link FlotillaException}, whose
+ * code says whether the call may have taken effect.
  */
 public final class FlotillaClient implements KeyValueStore {
   private final ClientCore core;
@@ -86,6 +91,33 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(core, options.withDeadline(deadline));
   }
 
+  /**
+   * A view whose calls block their caller while this client has {@code calls} calls or 16 MiB
+   * pending, instead of failing with BUSY. The deadline starts after the wait. A call on the
+   * client's own thread never waits.
+   */
+  public FlotillaClient withWindow(int calls) {
+    return new FlotillaClient(core, options.withWindow(calls));
+  }
+
+  /**
+   * A view that completes the futures of its reads and writes on {@code executor}, so that their
+   * continuations may block. A continuation that waits for another call needs a second thread
+   * there.
+   */
+  public FlotillaClient withExecutor(Executor executor) {
+    return new FlotillaClient(core, options.withExecutor(executor));
+  }
+
+  /**
+   * Completes when all earlier writes have ended or were cancelled. It fails like the first write
+   * or invalid call that failed since the previous flush. Each {@link #withWindow} view reports
+   * only its own failures.
+   */
+  public CompletableFuture<Void> flush() {
+    return core.flush(options);
+  }
+
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
@@ -122,8 +154,28 @@ public final class FlotillaClient implements KeyValueStore {
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     OptimisticTransaction.Schedule schedule = core.conflicts.within(options.deadlineNanos());
-    return new OptimisticTransaction<>(this, function, schedule, core.seams.loop().<T>newFuture())
-        .start();
+    CompletableFuture<T> result = core.seams.loop().newFuture();
+    return core.track(
+        options, new OptimisticTransaction<>(this, function, schedule, result).start());
+  }
+
+  @Override
+  public CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
+    return bulk(Bulk.get(keys));
+  }
+
+  @Override
+  public CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
+    return bulk(Bulk.put(rows));
+  }
+
+  @Override
+  public CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
+    return bulk(Bulk.delete(keys));
+  }
+
+  private <T> CompletableFuture<T> bulk(Bulk<?, T> bulk) {
+    return core.bulk(options, bulk, new FlotillaClient(core, options.forParts()));
   }
 
   /** The controller's operations. */

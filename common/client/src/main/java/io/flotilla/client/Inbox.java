@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.base.runtime.EventLoop;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -43,6 +44,15 @@ final class Inbox<T> {
   void close() {
     isClosed = true;
     refuseAll();
+  }
+
+  /** The items that have not started. */
+  List<T> waiting() {
+    return List.copyOf(items);
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   private void drainLater() {

@@ -13,6 +13,8 @@ import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -268,6 +270,27 @@ public interface KeyValueStore extends AutoCloseable {
         key,
         () -> Requests.putIfVersion(key, value, version),
         outcome -> putResult(outcome.getPutIfVersion()));
+  }
+
+  /**
+   * Reads many keys, each linearizably but not as a snapshot. The result has those that exist, in
+   * the given order.
+   */
+  default CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
+    return Bulk.get(keys).run(this);
+  }
+
+  /**
+   * Sets any number of keys, at the pace of the cluster. Each key has its own deadline. This is not
+   * atomic: after UNKNOWN_OUTCOME any of them may be set. If one is invalid, none is set.
+   */
+  default CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
+    return Bulk.put(rows).run(this);
+  }
+
+  /** Removes keys in the way of {@link #putAll}. The result is the number that existed. */
+  default CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
+    return Bulk.delete(keys).run(this);
   }
 
   /**

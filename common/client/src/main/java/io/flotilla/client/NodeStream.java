@@ -31,6 +31,9 @@ final class NodeStream {
     /** The node answered an attempt, which is forgotten here. */
     void onOutcome(Attempt attempt, Outcome outcome);
 
+    /** An attempt was not sent, because its caller has cancelled. */
+    void onCancelled(Attempt attempt);
+
     /** The stream has ended, leaving unanswered and unsent attempts. */
     void onOver(List<Attempt> unanswered, List<Attempt> unsent);
 
@@ -200,7 +203,10 @@ final class NodeStream {
       int bytes = 0;
       while (!queue.isEmpty() && bytes < FRAME_BYTES) {
         Attempt attempt = queue.remove();
-        if (attempt.isQueued()) {
+        if (attempt.isQueued() && attempt.call.completion.isCancelled()) {
+          attempt.withdrawn();
+          listener.onCancelled(attempt);
+        } else if (attempt.isQueued()) {
           Operation operation = attempt.sent(now);
           sent.add(attempt);
           bytes += operation.getSerializedSize();

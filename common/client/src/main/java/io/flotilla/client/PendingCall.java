@@ -9,6 +9,7 @@ import io.flotilla.v1.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** An incomplete call: its request, operation id and attempts. Owned by the loop once submitted. */
 final class PendingCall extends DueHeap.Entry {
@@ -24,6 +25,16 @@ final class PendingCall extends DueHeap.Entry {
 
     /** The call failed. */
     void failed(FlotillaException failure);
+
+    /** Whether the caller has cancelled, so that no further attempt may be sent. */
+    default boolean isCancelled() {
+      return false;
+    }
+
+    /** The caller's future; empty for a part of a larger call. */
+    default Optional<CompletableFuture<?>> result() {
+      return Optional.empty();
+    }
   }
 
   /** The operation id of a mutation: its session and sequence number. */

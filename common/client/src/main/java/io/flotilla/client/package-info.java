@@ -6,6 +6,7 @@
  * KeyValueStore                           the calls that read and write keys
  * FlotillaClient                          implements them for a cluster
  * ├ ClientCore, CallOptions               what its views share; what they do not
+ * ├ Bulk, Flushes                         pace calls for many keys; wait for writes
  * ├ Futures                               stages that pass cancellation on
  * ├ ClientConfig, ClientSeams             settings; loop, network and randomness
  * ├ ReadLevel                             linearizable or stale

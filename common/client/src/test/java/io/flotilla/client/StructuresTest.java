@@ -95,6 +95,9 @@ final class StructuresTest {
 
   private static final class Deaf implements NodeStream.Listener {
     @Override
+    public void onCancelled(Attempt attempt) {}
+
+    @Override
     public void onDenied(List<Attempt> attempts, FlotillaException denial) {}
 
     @Override

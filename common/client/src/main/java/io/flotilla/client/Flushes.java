@@ -1,0 +1,88 @@
+package io.flotilla.client;
+
+import io.flotilla.base.runtime.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Waits for the writes that are pending. It looks them up when asked, so a single write costs
+ * nothing here. Any thread.
+ */
+final class Flushes {
+  private final EventLoop loop;
+  private final Supplier<List<PendingCall>> pending;
+  private final Inbox<Flush> inbox;
+  private final ConcurrentSkipListMap<Long, CompletableFuture<?>> tracked =
+      new ConcurrentSkipListMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+
+  private record Flush(CallOptions options, CompletableFuture<Void> result) {}
+
+  /**
+   * @param pending lists the incomplete calls, on the loop
+   */
+  Flushes(EventLoop loop, Supplier<List<PendingCall>> pending) {
+    this.loop = loop;
+    this.pending = pending;
+    this.inbox = new Inbox<>(loop, this::start, Flushes::refuse);
+  }
+
+  /** Includes a write that consists of several calls. */
+  void track(CallOptions options, CompletableFuture<?> write) {
+    long id = lastId.incrementAndGet();
+    CompletableFuture<?> recorded =
+        write.whenComplete(
+            (value, failure) -> {
+              if (failure != null && !write.isCancelled()) {
+                options.writeFailed(failure);
+              }
+            });
+    tracked.put(id, recorded);
+    var unused = recorded.whenComplete((value, failure) -> tracked.remove(id));
+  }
+
+  CompletableFuture<Void> flush(CallOptions options) {
+    Flush flush = new Flush(options, loop.newFuture());
+    inbox.add(flush);
+    return flush.result();
+  }
+
+  void close() {
+    inbox.close();
+  }
+
+  private void start(Flush flush) {
+    List<CompletableFuture<?>> writes = new ArrayList<>(tracked.values());
+    pending.get().stream()
+        .filter(call -> call.isMutation)
+        .forEach(call -> call.completion.result().ifPresent(writes::add));
+    var unused =
+        CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new))
+            .whenComplete((done, any) -> end(flush));
+  }
+
+  private void end(Flush flush) {
+    Throwable failure = flush.options().failedWrite().getAndSet(null);
+    if (failure != null) {
+      flush.result().completeExceptionally(failure);
+    } else if (inbox.isClosed()) {
+      // The closing thread may hold a write that it has not failed yet.
+      refuse(flush);
+    } else {
+      flush.result().complete(null);
+    }
+  }
+
+  private static void refuse(Flush flush) {
+    flush
+        .result()
+        .completeExceptionally(
+            new FlotillaException(
+                FlotillaException.Code.UNKNOWN_OUTCOME,
+                "the client was closed before the flush ended"));
+  }
+}
