@@ -83,6 +83,8 @@ public final class MethodRights {
         PUBLIC + "Kv",
         "Transact");
     add(MethodRights::node, INTERNAL + "Transactions", "Settle");
+    // The service checks each operation.
+    add((access, request) -> access.checkLogin(), PUBLIC + "Kv", "Execute");
     SELF_CHECKING.forEach(method -> rules.put(method, (access, request) -> access.checkLogin()));
     add(MethodRights::watch, PUBLIC + "Watches", "Watch");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");

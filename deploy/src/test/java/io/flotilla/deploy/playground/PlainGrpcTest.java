@@ -6,20 +6,26 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.v1.AbandonRequest;
+import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
+import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.MoveRequest;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.OpenSessionRequest;
+import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.StatusRequest;
@@ -40,6 +46,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -93,6 +100,53 @@ final class PlainGrpcTest {
     Reply reply = call(BATCH, put(1), malformed, put(2));
     assertInvalid(reply, "malformed");
     assertThat(outcomes(reply)).extracting(Outcome::getCall).containsExactly(1L);
+  }
+
+  @Test
+  void executeAppliesARepeatedOperationOnce() throws Exception {
+    long session =
+        OpenSessionResponse.parseFrom(
+                call("flotilla.v1.Kv/OpenSession", OpenSessionRequest.newBuilder())
+                    .messages()
+                    .get(0))
+            .getSession();
+    ByteString key = ByteString.copyFromUtf8("once");
+    Operation append =
+        Operation.newBuilder()
+            .setAppend(AppendRequest.newBuilder().setKey(key).setValue(KEY))
+            .setOp(OpId.newBuilder().setSession(session).setSeq(1).setFirstIncomplete(1))
+            .build();
+    assertThat(outcomes(execute(100, append))).hasSize(100).allMatch(Outcome::hasAppend);
+    assertThat(outcomes(execute(1, get(key))).get(0).getGet().getValue()).isEqualTo(KEY);
+    Reply count = call("flotilla.v1.Kv/Count", ScanRequest.newBuilder().setPrefix(key));
+    assertThat(CountResponse.parseFrom(count.messages().get(0)).getCount()).isOne();
+  }
+
+  @Test
+  void executeBoundsItsRequestAndItsResponse() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("large");
+    call(
+        "flotilla.v1.Kv/Put",
+        PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[1 << 20])));
+    assertThat(
+            outcomes(execute(5, get(key))).stream()
+                .filter(Outcome::hasRefusal)
+                .map(each -> each.getRefusal().getCode()))
+        .containsExactly(Refusal.Code.BUSY, Refusal.Code.BUSY);
+    assertInvalid(execute(1_001, get(key)), "at most 1000");
+    assertThat(
+            outcomes(execute(1, Operation.getDefaultInstance())).get(0).getRefusal().getMessage())
+        .contains("one key");
+  }
+
+  private static Operation get(ByteString key) {
+    return Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(key)).build();
+  }
+
+  private static Reply execute(int times, Operation operation) throws Exception {
+    return call(
+        "flotilla.v1.Kv/Execute",
+        BatchRequest.newBuilder().addAllOperations(Collections.nCopies(times, operation)));
   }
 
   @Test

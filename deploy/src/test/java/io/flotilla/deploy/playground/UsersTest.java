@@ -32,6 +32,7 @@ import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.Refusal;
 import io.flotilla.v1.WatchKeysRequest;
 import io.flotilla.v1.WatchRequest;
 import java.io.IOException;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -262,7 +264,8 @@ final class UsersTest {
       methods.removeIf(
           method ->
               method.matches(
-                  ".*(/Batch|/Poll|Many|/Transact|Controller/Watch|/Register|Forward/Controller)"));
+                  ".*(/Batch|/Poll|/Transact|Controller/Watch|/Register|Forward/Controller)"));
+
       assertThat(methods)
           .filteredOn(
               method -> ask(flo, method, ByteString.EMPTY) != RpcFailure.Code.PERMISSION_DENIED)
@@ -272,7 +275,20 @@ final class UsersTest {
               "Node/Hello",
               "Controller/Query",
               "Controller/WatchAfter",
+              "Kv/Execute",
               "Kv/OpenSession");
+      BatchRequest.Builder batch = BatchRequest.newBuilder();
+      Stream.of("flo/k", "other")
+          .forEach(name -> batch.addOperationsBuilder().getPutBuilder().setKey(key(name)));
+      ByteString answer =
+          (ByteString) ask(flo, "flotilla.v1.Kv/Execute", batch.build().toByteString());
+      assertThat(answer)
+          .satisfies(
+              bytes ->
+                  assertThat(BatchResponse.parseFrom(answer).getOutcomesList())
+                      .map(outcome -> outcome.getRefusal().getCode())
+                      .containsExactly(
+                          Refusal.Code.CODE_UNSPECIFIED, Refusal.Code.PERMISSION_DENIED));
     }
   }
 

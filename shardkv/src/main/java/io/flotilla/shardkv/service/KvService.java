@@ -17,7 +17,9 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The entry point for client calls: batched streams for groups led by this node, and unary calls
@@ -34,6 +36,7 @@ public final class KvService {
   private final Rpc rpc;
   private final Operations operations;
   private final FlotillaClient scans;
+  private final Set<Operation.RequestCase> unaryCases = EnumSet.noneOf(Operation.RequestCase.class);
   private final Leaders leaders = new Leaders();
 
   /**
@@ -63,60 +66,69 @@ public final class KvService {
     bindUnary(server, "Increment", Operation.RequestCase.INCREMENT);
     bindUnary(server, "CompareAndSet", Operation.RequestCase.COMPARE_AND_SET);
     bindUnary(server, "PutIfVersion", Operation.RequestCase.PUT_IF_VERSION);
+    new UnaryBatches(loop, unaryCases, this::start).bind(server);
     new PlainScan(loop, scans).bind(server);
     new PlainTransact(loop, scans, operations).bind(server);
     server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
   }
 
   private void bindUnary(RpcServer server, String name, Operation.RequestCase method) {
+    unaryCases.add(method);
     server.bind(SERVICE + name, (call, reply) -> loop.execute(() -> unary(method, call, reply)));
   }
 
   private void unary(Operation.RequestCase method, Call call, RpcReply reply) {
-    Optional<ShardMap> map = operations.map();
-    if (map.isEmpty()) {
-      refuse(Refusals.unavailable("this node has no map yet"), reply);
-      return;
-    }
+    Caller caller = outcome -> reply(outcome, reply);
     try {
-      Operation.Builder operation = UnaryCalls.parse(method, call.request());
-      int shard = map.get().shardOf(Intake.keyOf(operation.buildPartial()));
-      operation
-          .setShard(shard)
-          .setShardCount(map.get().shardCount())
-          .setGroup(map.get().shard(shard).owner())
-          .setEpoch(map.get().shard(shard).epoch())
-          .setRemainingNanos(call.remainingNanos());
-      Optional<String> problem = Intake.problemOf(operation.build(), map.get().shardCount());
-      if (problem.isPresent()) {
-        refuse(Refusals.invalid(problem.get()), reply);
-      } else {
-        route(operation.build(), map.get(), call.remainingNanos(), reply);
-      }
+      start(UnaryCalls.parse(method, call.request()), call.remainingNanos(), caller);
     } catch (InvalidProtocolBufferException malformed) {
-      refuse(Refusals.invalid("malformed request"), reply);
+      refuse(Refusals.invalid("malformed request"), caller);
     }
   }
 
-  private void route(Operation operation, ShardMap map, long remainingNanos, RpcReply reply) {
+  /** Fills in the routing fields and executes the operation, here or one hop away. */
+  private void start(Operation.Builder operation, long remainingNanos, Caller caller) {
+    Optional<ShardMap> map = operations.map();
+    if (map.isEmpty()) {
+      refuse(Refusals.unavailable("this node has no map yet"), caller);
+      return;
+    }
+    int shard = map.get().shardOf(Intake.keyOf(operation.buildPartial()));
+    Operation routed =
+        operation
+            .setShard(shard)
+            .setShardCount(map.get().shardCount())
+            .setGroup(map.get().shard(shard).owner())
+            .setEpoch(map.get().shard(shard).epoch())
+            .setRemainingNanos(remainingNanos)
+            .build();
+    Optional<String> problem = Intake.problemOf(routed, map.get().shardCount());
+    if (problem.isPresent()) {
+      refuse(Refusals.invalid(problem.get()), caller);
+    } else {
+      route(routed, map.get(), remainingNanos, caller);
+    }
+  }
+
+  private void route(Operation operation, ShardMap map, long remainingNanos, Caller caller) {
     Optional<OpenGroup> here = operations.group(operation.getGroup());
     if (here.isPresent() && (here.get().isLedHere() || Intake.isStale(operation))) {
-      execute(operation, remainingNanos, reply);
+      execute(operation, remainingNanos, caller);
     } else if (here.isPresent() && operation.hasGet()) {
-      readHere(here.get(), operation, map, remainingNanos, reply);
+      readHere(here.get(), operation, map, remainingNanos, caller);
     } else {
-      routeAway(operation, map, remainingNanos, reply);
+      routeAway(operation, map, remainingNanos, caller);
     }
   }
 
   /** Reads on a follower: one read-index request per turn is cheaper than forwarding each read. */
   private void readHere(
-      OpenGroup group, Operation get, ShardMap map, long remainingNanos, RpcReply reply) {
+      OpenGroup group, Operation get, ShardMap map, long remainingNanos, Caller caller) {
     long now = loop.nanoTime();
     long deadline = Intake.deadline(now, remainingNanos);
     PendingOperation operation =
         new PendingOperation(
-            get, now, deadline, outcome -> finish(outcome, reply), operations.stats());
+            get, now, deadline, outcome -> finish(outcome, caller), operations.stats());
     operation.admitted(now);
     operations
         .reads()
@@ -127,35 +139,35 @@ public final class KvService {
               if (answer.isPresent()) {
                 operation.complete(answer.get());
               } else {
-                routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), reply);
+                routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), caller);
               }
             });
   }
 
-  private void routeAway(Operation operation, ShardMap map, long remainingNanos, RpcReply reply) {
+  private void routeAway(Operation operation, ShardMap map, long remainingNanos, Caller caller) {
     Optional<OpenGroup> here = operations.group(operation.getGroup());
     GroupMembers members = map.groups().get(operation.getGroup());
     if (members == null || members.nodes().isEmpty()) {
-      refuse(Refusals.unavailable("no group serves the shard now"), reply);
+      refuse(Refusals.unavailable("no group serves the shard now"), caller);
       return;
     }
     if (here.isPresent()) {
       // The local replica's view of the leader is fresher than the cache.
       int leader = here.get().raft().status().leader();
       if (leader == 0) {
-        refuse(Refusals.unavailable("the shard's group has no leader"), reply);
+        refuse(Refusals.unavailable("the shard's group has no leader"), caller);
         return;
       }
       leaders.led(members, leader);
     }
-    forward(operation, members, leaders.guess(members), remainingNanos, reply);
+    forward(operation, members, leaders.guess(members), remainingNanos, caller);
   }
 
-  private void execute(Operation operation, long remainingNanos, RpcReply reply) {
+  private void execute(Operation operation, long remainingNanos, Caller caller) {
     operations.execute(
         operation,
         Intake.deadline(loop.nanoTime(), remainingNanos),
-        outcome -> finish(outcome, reply));
+        outcome -> finish(outcome, caller));
   }
 
   private void forward(
@@ -163,7 +175,7 @@ public final class KvService {
       GroupMembers members,
       NodeAddress to,
       long remainingNanos,
-      RpcReply reply) {
+      Caller caller) {
     rpc.ask(
         to.client(),
         EXECUTE,
@@ -171,15 +183,15 @@ public final class KvService {
         remainingNanos,
         Replies.onLoop(
             loop,
-            response -> forwarded(members, to.node(), response, reply),
+            response -> forwarded(members, to.node(), response, caller),
             failure -> {
               // Names the node, so that late failures do not evict a newer leader.
               leaders.failed(members, to.node());
-              notForwarded(operation, failure, reply);
+              notForwarded(operation, failure, caller);
             }));
   }
 
-  private void forwarded(GroupMembers members, int asked, ByteString response, RpcReply reply) {
+  private void forwarded(GroupMembers members, int asked, ByteString response, Caller caller) {
     try {
       Outcome outcome = Outcome.parseFrom(response);
       Refusal refusal = outcome.getRefusal();
@@ -187,16 +199,16 @@ public final class KvService {
         leaders.failed(members, asked);
         leaders.led(members, refusal.getLeader());
       }
-      finish(outcome, reply);
+      finish(outcome, caller);
     } catch (InvalidProtocolBufferException malformed) {
-      reply.fail(new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "the answer is malformed"));
+      finish(Refusals.unknown("the answer is malformed"), caller);
     }
   }
 
-  private void notForwarded(Operation operation, RpcFailure failure, RpcReply reply) {
+  private void notForwarded(Operation operation, RpcFailure failure, Caller caller) {
     boolean isDefinite = failure.isDefinite() || Intake.isRead(operation);
     String message = "the leader of the shard's group did not answer";
-    refuse(isDefinite ? Refusals.unavailable(message) : Refusals.unknown(message), reply);
+    refuse(isDefinite ? Refusals.unavailable(message) : Refusals.unknown(message), caller);
   }
 
   private void executeForwarded(Call call, RpcReply reply) {
@@ -209,18 +221,22 @@ public final class KvService {
             reply.answer(outcome.toByteString());
           });
     } catch (InvalidProtocolBufferException malformed) {
-      refuse(Refusals.invalid("malformed request"), reply);
+      refuse(Refusals.invalid("malformed request"), outcome -> reply(outcome, reply));
     }
   }
 
   /** Refuses a call that has not reached {@link Operations}, which counts its own refusals. */
-  private void refuse(Outcome outcome, RpcReply reply) {
+  private void refuse(Outcome outcome, Caller caller) {
     operations.stats().refused(outcome.getRefusal().getCode());
-    finish(outcome, reply);
+    finish(outcome, caller);
   }
 
-  private void finish(Outcome outcome, RpcReply reply) {
+  private void finish(Outcome outcome, Caller caller) {
     operations.stats().flush();
+    caller.answer(outcome);
+  }
+
+  private static void reply(Outcome outcome, RpcReply reply) {
     if (outcome.hasRefusal()) {
       reply.fail(UnaryCalls.failure(outcome.getRefusal()));
     } else {

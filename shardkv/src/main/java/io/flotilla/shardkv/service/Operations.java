@@ -206,6 +206,7 @@ public final class Operations {
           operation.request().getRemainingNanos() > 0
               ? Refusals.outOfTime()
               : Refusals.unavailable("deadline exceeded: remaining_nanos must be above 0"));
+      // SAFETY new-calls-wait-for-level: an older replica would stop at the command
     } else if (LevelGate.levelOf(operation.request()) > level()) {
       operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
     } else if (gate.pass(group, operation)) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
@@ -9,11 +10,15 @@ import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
-/** Serves unary scans over the whole cluster, using this node's own client. */
+/** Serves unary scans and counts over the whole cluster, using this node's own client. */
 final class PlainScan {
   /** Each scan may hold one page and part of the next. */
   private static final int RUNNING_MAX = 16;
@@ -31,13 +36,36 @@ final class PlainScan {
   }
 
   void bind(RpcServer server) {
-    server.bind("flotilla.v1.Kv/Scan", (call, reply) -> loop.execute(() -> scan(call, reply)));
+    server.bind(
+        "flotilla.v1.Kv/Scan",
+        (call, reply) -> loop.execute(() -> enqueue(call, reply, this::scan)));
+    server.bind(
+        "flotilla.v1.Kv/Count",
+        (call, reply) -> loop.execute(() -> enqueue(call, reply, this::count)));
   }
 
-  private void scan(Call call, RpcReply reply) {
+  private CompletableFuture<ScanResponse> scan(ScanRequest request, Call call, RpcReply reply) {
+    CompletableFuture<ScanResponse> page = client.scan(request);
+    reply.onCancelled(() -> page.cancel(false));
+    return page;
+  }
+
+  /** A count may take much longer than a page, so it gets all of its caller's time. */
+  private CompletableFuture<CountResponse> count(ScanRequest request, Call call, RpcReply reply) {
+    Duration deadline = Duration.ofNanos(Math.max(1, Intake.deadline(0, call.remainingNanos())));
+    CompletableFuture<Long> count = client.withDeadline(deadline).count(new Range(request));
+    reply.onCancelled(() -> count.cancel(false));
+    return count.thenApply(keys -> CountResponse.newBuilder().setCount(keys).build());
+  }
+
+  private interface Read {
+    CompletableFuture<? extends MessageLite> start(ScanRequest request, Call call, RpcReply reply);
+  }
+
+  private void enqueue(Call call, RpcReply reply, Read read) {
     try {
       ScanRequest request = ScanRequest.parseFrom(call.request());
-      if (!limiter.add(over -> begin(request, reply, over))) {
+      if (!limiter.add(over -> answer(read.start(request, call, reply), reply, over))) {
         fail(reply, RpcFailure.Code.BUSY, "too many scans wait on this node");
       }
     } catch (InvalidProtocolBufferException malformed) {
@@ -45,9 +73,8 @@ final class PlainScan {
     }
   }
 
-  private void begin(ScanRequest request, RpcReply reply, Runnable over) {
-    CompletableFuture<ScanResponse> page = client.scan(request);
-    reply.onCancelled(() -> page.cancel(false));
+  private void answer(
+      CompletableFuture<? extends MessageLite> page, RpcReply reply, Runnable over) {
     CompletableFuture<Void> answered =
         page.handle(
             (rows, failure) -> {
@@ -66,12 +93,17 @@ final class PlainScan {
     reply.fail(new RpcFailure(code, why));
   }
 
-  private static RpcFailure failureOf(Throwable failure) {
+  private static RpcFailure failureOf(Throwable thrown) {
+    Throwable failure =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
     RpcFailure.Code code = RpcFailure.Code.UNAVAILABLE;
     if (failure instanceof FlotillaException refused) {
       code =
           switch (refused.code()) {
             case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
+            case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
             case BUSY -> RpcFailure.Code.BUSY;
             default -> RpcFailure.Code.UNAVAILABLE;
           };

@@ -5,10 +5,12 @@
  * KvService                      binds the Kv service
  * ├ BatchConnection, Forwarding  one client's stream; relays its calls
  * ├ UnaryCalls, PlainScan        unary calls; scans of the whole cluster
+ * ├ UnaryBatches                 many operations in one unary call
  * ├ PlainTransact                coordinates unary transactions
  * └ Operations, OpenGroup        admit calls to the local groups
  *   ├ PendingOperation, Caller   a call; the receiver of its outcome
  *   ├ Intake, Traffic            validate calls; count them
+ *   ├ LevelGate                  refuses calls above the feature level
  *   ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
  *   ├ Reads, Scans               serve gets and pages
  *   ├ Writes, WriteBrake         propose; slow writes during an export

@@ -1,0 +1,127 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.v1.BatchRequest;
+import io.flotilla.v1.BatchResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Serves Execute: many operations in one unary call, each routed like a unary call of its own.
+ * Owned by the loop.
+ */
+final class UnaryBatches {
+  private static final int OPERATIONS_MAX = 1_000;
+
+  /** Per call. */
+  private static final int RUNNING_MAX = 32;
+
+  /** Keeps the response below the 4 MiB that gRPC clients accept by default. */
+  private static final int VALUE_BYTES_MAX = 3 << 20;
+
+  /** Executes an operation that lacks its routing fields. */
+  interface Router {
+    void start(Operation.Builder operation, long remainingNanos, Caller caller);
+  }
+
+  private final EventLoop loop;
+  private final Set<Operation.RequestCase> allowed;
+  private final Router router;
+
+  UnaryBatches(EventLoop loop, Set<Operation.RequestCase> allowed, Router router) {
+    this.loop = loop;
+    this.allowed = allowed;
+    this.router = router;
+  }
+
+  void bind(RpcServer server) {
+    new LoopServer(loop, server).bind("flotilla.v1.Kv/Execute", this::execute);
+  }
+
+  private void execute(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    List<Operation> operations = BatchRequest.parseFrom(call.request()).getOperationsList();
+    if (operations.size() > OPERATIONS_MAX) {
+      reply.fail(
+          new RpcFailure(
+              RpcFailure.Code.INVALID_ARGUMENT,
+              "Execute takes at most " + OPERATIONS_MAX + " operations"));
+    } else if (operations.isEmpty()) {
+      reply.answer(BatchResponse.getDefaultInstance().toByteString());
+    } else {
+      new Run(
+              operations,
+              call.access(),
+              Intake.deadline(loop.nanoTime(), call.remainingNanos()),
+              reply)
+          .start();
+    }
+  }
+
+  private final class Run {
+    private final List<Operation> operations;
+    private final Access access;
+    private final long deadlineNanos;
+    private final RpcReply reply;
+    private final BatchResponse.Builder response = BatchResponse.newBuilder();
+    private int answered;
+    private long valueBytes;
+    private boolean isCancelled;
+
+    Run(List<Operation> operations, Access access, long deadlineNanos, RpcReply reply) {
+      this.access = access;
+      this.operations = operations;
+      this.deadlineNanos = deadlineNanos;
+      this.reply = reply;
+    }
+
+    void start() {
+      reply.onCancelled(() -> loop.execute(() -> isCancelled = true));
+      for (int i = 0; i < Math.min(RUNNING_MAX, operations.size()); i++) {
+        startNext();
+      }
+    }
+
+    private void startNext() {
+      int index = response.getOutcomesCount();
+      if (index == operations.size()) {
+        return;
+      }
+      response.addOutcomes(Outcome.getDefaultInstance());
+      Operation operation = operations.get(index);
+      long left = deadlineNanos - loop.nanoTime();
+      Optional<RpcFailure> denial = OperationRights.admit(operation, access);
+      if (denial.isPresent()) {
+        ended(index, Refusals.notAdmitted(denial.get()));
+      } else if (!allowed.contains(operation.getRequestCase())) {
+        ended(index, Refusals.invalid("Execute takes only operations on one key"));
+      } else if (isCancelled || left <= 0) {
+        ended(index, Refusals.outOfTime());
+      } else if (operation.hasGet() && valueBytes > VALUE_BYTES_MAX) {
+        ended(index, Refusals.busy());
+      } else {
+        router.start(operation.toBuilder(), left, outcome -> ended(index, outcome));
+      }
+    }
+
+    private void ended(int index, Outcome outcome) {
+      valueBytes += outcome.getGet().getValue().size();
+      Outcome sent = outcome.hasGet() && valueBytes > VALUE_BYTES_MAX ? Refusals.busy() : outcome;
+      response.setOutcomes(index, sent.toBuilder().setCall(operations.get(index).getCall()));
+      if (++answered == operations.size()) {
+        reply.answer(response.build().toByteString());
+      } else {
+        loop.execute(this::startNext);
+      }
+    }
+  }
+}
