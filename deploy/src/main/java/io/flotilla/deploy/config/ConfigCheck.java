@@ -186,7 +186,8 @@ final class ConfigCheck {
             settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT),
             settings.address(Keys.LISTEN_PEER, PEER_DEFAULT),
             settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT),
-            loginLimits());
+            loginLimits(),
+            settings.find(Keys.REFLECTION).isEmpty() || settings.flag(Keys.REFLECTION));
     boolean mayBePublic = settings.flag(Keys.INSECURE) || requiresTls;
     Map<Integer, Keys> taken = new TreeMap<>();
     claim(taken, Keys.LISTEN_CLIENT, listen.client(), mayBePublic);

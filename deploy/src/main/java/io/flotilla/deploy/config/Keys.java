@@ -40,6 +40,11 @@ enum Keys {
       Kind.TEXT,
       "127.0.0.1:7101",
       "The address for gRPC calls of clients and other nodes."),
+  REFLECTION(
+      "listen.reflection",
+      Kind.FLAG,
+      "true",
+      "Whether the client port describes its services by gRPC reflection."),
   LISTEN_PEER("listen.peer", Kind.TEXT, "127.0.0.1:7301", "The address for Raft messages."),
   LISTEN_ADMIN(
       "listen.admin",

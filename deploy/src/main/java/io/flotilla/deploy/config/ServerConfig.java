@@ -54,8 +54,9 @@ public record ServerConfig(
     DATA
   }
 
-  /** The three ports of a node, and the limits of each. */
-  public record Listen(HostPort client, HostPort peer, HostPort admin, LoginLimits limits) {}
+  /** The three ports of a node, their limits, and whether the first offers gRPC reflection. */
+  public record Listen(
+      HostPort client, HostPort peer, HostPort admin, LoginLimits limits, boolean hasReflection) {}
 
   /** The two addresses others use, and more host names under which the admin port is opened. */
   public record Advertised(String client, String peer, List<String> adminHosts) {}

@@ -102,7 +102,6 @@ final class MethodRouter implements RpcServer {
     }
     port.bind(PASSED_ON, this::handle);
     port.offer(this::serves);
-    port.reflect();
   }
 
   private void connect(GrpcServerHost port, MethodDescriptor method, AuditedCalls audit) {

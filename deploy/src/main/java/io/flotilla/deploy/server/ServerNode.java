@@ -224,6 +224,9 @@ public final class ServerNode implements AutoCloseable {
     clientPort.requireLogin(audited);
     clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
     router.connect(clientPort, new AuditedCalls(security.audit()));
+    if (config.listen().hasReflection()) {
+      clientPort.reflect();
+    }
     clientPort.open();
     clientPort.serving(isServing);
     opened.add(
