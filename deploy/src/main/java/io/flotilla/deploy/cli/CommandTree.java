@@ -8,13 +8,16 @@ import io.flotilla.deploy.data.AppendCommand;
 import io.flotilla.deploy.data.CasCommand;
 import io.flotilla.deploy.data.CountCommand;
 import io.flotilla.deploy.data.DeleteCommand;
+import io.flotilla.deploy.data.DeleteManyCommand;
 import io.flotilla.deploy.data.ExistsCommand;
 import io.flotilla.deploy.data.ExportCommand;
 import io.flotilla.deploy.data.GetCommand;
+import io.flotilla.deploy.data.GetManyCommand;
 import io.flotilla.deploy.data.ImportCommand;
 import io.flotilla.deploy.data.IncrCommand;
 import io.flotilla.deploy.data.LeaseCommand;
 import io.flotilla.deploy.data.PutCommand;
+import io.flotilla.deploy.data.PutManyCommand;
 import io.flotilla.deploy.data.ScanCommand;
 import io.flotilla.deploy.data.TouchCommand;
 import io.flotilla.deploy.data.TxnCommand;
@@ -22,8 +25,10 @@ import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
+import io.flotilla.deploy.prompt.ShellCommand;
 import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Commands;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
@@ -41,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import picocli.AutoComplete;
@@ -53,7 +59,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Dispatches all commands, and turns each failure into an exit code and one line. */
-public final class CommandTree {
+public final class CommandTree implements Commands {
   private static final String COMPLETION = "generate-completion";
   private static final String HELP = "help";
 
@@ -61,12 +67,32 @@ public final class CommandTree {
   private final Map<String, Function<Shell, CommandLine>> commands = new LinkedHashMap<>();
 
   public CommandTree(Shell shell) {
+    this(shell, true);
+  }
+
+  /**
+   * @param isWhole false for only the commands that {@code flotilla shell} offers
+   */
+  private CommandTree(Shell shell, boolean isWhole) {
     this.shell = shell;
+    if (isWhole) {
+      addSetup();
+    }
+    addClients();
+    if (isWhole) {
+      addTools();
+    }
+  }
+
+  private void addSetup() {
     add("playground", PlaygroundCommand::new);
     add("server", ServerCommand::new);
     add("init", InitCommand::new);
     commands.put("config", ConfigCommand::line);
     commands.put("certs", CertsCommand::line);
+  }
+
+  private void addClients() {
     add("get", GetCommand::new);
     add("put", PutCommand::new);
     add("append", AppendCommand::new);
@@ -76,6 +102,9 @@ public final class CommandTree {
     commands.put("lease", LeaseCommand::line);
     add("incr", IncrCommand::new);
     add("exists", ExistsCommand::new);
+    add("get-many", GetManyCommand::new);
+    add("put-many", PutManyCommand::new);
+    add("delete-many", DeleteManyCommand::new);
     add("scan", ScanCommand::new);
     add("watch", WatchCommand::new);
     add("count", CountCommand::new);
@@ -83,6 +112,10 @@ public final class CommandTree {
     add("export", ExportCommand::new);
     add("txn", TxnCommand::new);
     commands.put("ctl", CtlCommand::line);
+  }
+
+  private void addTools() {
+    add("shell", outer -> new ShellCommand(outer, inner -> new CommandTree(inner, false)));
     add("bench", BenchCommand::new);
     add("drill", DrillCommand::new);
     add("check", CheckCommand::new);
@@ -104,9 +137,20 @@ public final class CommandTree {
 
   /** Runs one command; the result is an exit code. Closes nothing of the shell. */
   public int run(String... given) {
+    return run(parser -> {}, given);
+  }
+
+  @Override
+  public CommandLine parser() {
+    return root();
+  }
+
+  @Override
+  public int run(Consumer<CommandLine> prepare, String... given) {
     String[] arguments = given.length > 0 && given[0].equals(HELP) ? askedAbout(given) : given;
     boolean debug = Arrays.asList(arguments).contains("--debug");
     CommandLine root = root(arguments);
+    prepare.accept(root);
     // Help is printed here: the parser answers a failure of its own output with a stack trace.
     StringWriter help = new StringWriter();
     root.setOut(new PrintWriter(help));

@@ -57,7 +57,9 @@ public final class WatchCommand extends ClientCommand {
       throw CommandFailure.usage("--limit must be at least 1, not %d", limit);
     }
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {
-      signals.arm();
+      if (!isShared()) {
+        signals.arm();
+      }
       try (Watch watch = await(client.watch(spec()))) {
         for (long left = limit; left > 0; ) {
           List<KeyChange> changes = Await.end(watch.next());

@@ -2,6 +2,7 @@ package io.flotilla.deploy.shell;
 
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A command that talks to a cluster as any client does. */
@@ -9,8 +10,20 @@ public abstract class ClientCommand extends EndpointsCommand {
   /** The client ends its calls itself; waiting longer than that would hide a defect. */
   private static final long GRACE_SECONDS = 5;
 
+  private Optional<FlotillaClient> shared = Optional.empty();
+
   protected ClientCommand(Shell shell) {
     super(shell);
+  }
+
+  /** Makes this command use {@code client}, and leave it open. */
+  public final void share(FlotillaClient client) {
+    shared = Optional.of(client);
+  }
+
+  /** Whether this command runs inside another one, which then handles the signals. */
+  protected final boolean isShared() {
+    return shared.isPresent();
   }
 
   /** Does the work; the exit code is one of {@link Exit}. */
@@ -18,6 +31,9 @@ public abstract class ClientCommand extends EndpointsCommand {
 
   @Override
   public final Integer call() throws IOException {
+    if (shared.isPresent()) {
+      return run(shared.get());
+    }
     try (FlotillaClient client = FlotillaClient.connect(config())) {
       return run(client);
     }
