@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.testkit.FakeFlotilla;
 import io.flotilla.testkit.FlotillaCluster;
 import io.flotilla.v1.ScanRequest;
 import java.nio.file.Path;
@@ -36,7 +41,19 @@ class ApplicationTest {
     // Printing a message uses protobuf's descriptors, which parsing does not.
     String page = client.scan(ScanRequest.newBuilder().setLimit(1).build()).join().toString();
     assertTrue(page.contains("value: \"value\""), page);
-    assertTrue(client.delete(KEY).join());
+    try (Watch watch = client.watch(WatchSpec.key(KEY)).join()) {
+      client.transact(Transaction.always().then(Transaction.delete(KEY))).join();
+      assertEquals(Optional.empty(), watch.next().join().get(0).value());
+    }
+  }
+
+  @Test
+  void theFakeExpiresAKey() {
+    FakeFlotilla fake = new FakeFlotilla();
+    fake.put(KEY, VALUE, PutOptions.ttl(Duration.ofHours(1))).join();
+    assertEquals(Optional.of(VALUE), fake.get(KEY).join());
+    fake.advance(Duration.ofHours(1));
+    assertEquals(Optional.empty(), fake.get(KEY).join());
   }
 
   @Test

@@ -76,4 +76,9 @@ public record Range(ScanRequest request) {
   public Range after(ByteString token) {
     return new Range(request.toBuilder().setAfter(token).build());
   }
+
+  /** Throws INVALID_ARGUMENT if no cluster accepts this scan. Public for test fakes. */
+  public void check() {
+    Requests.checkScan(request);
+  }
 }

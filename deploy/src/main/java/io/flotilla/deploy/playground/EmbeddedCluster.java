@@ -32,8 +32,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static final int BASE_PORT_MIN = 10_000;
 
-  /** Only the test moves leaders and shards. */
-  private static final String SETTINGS = "placement: {auto: false}\nraft: {profile: fast}\n";
+  private static final String SETTINGS = "raft: {profile: fast}\n";
 
   private final Layout layout;
   private final Servers servers;
@@ -45,12 +44,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     this.servers = new InProcessServers(layout, shell);
   }
 
-  /** Returns when every shard is served. A port that is in use leads to another attempt. */
+  /** Starts the servers. A port that is in use leads to another attempt. */
   public static EmbeddedCluster open() throws IOException {
     for (int attempt = 1; ; attempt++) {
       EmbeddedCluster cluster = new EmbeddedCluster(Files.createTempDirectory("flotilla-cluster-"));
       try {
-        cluster.bootstrap();
+        cluster.startServers();
         return cluster;
       } catch (IOException | RuntimeException failure) {
         cluster.close();
@@ -59,6 +58,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Makes a cluster of the servers, and returns when every shard is served. */
+  public void bootstrap() {
+    StartWait wait = new StartWait(servers, layout.nodeIds(), System.err::println);
+    new ClusterSetup(layout, Tls.NONE, wait).run();
   }
 
   /** Client addresses in node order. */
@@ -84,7 +89,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     MoreFiles.deleteRecursively(layout.dir(), RecursiveDeleteOption.ALLOW_INSECURE);
   }
 
-  private void bootstrap() throws IOException {
+  private void startServers() throws IOException {
     // All ports first: the first node would otherwise call another program on a later node's port.
     for (int port : layout.ports()) {
       try (ServerSocket probe = new ServerSocket()) {
@@ -95,7 +100,5 @@ public final class EmbeddedCluster implements AutoCloseable {
       Files.writeString(layout.configFile(node), SETTINGS + layout.config(node), UTF_8);
       servers.start(node);
     }
-    StartWait wait = new StartWait(servers, layout.nodeIds(), System.err::println);
-    new ClusterSetup(layout, Tls.NONE, wait).run();
   }
 }

@@ -19,6 +19,10 @@ final class IsolatedServers {
     return ((List<?>) found).stream().map(String.class::cast).toList();
   }
 
+  void bootstrap() {
+    call("bootstrap", type -> type.getMethod("bootstrap").invoke(cluster));
+  }
+
   void kill(int node) {
     call("kill node " + node, type -> type.getMethod("kill", int.class).invoke(cluster, node));
   }

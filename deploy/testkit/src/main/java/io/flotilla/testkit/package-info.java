@@ -3,5 +3,8 @@
  *
  * <p>{@link io.flotilla.testkit.FlotillaCluster} runs real servers: {@code ServerLoader} loads
  * them, and {@code IsolatedServers} calls them.
+ *
+ * <p>{@link io.flotilla.testkit.FakeFlotilla} keeps its state in {@code FakeRows} and {@code
+ * FakeExpiry}. The other {@code Fake} classes each implement one kind of call.
  */
 package io.flotilla.testkit;

@@ -1,0 +1,110 @@
+package io.flotilla.testkit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.CompareAndSetRequest;
+import io.flotilla.v1.CompareAndSetResponse;
+import io.flotilla.v1.DeleteIfVersionRequest;
+import io.flotilla.v1.DeleteIfVersionResponse;
+import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PutIfVersionRequest;
+import io.flotilla.v1.PutIfVersionResponse;
+
+/** Executes the operations on one key. {@code KeyValueStore} has checked their arguments. */
+final class FakeOperations {
+  private final FakeRows rows;
+  private final FakeExpiry expiry;
+
+  FakeOperations(FakeRows rows, FakeExpiry expiry) {
+    this.rows = rows;
+    this.expiry = expiry;
+  }
+
+  Outcome execute(Operation call) {
+    Outcome.Builder outcome = Outcome.newBuilder();
+    switch (call.getRequestCase()) {
+      case GET -> outcome.setGet(get(call.getGet()));
+      case PUT ->
+          outcome
+              .getPutBuilder()
+              .setVersion(rows.put(call.getPut().getKey(), call.getPut().getValue()));
+      case APPEND ->
+          outcome
+              .getAppendBuilder()
+              .setVersion(rows.append(call.getAppend().getKey(), call.getAppend().getValue()));
+      case DELETE -> outcome.getDeleteBuilder().setExisted(rows.delete(call.getDelete().getKey()));
+      case COMPARE_AND_SET -> outcome.setCompareAndSet(compareAndSet(call.getCompareAndSet()));
+      case PUT_IF_VERSION -> outcome.setPutIfVersion(putIfVersion(call.getPutIfVersion()));
+      case DELETE_IF_VERSION ->
+          outcome.setDeleteIfVersion(deleteIfVersion(call.getDeleteIfVersion()));
+      case INCREMENT -> outcome.getIncrementBuilder().setValue(increment(call.getIncrement()));
+      case PUT_WITH -> outcome.setPutWith(expiry.put(call.getPutWith()));
+      case TOUCH -> outcome.setTouch(expiry.touch(call.getTouch()));
+      case LEASE -> outcome.setLease(expiry.lease(call.getLease()));
+      default ->
+          throw new FlotillaException(
+              FlotillaException.Code.UNSUPPORTED, "the fake has no raw " + call.getRequestCase());
+    }
+    return outcome.build();
+  }
+
+  private GetResponse.Builder get(GetRequest get) {
+    KeyValue row = rows.get(get.getKey());
+    long due = expiry.dueMillis(row);
+    return GetResponse.newBuilder()
+        .setFound(rows.has(get.getKey()))
+        .setValue(get.getOmitValue() ? ByteString.EMPTY : row.getValue())
+        .setVersion(row.getVersion())
+        .setLease(row.getLease())
+        .setExpiresAtMs(due)
+        .setTtlMs(due == 0 ? 0 : due - expiry.nowMillis());
+  }
+
+  private CompareAndSetResponse.Builder compareAndSet(CompareAndSetRequest request) {
+    KeyValue old = rows.get(request.getKey());
+    boolean matches =
+        rows.has(old.getKey()) == request.hasPresent()
+            && old.getValue().equals(request.getPresent());
+    return CompareAndSetResponse.newBuilder()
+        .setSwapped(matches)
+        .setVersion(matches ? rows.put(old.getKey(), request.getValue()) : old.getVersion());
+  }
+
+  private PutIfVersionResponse.Builder putIfVersion(PutIfVersionRequest request) {
+    KeyValue old = rows.get(request.getKey());
+    boolean matches = old.getVersion() == request.getVersion();
+    return PutIfVersionResponse.newBuilder()
+        .setStored(matches)
+        .setVersion(matches ? rows.put(old.getKey(), request.getValue()) : old.getVersion());
+  }
+
+  private DeleteIfVersionResponse.Builder deleteIfVersion(DeleteIfVersionRequest request) {
+    ByteString key = request.getKey();
+    boolean deleted = rows.get(key).getVersion() == request.getVersion() && rows.delete(key);
+    return DeleteIfVersionResponse.newBuilder()
+        .setDeleted(deleted)
+        .setVersion(rows.get(key).getVersion());
+  }
+
+  private long increment(IncrementRequest request) {
+    KeyValue.Builder row = rows.get(request.getKey()).toBuilder();
+    long old = 0;
+    if (rows.has(request.getKey())) {
+      old =
+          DecimalValue.parse(row.getValue())
+              .orElseThrow(() -> Refusals.invalid("the value is not a 64-bit integer"));
+    } else if (request.getTtlMs() != 0) {
+      row.setExpiresAtMs(expiry.nowMillis() + request.getTtlMs());
+    }
+    long sum = old + request.getDelta();
+    Refusals.require((sum < old) == (request.getDelta() < 0), "the sum is not a 64-bit integer");
+    rows.put(row.setValue(DecimalValue.of(sum)));
+    return sum;
+  }
+}

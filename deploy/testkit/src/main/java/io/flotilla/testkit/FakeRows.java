@@ -1,0 +1,113 @@
+package io.flotilla.testkit;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.v1.KeyEvent;
+import io.flotilla.v1.KeyValue;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The fake's keys and their recent changes. Each shard counts its own versions, as in a cluster.
+ */
+final class FakeRows {
+  static final int SHARDS = 16;
+  private static final int SHARD_CHANGES_MAX = 10_000;
+
+  private final String cluster = UUID.randomUUID().toString();
+  private final NavigableMap<ByteString, KeyValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final long[] counters = new long[SHARDS];
+  private final List<TreeMap<Long, KeyEvent>> history =
+      Stream.generate(TreeMap<Long, KeyEvent>::new).limit(SHARDS).toList();
+
+  /** The row of {@code key}. An absent key has a row with version 0 and nothing else. */
+  KeyValue get(ByteString key) {
+    return rows.getOrDefault(key, KeyValue.newBuilder().setKey(key).build());
+  }
+
+  boolean has(ByteString key) {
+    return rows.containsKey(key);
+  }
+
+  NavigableMap<ByteString, KeyValue> all() {
+    return Collections.unmodifiableNavigableMap(rows);
+  }
+
+  /** Stores a value that does not expire, and returns its version. */
+  long put(ByteString key, ByteString value) {
+    return put(KeyValue.newBuilder().setKey(key).setValue(value));
+  }
+
+  long put(KeyValue.Builder row) {
+    requireValueSize(row.getValue().size());
+    row.setVersion(record(KeyEvent.newBuilder().setKey(row.getKey()).setValue(row.getValue())));
+    rows.put(row.getKey(), row.build());
+    return row.getVersion();
+  }
+
+  long append(ByteString key, ByteString suffix) {
+    return put(get(key).toBuilder().setValue(get(key).getValue().concat(suffix)));
+  }
+
+  boolean delete(ByteString key) {
+    return remove(KeyEvent.newBuilder().setKey(key));
+  }
+
+  void expire(ByteString key) {
+    remove(KeyEvent.newBuilder().setKey(key).setExpired(true));
+  }
+
+  long[] positions() {
+    return counters.clone();
+  }
+
+  long[] positions(WatchToken token) {
+    return token.positions(cluster, 0, SHARDS);
+  }
+
+  WatchToken token(long[] positions) {
+    return WatchToken.of(cluster, 0, positions);
+  }
+
+  Collection<KeyEvent> changesAfter(int shard, long position) {
+    if (position < counters[shard] && !history.get(shard).containsKey(position + 1)) {
+      throw new FlotillaException(FlotillaException.Code.TOO_OLD, "the changes are no longer kept");
+    }
+    return history.get(shard).tailMap(position, false).values();
+  }
+
+  void forgetChanges() {
+    history.forEach(TreeMap::clear);
+  }
+
+  static void requireValueSize(int bytes) {
+    Refusals.require(
+        bytes <= KeyLimits.VALUE_BYTES_MAX,
+        "a value has at most " + KeyLimits.VALUE_BYTES_MAX + " bytes");
+  }
+
+  private boolean remove(KeyEvent.Builder event) {
+    boolean existed = rows.remove(event.getKey()) != null;
+    if (existed) {
+      record(event.setDeleted(true));
+    }
+    return existed;
+  }
+
+  private long record(KeyEvent.Builder event) {
+    int shard = KeySlot.shard(event.getKey(), SHARDS);
+    long version = ++counters[shard];
+    history.get(shard).put(version, event.setVersion(version).build());
+    history.get(shard).remove(version - SHARD_CHANGES_MAX);
+    return version;
+  }
+}

@@ -1,0 +1,78 @@
+package io.flotilla.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class FakeFlotillaTest extends StoreContract {
+  private static final FakeFlotilla FAKE = new FakeFlotilla();
+
+  FakeFlotillaTest() {
+    super(FAKE);
+  }
+
+  @Override
+  void allow(Duration time) {
+    FAKE.advance(time);
+  }
+
+  @Test
+  void aLeaseEndsExactlyOneTtlAfterItsLastKeepAlive() {
+    FakeFlotilla fake = new FakeFlotilla(Instant.EPOCH);
+    Lease lease = fake.grantLease(A, HOUR).join();
+    fake.put(A, B, PutOptions.lease(lease)).join();
+    fake.advance(Duration.ofMinutes(30));
+    fake.keepAlive(lease).join();
+
+    fake.advance(HOUR.minusMillis(1));
+    assertThat(fake.timeToLive(A).join()).contains(Duration.ofMillis(1));
+    fake.advance(Duration.ofMillis(1));
+    assertThat(fake.get(A).join()).isEmpty();
+    assertThat(fake.keepAlive(lease).join()).isFalse();
+    assertThat(fake.now()).isEqualTo("1970-01-01T01:30:00Z");
+    assertThatThrownBy(() -> fake.advance(HOUR.negated())).hasMessageContaining("cannot go back");
+  }
+
+  @Test
+  void aContinuationOfAWatchMayWriteAndWaitAgain() {
+    FakeFlotilla fake = new FakeFlotilla();
+    Watch watch = fake.watch(WatchSpec.key(A)).join();
+    CompletableFuture<List<KeyChange>> second =
+        watch.next().thenCompose(first -> fake.put(A, B)).thenCompose(done -> watch.next());
+
+    fake.put(A, A).join();
+    assertThat(second.getNow(List.of())).map(KeyChange::value).isEqualTo(List.of(Optional.of(B)));
+  }
+
+  @Test
+  void aWatchBehindTheHistoryIsTooOld() {
+    FakeFlotilla fake = new FakeFlotilla();
+    Watch watch = fake.watch(WatchSpec.key(A)).join();
+    fake.put(A, B).join();
+    fake.forgetChanges();
+
+    assertFails(watch.next(), FlotillaException.Code.TOO_OLD);
+  }
+
+  @Test
+  void closingFailsWatchesAndLaterCalls() {
+    FakeFlotilla fake = new FakeFlotilla();
+    CompletableFuture<?> waiting = fake.watch(WatchSpec.key(A)).join().next();
+    fake.close();
+
+    assertFails(waiting, FlotillaException.Code.UNAVAILABLE);
+    assertFails(fake.get(A), FlotillaException.Code.UNAVAILABLE);
+  }
+}
