@@ -19,7 +19,8 @@ public record ScanPage(List<Row> rows, Optional<ByteString> next) {
   /** One key with its value. */
   public record Row(ByteString key, VersionedValue value) {}
 
-  static ScanPage of(ScanResponse response) {
+  /** The rows of a response, for callers that also need its watch token. */
+  public static ScanPage of(ScanResponse response) {
     List<Row> rows =
         response.getRowsList().stream()
             .map(row -> new Row(row.getKey(), new VersionedValue(row.getValue(), row.getVersion())))

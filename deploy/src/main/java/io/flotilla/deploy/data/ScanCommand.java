@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.deploy.shell.ClientCommand;
@@ -9,7 +10,10 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.Table;
+import io.flotilla.v1.ScanResponse;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +51,13 @@ public final class ScanCommand extends ClientCommand {
       description = "How to print (default table).")
   private Table.Format format = Table.Format.TABLE;
 
+  @Option(
+      names = "--watch-token",
+      paramLabel = "FILE",
+      description =
+          "Write a token to FILE, from which 'watch --from' gets the changes after this scan.")
+  private Optional<Path> tokenFile = Optional.empty();
+
   public ScanCommand(Shell shell) {
     super(shell);
   }
@@ -66,6 +77,18 @@ public final class ScanCommand extends ClientCommand {
     return Exit.DONE;
   }
 
+  private static void saveToken(ScanResponse first, Path file) throws IOException {
+    if (first.getWatchToken().isEmpty()) {
+      throw new FlotillaException(
+          FlotillaException.Code.UNSUPPORTED, "a node runs a release without watches");
+    }
+    try {
+      Files.writeString(file, first.getWatchToken() + "\n");
+    } catch (IOException refused) {
+      throw CommandFailure.usage("cannot write %s: %s", file, CommandFailure.reasonOf(refused));
+    }
+  }
+
   private void print(FlotillaClient client, Range range, RowPrinter printer) throws IOException {
     long rows = 0;
     long bytes = 0;
@@ -76,7 +99,11 @@ public final class ScanCommand extends ClientCommand {
               .after(token.get())
               .limit((int) Math.min(limit - rows, PAGE_ROWS))
               .limitBytes((int) Math.min(limitBytes - bytes, Integer.MAX_VALUE));
-      ScanPage page = await(client.scan(next));
+      ScanResponse response = await(client.scan(next.request()));
+      if (rows == 0 && tokenFile.isPresent()) {
+        saveToken(response, tokenFile.get());
+      }
+      ScanPage page = ScanPage.of(response);
       for (ScanPage.Row row : page.rows()) {
         bytes += row.key().size() + row.value().value().size();
         if (bytes > limitBytes && rows > 0) {

@@ -20,6 +20,8 @@ import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.access.MethodRights;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
@@ -223,6 +225,31 @@ final class UsersTest {
       assertThat(events.poll(1, TimeUnit.MINUTES)).isInstanceOf(ByteString.class);
       user("revoke ivy ivy/").succeeded();
       assertThat(events.poll(1, TimeUnit.MINUTES)).isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
+    }
+  }
+
+  @Test
+  void aWatchEndsWithItsRight() throws InterruptedException {
+    ClientConfig wanda = writer("wanda");
+    try (FlotillaClient client = FlotillaClient.connect(wanda);
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, wanda.tls())) {
+      WatchKeysRequest.Builder request = WatchKeysRequest.newBuilder().setPrefix(key("wanda"));
+      assertThat(code(client.watch(WatchSpec.prefix(key("wanda")))))
+          .isEqualTo(Code.PERMISSION_DENIED);
+      assertThat(open(rpc, "Watches/Watch", request.build()).poll(1, TimeUnit.MINUTES))
+          .isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
+      Watch watch = client.watch(WatchSpec.prefix(key("wanda/"))).join();
+      client.put(key("wanda/k"), key("v")).join();
+      assertThat(watch.next().join()).hasSize(1);
+      BlockingQueue<Object> plain =
+          open(rpc, "Watches/Watch", request.setKey(key("wanda/k")).build());
+      assertThat(plain.poll(1, TimeUnit.MINUTES)).isInstanceOf(ByteString.class);
+      var next = watch.next();
+
+      user("revoke wanda wanda/").succeeded();
+      run(byCertificate(admin), "put wanda/k secret").succeeded();
+      assertThat(code(next)).isEqualTo(Code.PERMISSION_DENIED);
+      assertThat(plain.poll(1, TimeUnit.MINUTES)).isEqualTo(RpcFailure.Code.PERMISSION_DENIED);
     }
   }
 

@@ -86,7 +86,8 @@ final class Polls {
       isAtHead &= describe(poll.shard(i), poll.positions[i], replica, response);
     }
     // SAFETY wait-only-at-the-head: waking skips everything that is recorded
-    if (isAtHead && response.getChangesCount() == 0 && poll.mayWait() && topic.isPresent()) {
+    boolean isIdle = isAtHead && response.getChangesCount() == 0;
+    if (isIdle && poll.mayWait() && topic.isPresent()) {
       poll.waitIn(topic.get());
       return Optional.empty();
     }
@@ -122,7 +123,7 @@ final class Polls {
   }
 
   private void readHeads(Poll poll, OpenGroup group) {
-    // SAFETY watch-starts-linearizably: a deposed leader would call a real version a future one
+    // Without the read index, a deposed leader would call a real version a future one.
     group
         .raft()
         .readIndex(result -> poll.answer(heads(poll, group, result instanceof ReadResult.Ready)));

@@ -60,7 +60,11 @@ public final class WatchService {
         PollLinks.METHOD,
         stream -> {
           PollConnection connection = new PollConnection(loop, stream, this);
-          loop.execute(() -> connections.add(connection));
+          loop.execute(
+              () -> {
+                connections.add(connection);
+                connection.heartbeat();
+              });
           return connection;
         });
     tick();

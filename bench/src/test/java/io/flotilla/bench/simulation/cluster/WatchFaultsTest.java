@@ -29,12 +29,37 @@ final class WatchFaultsTest extends WatchScene {
   }
 
   @Test
+  void changesMadeWhileAShardWasAwayAreNotSkipped() {
+    long version = put(KEY, "0");
+    WatchReader first = read(OF_KEY);
+    expect(first);
+    first.watch.close();
+    scene.moveTo(SHARD, 1);
+    put(KEY, "1");
+    scene.moveTo(SHARD, 4);
+    expect(read(OF_KEY.afterVersion(version)), KEY + "=1");
+  }
+
+  @Test
   void aBrieflyUnreachableSourceIsWaitedFor() {
     long version = put(KEY, "0");
     put(KEY, "1");
     scene.moveTo(SHARD, 1);
     scene.nodes(4, 6).forEach(node -> node.pause(6 * SECOND));
     expect(read(OF_KEY.afterVersion(version)), KEY + "=1");
+  }
+
+  @Test
+  void overlappingHistoriesOfSeveralNodesAreDeliveredOnce() {
+    long version = put(KEY, "0");
+    put(KEY, "1");
+    scene.moveTo(SHARD, 3);
+    put(KEY, "2");
+    scene.moveTo(SHARD, 1);
+    // Node 6 answers with the first change. Nodes 4 and 5 then answer with both.
+    scene.nodes(4, 5).forEach(node -> node.pause(SECOND));
+    scene.node(3).pause(2 * SECOND);
+    expect(read(OF_KEY.afterVersion(version)), KEY + "=1", KEY + "=2");
   }
 
   @Test

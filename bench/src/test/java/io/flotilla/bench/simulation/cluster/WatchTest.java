@@ -4,13 +4,18 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.raft.transport.Frame;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -69,6 +74,34 @@ final class WatchTest extends WatchScene {
     ScanResponse page = scene.await(client.scan(ScanRequest.newBuilder().setLimit(9).build()));
     put(KEY, "4");
     expect(read(OF_ALL.from(WatchToken.parse(page.getWatchToken()))), KEY + "=4");
+  }
+
+  @Test
+  void onlyTheCommittedWritesOfATransactionAreChanges() {
+    ByteString far = copyFromUtf8("{b}key");
+    scene.moveTo(KeySlot.shard(far, 16), 1);
+    WatchReader here = read(OF_KEY);
+    WatchReader there = read(WatchSpec.key(far));
+    for (String value : List.of("taken", "refused")) {
+      scene.await(
+          client.transact(
+              Transaction.when(Transaction.absent(far))
+                  .then(
+                      Transaction.put(OF_KEY.key(), copyFromUtf8(value)),
+                      Transaction.put(far, copyFromUtf8(value)))));
+    }
+    expect(here, KEY + "=taken");
+    expect(there, "{b}key=taken");
+  }
+
+  @Test
+  void anExpiryInAnIdleGroupIsADeletion() {
+    WatchReader reader = read(OF_KEY);
+    scene.await(client.put(OF_KEY.key(), copyFromUtf8("1"), PutOptions.ttl(Duration.ofSeconds(2))));
+    scene.await(client.touch(OF_KEY.key(), Duration.ofSeconds(5)));
+    scene.moveTo(SHARD, 1);
+    expect(reader, KEY + "=1", KEY + "=1", KEY);
+    assertThat(reader.changes).map(KeyChange::isExpired).containsExactly(false, false, true);
   }
 
   @Test
@@ -134,7 +167,9 @@ final class WatchTest extends WatchScene {
     scene.pass(5 * SECOND);
     List<Frame.Item> sent = new ArrayList<>();
     scene.cluster().tap((from, item) -> sent.add(item));
+    long tasks = machine.tasks();
     scene.pass(10 * SECOND);
+    assertThat(machine.tasks() - tasks).as("tasks of the idle client").isLessThan(1_000);
     assertThat(sent).noneMatch(item -> item.group().gid() > 0);
     put(KEY, "1");
     expect(reader, KEY + "=1");

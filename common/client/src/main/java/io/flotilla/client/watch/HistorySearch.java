@@ -48,7 +48,7 @@ final class HistorySearch {
 
   private void answered(PollResponse response) {
     if (watcher.positions().isAdvancedBy(shards, response)) {
-      // SAFETY one-answer-of-a-search: other nodes send the same changes
+      // Other nodes would send the same changes again.
       cancels.forEach(Runnable::run);
       watcher.deliver(shards, response);
       watcher.follow(shards);
@@ -66,7 +66,7 @@ final class HistorySearch {
     if (!isMissingAtLeader) {
       // This client may be the one that is cut off, so the silence of others proves nothing.
       watcher.later(rounds, () -> watcher.follow(shards));
-      // SAFETY too-old-waits-for-all: a node that is briefly unreachable may have the changes
+
     } else if (isMissingEverywhere || isLastRound) {
       watcher.fail(
           FlotillaException.Code.TOO_OLD,

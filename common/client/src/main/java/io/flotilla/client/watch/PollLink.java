@@ -20,7 +20,13 @@ final class PollLink implements RpcStream.Listener {
   static final long TICK_NANOS = 1_000_000_000L;
 
   /** Silence is counted in ticks, so that a pause of this process does not end the stream. */
-  private static final int SILENT_TICKS_MAX = 3;
+  private static final int SILENT_TICKS = 3;
+
+  /** One large frame on a slow link looks like silence, so the next stream waits longer. */
+  private static final int SILENT_TICKS_AFTER_STALL = 30;
+
+  /** So many frames in a row without a delay show that the link is fast again. */
+  private static final int PROMPT_FRAMES = 10;
 
   private static final int UNUSED_TICKS_MAX = 10;
   private static final int FRAME_BYTES = 64 << 10;
@@ -32,14 +38,17 @@ final class PollLink implements RpcStream.Listener {
   private final TreeMap<Long, Consumer<PollResponse>> callers = new TreeMap<>();
   private final TreeMap<Long, PollRequest> unsent = new TreeMap<>();
   private final List<Long> cancelled = new ArrayList<>();
+  private boolean followsStall;
   private long lastId;
   private int silentTicks;
+  private int promptFrames;
   private int unusedTicks;
   private boolean isReached;
   private boolean isFlushQueued;
   private boolean isOver;
 
-  PollLink(ClientSeams seams, String address, PollLinks links) {
+  PollLink(ClientSeams seams, String address, PollLinks links, boolean followsStall) {
+    this.followsStall = followsStall;
     this.loop = seams.loop();
     this.address = address;
     this.links = links;
@@ -88,7 +97,7 @@ final class PollLink implements RpcStream.Listener {
     if (!isOver) {
       isOver = true;
       stream.close();
-      links.ended(address, isReached);
+      links.ended(address, isReached, isReached && silentTicks >= SILENT_TICKS);
       while (!callers.isEmpty()) {
         callers.pollFirstEntry().getValue().accept(failure);
       }
@@ -96,6 +105,8 @@ final class PollLink implements RpcStream.Listener {
   }
 
   private void take(ByteString frame) {
+    promptFrames = silentTicks <= 1 ? promptFrames + 1 : 0;
+    followsStall &= promptFrames < PROMPT_FRAMES;
     silentTicks = 0;
     if (!isReached) {
       isReached = true;
@@ -135,8 +146,10 @@ final class PollLink implements RpcStream.Listener {
   }
 
   private void tick() {
-    // SAFETY silent-poll-link-ends: a paused node keeps its connections open
-    if (++silentTicks >= SILENT_TICKS_MAX || ++unusedTicks >= UNUSED_TICKS_MAX) {
+    unusedTicks = callers.isEmpty() ? unusedTicks + 1 : 0;
+    // A paused node keeps its connections open.
+    if (++silentTicks >= (followsStall && isReached ? SILENT_TICKS_AFTER_STALL : SILENT_TICKS)
+        || unusedTicks >= UNUSED_TICKS_MAX) {
       end("no answer from " + address);
     } else if (!isOver) {
       loop.schedule(TICK_NANOS, this::tick);

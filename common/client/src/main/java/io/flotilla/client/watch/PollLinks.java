@@ -5,7 +5,9 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** One stream of polls to each node, opened on demand. Owned by the loop. Not for applications. */
@@ -19,6 +21,9 @@ public final class PollLinks {
 
   /** Nodes whose last stream got no frame, perhaps because of NAT, and when that stream ended. */
   private final TreeMap<String, Long> unreachedAt = new TreeMap<>();
+
+  /** Nodes whose last stream worked and then fell silent. */
+  private final Set<String> stalled = new TreeSet<>();
 
   private int forwarder;
 
@@ -64,7 +69,10 @@ public final class PollLinks {
     unreachedAt.remove(address);
   }
 
-  void ended(String address, boolean wasReached) {
+  void ended(String address, boolean wasReached, boolean hasStalled) {
+    if (hasStalled) {
+      stalled.add(address);
+    }
     links.remove(address);
     if (!wasReached) {
       unreachedAt.put(address, seams.loop().nanoTime());
@@ -72,6 +80,7 @@ public final class PollLinks {
   }
 
   private PollLink link(String address) {
-    return links.computeIfAbsent(address, any -> new PollLink(seams, address, this));
+    return links.computeIfAbsent(
+        address, any -> new PollLink(seams, address, this, stalled.remove(address)));
   }
 }

@@ -1,0 +1,64 @@
+package io.flotilla.deploy.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class WatchCommandTest {
+  @TempDir static Path temp;
+  private static SingleNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(temp.resolve("node"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void aWatchContinuesAScanAndEachLineResumesIt() throws IOException {
+    Path file = temp.resolve("token");
+    node.run("put", "k", "scanned").succeeded();
+    node.run("scan", "--watch-token", file.toString()).succeeded();
+    node.run(new byte[] {-1}, "put", "k", "-").succeeded();
+    node.run("delete", "k").succeeded();
+
+    String out =
+        node.run("watch", "--prefix=", "--from", Files.readString(file), "--limit=2")
+            .succeeded()
+            .out();
+    assertThat(out.replaceAll("w1[\\w-]+", "T"))
+        .isEqualTo(
+            """
+        {"key":"k","value_b64":"/w==","version":2,"token":"T"}
+        {"key":"k","deleted":true,"version":3,"token":"T"}
+        """);
+    String token = out.substring(out.indexOf("w1"), out.indexOf("\"}"));
+    assertThat(node.run("watch", "--prefix=k", "--from", token, "--limit=1").out())
+        .contains("deleted");
+    assertThat(node.run("watch", "k", "--from-version=2", "--limit=1").out()).contains("deleted");
+  }
+
+  @Test
+  void badInputGetsOneLine() {
+    node.run("watch").refused("KEY or --prefix");
+    node.run("watch", "k", "--prefix=k").refused("KEY or --prefix");
+    node.run("watch", "").refused("a key has 1 to");
+    node.run("watch", "k", "--from-version=999").refused("in the future");
+    node.run("watch", "k", "--from-version=-1").refused("a version is 0 to");
+    node.run("watch", "--prefix=k", "--from-version=1").refused("from a token");
+    node.run("watch", "--prefix=k", "--from=7").refused("not a watch token");
+    node.run("watch", "k", "--limit=0").refused("at least 1");
+    node.run("scan", "--watch-token", temp.resolve("no/file").toString()).refused("no/file");
+  }
+}
