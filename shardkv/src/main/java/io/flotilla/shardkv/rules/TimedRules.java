@@ -29,7 +29,13 @@ final class TimedRules {
   }
 
   KvResult apply(int shard, ByteString key, Change.Timed timed) throws StoreDamage {
-    return isBusy(shard, timed.action())
+    TimedAction action = timed.action();
+    reaping.advance(shard, timed.now().earliest());
+    // A lock may hold back a lease that is due. The action must not bring it back to life.
+    boolean isClear =
+        (!action.writesKey() || reaping.reapKey(shard, key))
+            && reaping.reapLease(shard, action.term().lease());
+    return !isClear || isBusy(shard, action)
         ? new KvResult.Refused(KvResult.Reason.BUSY)
         : new KvResult.Answered(execute(shard, key, timed));
   }
@@ -45,9 +51,7 @@ final class TimedRules {
 
   private Answer execute(int shard, ByteString key, Change.Timed timed) throws StoreDamage {
     TimedAction action = timed.action();
-    reaping.advance(shard, timed.now().earliest());
-    reaping.reapKey(shard, key);
-    reaping.reapLease(shard, action.term().lease());
+
     long start = Math.max(states.time(shard).now(), timed.now().latest());
     Optional<Held> lease = leaseOf(shard, action.term());
     if (action.term().lease() != 0 && lease.isEmpty()) {

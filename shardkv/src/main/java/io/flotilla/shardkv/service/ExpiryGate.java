@@ -14,6 +14,7 @@ import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
+import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
@@ -75,7 +76,7 @@ final class ExpiryGate {
    * Proposes the removal of keys that may be due, ahead of a command that depends on them and
    * carries no time.
    *
-   * @return false if the call waits and is admitted again
+   * @return false if the call was answered, or waits and is admitted again
    */
   boolean clear(OpenGroup group, PendingOperation operation) {
     return !group.machine().hasDeadlines()
@@ -96,8 +97,30 @@ final class ExpiryGate {
           .propose(
               KvCommandCodec.encode(new KvCommand.ReapKey(now.get().earliest(), shard, key)),
               result -> {});
+      return !operation.request().hasPrepare() || mayLock(group, operation, key, now.get());
     }
     return now.isPresent();
+  }
+
+  /** A locked key is not removed, so shared locks that overlap could keep a due key forever. */
+  private boolean mayLock(OpenGroup group, PendingOperation operation, ByteString key, Now now) {
+    KvCommand.Prepare prepare = TransactionIntake.prepare(operation.request());
+    LockIndex locks = group.machine().transactions().index();
+    try {
+      if (locks.isEmpty()
+          || locks.get(prepare.lock()).isPresent()
+          || group.machine().reads().deadline(prepare.shard(), key) > now.earliest()) {
+        return true;
+      }
+      if (LockQueues.mayWait(operation)) {
+        waits.add(group, operation, () -> true);
+      } else {
+        operation.complete(TransactionAnswers.LOCKED);
+      }
+    } catch (StoreDamage damage) {
+      operation.complete(Refusals.notLeader(0));
+    }
+    return false;
   }
 
   /** Whether a get has found a key that expires. */
@@ -217,12 +240,9 @@ final class ExpiryGate {
   }
 
   private static Collection<ByteString> keysOf(Operation request) {
-    return switch (request.getRequestCase()) {
-      case PREPARE -> TransactionLimits.keys(request.getPrepare().getPart());
-      case DECIDE -> TransactionLimits.keys(request.getDecide().getPart());
-      case LOOK -> TransactionLimits.keys(request.getLook().getPart());
-      default -> List.of(Intake.keyOf(request));
-    };
+    return TransactionIntake.covers(request)
+        ? TransactionLimits.keys(TransactionIntake.request(request))
+        : List.of(Intake.keyOf(request));
   }
 
   private Optional<Reaper> reaper(int gid) {

@@ -160,13 +160,12 @@ final class TimedRulesTest {
             new OpId(TestGroup.EARLY, 1, 1),
             0,
             new Part(List.of(), List.of(), List.of(), reads)));
+    assertThat(onLease(Kind.REVOKE, lease)).isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
 
     reap(group, 200);
     reads.forEach(key -> group.apply(new KvCommand.ReapKey(200, SHARD, key.bytes())));
-    Change revoke = new Change.Timed(new Now(200, 200), TimedAction.of(Kind.REVOKE, lease));
 
-    assertThat(group.apply(0, 0, 0, "owner", revoke))
-        .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
+    assertThat(onLease(Kind.KEEP_ALIVE, lease)).isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
     assertThat(group.value("free")).isEmpty();
     assertThat(group.state().tally().rows()).isEqualTo(3);
     assertThat(group.states.time(SHARD).nextDue()).isEqualTo(105);
@@ -178,6 +177,11 @@ final class TimedRulesTest {
     ShardStates loaded = new ShardStates(group.id, (shard, before, after) -> {});
     CheckpointMeta.decode(CheckpointMeta.encode(group.states, 0), loaded);
     assertThat(loaded.time(SHARD)).isEqualTo(new ShardTime(100, 110, 100));
+  }
+
+  private KvResult onLease(Kind kind, Term lease) {
+    return group.apply(
+        0, 0, 0, "owner", new Change.Timed(new Now(100, 100), TimedAction.of(kind, lease)));
   }
 
   private Term grant() {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.sim.SimEventLoop;
@@ -17,6 +18,8 @@ import io.flotilla.v1.LeaseId;
 import io.flotilla.v1.LeaseRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.PrepareRequest;
+import io.flotilla.v1.PrepareResponse;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.PutWithRequest;
@@ -72,6 +75,15 @@ final class ExpiryGateTest {
   }
 
   @Test
+  void dueKeyGetsNoFurtherLock() {
+    assertThat(compare(1).hasVote()).isTrue();
+    assertThat(compare(2).hasVote()).isTrue();
+    millis += 60_000;
+    assertThat(compare(3).hasVote()).isFalse();
+    assertThat(compare(1).getVote().getSucceeded()).isTrue();
+  }
+
+  @Test
   void countLeavesOutADueKey() {
     call(Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(KEY.concat(KEY))));
     Operation.Builder count =
@@ -104,6 +116,15 @@ final class ExpiryGateTest {
     assertThat(put(Expiry.newBuilder().setTtlMs(1)).getRefusal().getCode())
         .isEqualTo(Refusal.Code.UNSUPPORTED);
     assertThat(group.proposals).isEqualTo(before);
+  }
+
+  private PrepareResponse compare(long seq) {
+    PrepareRequest.Builder prepare =
+        PrepareRequest.newBuilder()
+            .setPart(Transaction.when(Transaction.present(KEY)).request())
+            .setHoldMillis(1_000);
+    prepare.getTransactionBuilder().setSession(1).setSeq(seq).setFirstIncomplete(1);
+    return call(Operation.newBuilder().setPrepare(prepare)).getPrepare();
   }
 
   private Outcome put(Expiry.Builder expiry) {

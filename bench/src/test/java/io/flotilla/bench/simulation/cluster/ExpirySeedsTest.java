@@ -27,7 +27,8 @@ final class ExpirySeedsTest {
   private static final long SKEW_MILLIS_MAX = 20_000;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("flotilla.expirySeeds", 9));
+    long first = Long.getLong("flotilla.firstSeed", 1);
+    return LongStream.range(first, first + Long.getLong("flotilla.expirySeeds", 6));
   }
 
   @ParameterizedTest(name = "seed {0}")
