@@ -3,12 +3,14 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ScanRequest;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,11 +46,44 @@ final class OperationRightsTest {
   }
 
   @Test
+  void everyOperationOfOneKeyNeedsWriteExceptGet() {
+    List<Descriptors.FieldDescriptor> cases =
+        Operation.getDescriptor().getOneofs().get(0).getFields().stream()
+            .filter(field -> field.getMessageType().findFieldByName("key") != null)
+            .toList();
+    assertThat(cases)
+        .allMatch(field -> admits(of(field, "w/k")))
+        .noneMatch(field -> admits(of(field, "x/k")));
+    assertThat(cases)
+        .filteredOn(field -> admits(of(field, "r/k")))
+        .map(Descriptors.FieldDescriptor::getName)
+        .containsExactly("get");
+  }
+
+  @Test
+  void theTokenOfABackwardScanIsNoLowerBound() {
+    ScanRequest.Builder scan =
+        ScanRequest.newBuilder().setReverse(true).setAfter(key("r/k")).setTo(key("r0"));
+    assertThat(admits(Operation.newBuilder().setScan(scan))).isFalse();
+    assertThat(admits(Operation.newBuilder().setScan(scan.setFrom(key("r/"))))).isTrue();
+  }
+
+  @Test
   void aSessionOfAnotherUserIsRefused() {
     Operation.Builder put =
         Operation.newBuilder().setPut(PutRequest.newBuilder().setKey(key("w/k")));
     assertThat(admits(put.setOp(OpId.newBuilder().setSession(OWN_SESSION)))).isTrue();
     assertThat(admits(put.setOp(OpId.newBuilder().setSession(2 * OWN_SESSION)))).isFalse();
+  }
+
+  private static Operation.Builder of(Descriptors.FieldDescriptor request, String key) {
+    Operation.Builder operation = Operation.newBuilder();
+    return operation.setField(
+        request,
+        operation
+            .newBuilderForField(request)
+            .setField(request.getMessageType().findFieldByName("key"), key(key))
+            .build());
   }
 
   private static boolean admits(Operation.Builder operation) {
