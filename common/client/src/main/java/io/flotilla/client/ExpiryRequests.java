@@ -76,7 +76,7 @@ public final class ExpiryRequests {
     };
   }
 
-  private static Optional<String> writeProblem(ByteString key, Expiry expiry, long version) {
+  static Optional<String> writeProblem(ByteString key, Expiry expiry, long version) {
     if (version < 0) {
       return Optional.of("a version is 0 to " + Long.MAX_VALUE);
     }

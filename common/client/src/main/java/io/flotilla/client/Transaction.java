@@ -88,6 +88,19 @@ public record Transaction(TransactRequest request) {
     return Write.newBuilder().setKey(key).setPut(value).build();
   }
 
+  /**
+   * Sets {@code key} to {@code value} with a TTL or lease.
+   *
+   * @throws IllegalArgumentException if {@code options} has a condition; use a compare for that
+   */
+  public static Write put(ByteString key, ByteString value, PutOptions options) {
+    if (options.version().isPresent()) {
+      throw new IllegalArgumentException(
+          "a write in a transaction has no condition; use a compare");
+    }
+    return Write.newBuilder().setKey(key).setPut(value).setExpiry(options.expiry()).build();
+  }
+
   /** Appends {@code value} to the current value. An absent key counts as empty. */
   public static Write append(ByteString key, ByteString value) {
     return Write.newBuilder().setKey(key).setAppend(value).build();

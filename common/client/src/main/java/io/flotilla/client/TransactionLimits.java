@@ -62,7 +62,10 @@ public final class TransactionLimits {
     for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
       for (Write write : branch) {
         problem = problem.or(() -> writeProblem(write));
-        bytes += write.getPut().size() + write.getAppend().size();
+        bytes +=
+            write.getPut().size()
+                + write.getAppend().size()
+                + write.getExpiry().getLease().getKey().size();
       }
     }
     return bytes <= BYTES_MAX
@@ -89,8 +92,15 @@ public final class TransactionLimits {
   }
 
   private static Optional<String> writeProblem(Write write) {
-    if (write.getChangeCase() == Write.ChangeCase.CHANGE_NOT_SET || !isKnown(write)) {
+    if (write.getChangeCase() == Write.ChangeCase.CHANGE_NOT_SET
+        || !isKnown(write)
+        || !isKnown(write.getExpiry())) {
       return unknown("a write");
+    }
+    if (write.hasExpiry()) {
+      return write.hasPut()
+          ? ExpiryRequests.writeProblem(write.getKey(), write.getExpiry(), 0)
+          : Optional.of("only a put can have 'expiry'");
     }
     return write.hasDelete() && !write.getDelete()
         ? Optional.of("'delete' must be true")

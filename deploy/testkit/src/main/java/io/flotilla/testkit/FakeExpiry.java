@@ -87,19 +87,12 @@ final class FakeExpiry {
   private PutIfVersionResponse write(
       KeyValue old, boolean matches, ByteString value, Expiry expiry) {
     long lease = expiry.getLease().getId();
-    if (expiry.hasLease() && find(lease, expiry.getLease().getKey()).isEmpty()) {
-      throw new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, "the lease is gone");
-    }
+    requireLease(expiry);
     PutIfVersionResponse.Builder response = PutIfVersionResponse.newBuilder().setStored(matches);
     if (!matches) {
       return response.setVersion(old.getVersion()).build();
     }
-    if (expiry.hasLease() && old.getLease() != lease) {
-      Refusals.require(old.getLease() == 0, "the key already has another lease");
-      Refusals.require(
-          keysOf(lease).size() < ExpiryLimits.LEASE_KEYS_MAX,
-          "a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
-    }
+    requireRoom(old.getLease(), expiry, 1);
     long due = expiry.hasTtlMs() ? nowMillis() + expiry.getTtlMs() : expiry.getAtMs();
     if (isDue(due)) {
       rows.expire(old.getKey());
@@ -108,6 +101,24 @@ final class FakeExpiry {
           rows.put(old.toBuilder().setValue(value).setExpiresAtMs(due).setLease(lease)));
     }
     return response.build();
+  }
+
+  void requireLease(Expiry expiry) {
+    long lease = expiry.getLease().getId();
+    if (expiry.hasLease() && find(lease, expiry.getLease().getKey()).isEmpty()) {
+      throw new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, "the lease is gone");
+    }
+  }
+
+  /** Checks that a key whose lease is {@code holder} can be one of {@code joining} new keys. */
+  void requireRoom(long holder, Expiry expiry, long joining) {
+    long lease = expiry.getLease().getId();
+    if (expiry.hasLease() && holder != lease) {
+      Refusals.require(holder == 0, "the key already has another lease");
+      Refusals.require(
+          keysOf(lease).size() + joining <= ExpiryLimits.LEASE_KEYS_MAX,
+          "a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
+    }
   }
 
   private LeaseResponse renew(long id, ByteString key, long ttlMillis) {

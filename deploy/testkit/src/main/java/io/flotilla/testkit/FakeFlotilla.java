@@ -84,7 +84,7 @@ public final class FakeFlotilla implements KeyValueStore {
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return run(() -> new FakeTransactions(rows).execute(transaction.request()));
+    return run(() -> new FakeTransactions(rows, expiry).execute(transaction.request()));
   }
 
   @Override

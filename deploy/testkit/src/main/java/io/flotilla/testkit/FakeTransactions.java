@@ -5,6 +5,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.HashMap;
@@ -14,8 +15,10 @@ import java.util.Map;
 /** Executes the fake's transactions. All limits are checked before the first write. */
 final class FakeTransactions {
   private final FakeRows rows;
+  private final FakeExpiry expiry;
 
-  FakeTransactions(FakeRows rows) {
+  FakeTransactions(FakeRows rows, FakeExpiry expiry) {
+    this.expiry = expiry;
     this.rows = rows;
   }
 
@@ -27,7 +30,9 @@ final class FakeTransactions {
     Refusals.require(readBytes <= TransactionLimits.BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
     boolean succeeded = request.getComparesList().stream().allMatch(this::holds);
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();
-    requireValueSizes(request.getThenList());
+    requireValueSizes(writes);
+    requireLeases(writes);
+    requireLeases(request.getOtherwiseList());
     requireValueSizes(request.getOtherwiseList());
     writes.forEach(this::apply);
     return new TransactionResult(succeeded, read);
@@ -53,8 +58,29 @@ final class FakeTransactions {
     }
   }
 
+  private void requireLeases(List<Write> writes) {
+    Map<ByteString, Long> holders = new HashMap<>();
+    for (Write write : writes) {
+      long holder = holders.getOrDefault(write.getKey(), rows.get(write.getKey()).getLease());
+      expiry.requireLease(write.getExpiry());
+      expiry.requireRoom(
+          holder,
+          write.getExpiry(),
+          writes.stream().filter(each -> each.getExpiry().equals(write.getExpiry())).count());
+      holders.put(
+          write.getKey(), write.hasAppend() ? holder : write.getExpiry().getLease().getId());
+    }
+  }
+
   private void apply(Write write) {
-    if (write.hasPut()) {
+    if (write.hasExpiry()) {
+      expiry.put(
+          PutWithRequest.newBuilder()
+              .setKey(write.getKey())
+              .setValue(write.getPut())
+              .setExpiry(write.getExpiry())
+              .build());
+    } else if (write.hasPut()) {
       rows.put(write.getKey(), write.getPut());
     } else if (write.hasAppend()) {
       rows.append(write.getKey(), write.getAppend());

@@ -161,6 +161,21 @@ abstract class StoreContract {
   }
 
   @Test
+  void aTransactionPutsAKeyUnderALeaseOrChangesNothing() {
+    ByteString key = copyFromUtf8("claim");
+    ByteString log = copyFromUtf8("claims");
+    Lease lease = store.grantLease(key, HOUR).join();
+    Transaction claim =
+        Transaction.always()
+            .then(Transaction.append(log, A), Transaction.put(key, A, PutOptions.lease(lease)));
+    store.transact(claim).join();
+    store.revoke(lease).join();
+    assertThat(store.get(key).join()).isEmpty();
+    assertThatThrownBy(store.transact(claim)::join).hasMessageContaining("lease");
+    assertThat(store.get(log).join()).contains(A);
+  }
+
+  @Test
   void aRevokedLeaseRemovesItsKeys() {
     ByteString key = copyFromUtf8("{lease}a");
     Lease lease = store.grantLease(key, HOUR).join();

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
+import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public final class Reaper {
     machine.listen((shard, before, after) -> wake());
     machine.listen((operation, result) -> applied(operation));
     machine.listenToKeys(
-        (shard, key, counter, previous, after, isExpired) -> countRemoval(isExpired));
+        (shard, key, counter, previous, after, isExpired) -> keyChanged(shard, after, isExpired));
   }
 
   /** Looks for deadlines soon. Call it when the replica's role has changed. */
@@ -85,16 +86,22 @@ public final class Reaper {
   }
 
   private void applied(KvCommand.Mutate operation) {
-    if (operation.change() instanceof Change.Timed) {
-      credit = Math.min(credit + 2, Limits.REAP_ROWS_MAX - ROWS_PER_ENTRY);
-      if (dueOf(operation.shard()) < sleepsUntil) {
-        wake();
-      }
+    if (operation.change() instanceof Change.Timed timed && !timed.action().writesKey()) {
+      deadlineAdded(operation.shard());
     }
   }
 
-  private void countRemoval(boolean isExpired) {
-    if (isExpired) {
+  private void deadlineAdded(int shard) {
+    credit = Math.min(credit + 2, Limits.REAP_ROWS_MAX - ROWS_PER_ENTRY);
+    if (dueOf(shard) < sleepsUntil) {
+      wake();
+    }
+  }
+
+  private void keyChanged(int shard, Optional<Row> after, boolean isExpired) {
+    if (after.isPresent() && after.get().lifetime().isLimited()) {
+      deadlineAdded(shard);
+    } else if (isExpired) {
       meter.count("flotilla_expiry_keys_total", 1);
     }
   }

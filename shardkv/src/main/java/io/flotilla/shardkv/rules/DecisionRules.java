@@ -65,18 +65,19 @@ final class DecisionRules {
     if (!parts.holds(decide.unchangedReads())) {
       return ABORTED;
     }
-    Optional<Answer.Kind> obstacle = parts.obstacle(part);
+    Branch branch = Branch.OTHERWISE;
+    // SAFETY then-needs-all-compares: those of the participants, and those here
+    if (decide.votes() == Branch.THEN && parts.holds(part.compares())) {
+      branch = Branch.THEN;
+    }
+    Optional<Answer.Kind> obstacle =
+        parts.obstacle(branch == Branch.THEN ? part : part.withoutThen());
     // SAFETY all-writes-or-none: limits are checked before the first write
     if (obstacle.isPresent()) {
       return answered(obstacle.get());
     }
     if (!decide.participants().isEmpty() && !hasRoom()) {
       return new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
-    }
-    Branch branch = Branch.OTHERWISE;
-    // SAFETY then-needs-all-compares: those of the participants, and those here
-    if (decide.votes() == Branch.THEN && parts.holds(part.compares())) {
-      branch = Branch.THEN;
     }
     parts.apply(part, branch);
     // SAFETY decision-outlives-the-answer: the session may forget the answer before a lock asks

@@ -33,7 +33,8 @@ public final class GroupRules {
     this.reaping = new ReapRules(states, rows, keys, transactions);
     TimedRules timed = new TimedRules(states, rows, keys, reaping);
     this.client = new ClientRules(states, rows, writes, timed, transactions);
-    this.parts = new PartRules(states, keys, writes, transactions);
+    this.parts =
+        new PartRules(states, keys, new BranchRules(states, rows, keys, reaping), transactions);
     this.locks = new LockRules(states, transactions, parts);
     this.decisions = new DecisionRules(states, transactions, parts, locks, client);
     this.expiry = new ExpiryRules(states, rows);

@@ -107,6 +107,10 @@ public sealed interface KvCommand {
    * @param holdMillis how long leaders wait before they ask home to end the transaction
    */
   record Prepare(int shard, int home, OpId id, long holdMillis, Part part) implements KvCommand {
+    Prepare withoutThen() {
+      return new Prepare(shard, home, id, holdMillis, part.withoutThen());
+    }
+
     public Lock.Id lock() {
       return new Lock.Id(shard, TransactionId.of(home, id));
     }

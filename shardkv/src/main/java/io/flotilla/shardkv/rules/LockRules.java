@@ -30,10 +30,13 @@ final class LockRules {
           ? new KvResult.Parked()
           : new KvResult.WrongOwner(state.forward());
     }
+    Vote vote = parts.vote(prepare.part());
+    // After a false compare, the writes of "then" are neither checked nor locked.
+    KvCommand.Prepare kept = vote.holds() ? prepare : prepare.withoutThen();
     Optional<Lock> held = table.index().get(prepare.lock());
     if (held.isPresent()) {
-      return held.get().prepare().equals(prepare)
-          ? new KvResult.Prepared(parts.vote(prepare.part()), held.get().ticket())
+      return held.get().prepare().part().claims().equals(kept.part().claims())
+          ? new KvResult.Prepared(vote, held.get().ticket())
           : new KvResult.Refused(KvResult.Reason.MALFORMED);
     }
     // SAFETY locks-exclude-locks: both transactions would act on the same old value
@@ -41,17 +44,17 @@ final class LockRules {
       return new KvResult.Locked();
     }
     return table.hasRoomForLock(prepare.shard())
-        ? take(new Lock(prepare, state.tally().counter()))
+        ? take(new Lock(kept, state.tally().counter()), vote)
         : new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
   }
 
-  private KvResult take(Lock lock) throws StoreDamage {
+  private KvResult take(Lock lock, Vote vote) throws StoreDamage {
     Optional<Answer.Kind> obstacle = parts.obstacle(lock.prepare().part());
     // SAFETY a-vote-is-a-promise: no write may fail after the decision
     if (obstacle.isPresent()) {
       return new KvResult.Answered(Answer.of(obstacle.get()));
     }
-    Vote vote = parts.vote(lock.prepare().part());
+
     if (!vote.fits()) {
       return new KvResult.Refused(KvResult.Reason.READ_LIMIT);
     }

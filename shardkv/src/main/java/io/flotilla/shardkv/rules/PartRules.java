@@ -1,8 +1,5 @@
 package io.flotilla.shardkv.rules;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Vote;
@@ -11,7 +8,6 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Evaluates and applies the parts of transactions. Pure over states and rows. */
 public final class PartRules {
@@ -26,13 +22,13 @@ public final class PartRules {
 
   private final ShardStates states;
   private final KeyRules keys;
-  private final ChangeRules changes;
+  private final BranchRules branches;
   private final TransactionRows table;
 
-  PartRules(ShardStates states, KeyRules keys, ChangeRules changes, TransactionRows table) {
+  PartRules(ShardStates states, KeyRules keys, BranchRules branches, TransactionRows table) {
     this.states = states;
     this.keys = keys;
-    this.changes = changes;
+    this.branches = branches;
     this.table = table;
   }
 
@@ -84,33 +80,12 @@ public final class PartRules {
 
   /** Why a write of either branch would fail. A decided transaction can no longer fail. */
   Optional<Answer.Kind> obstacle(Part part) throws StoreDamage {
-    return fits(part.then()) && fits(part.otherwise())
-        ? Optional.empty()
-        : Optional.of(Answer.Kind.VALUE_LIMIT);
+    Optional<Answer.Kind> obstacle = branches.obstacle(part.then());
+    return obstacle.isPresent() ? obstacle : branches.obstacle(part.otherwise());
   }
 
   void apply(Part part, Branch branch) throws StoreDamage {
-    for (Part.Write write : part.writes(branch)) {
-      changes.apply(write.key().shard(), write.key().bytes(), write.change());
-    }
-  }
-
-  private boolean fits(List<Part.Write> writes) throws StoreDamage {
-    TreeMap<ByteString, Integer> sizes = new TreeMap<>(KeyOrder.UNSIGNED);
-    for (Part.Write write : writes) {
-      int size = 0;
-      if (write.change() instanceof Change.Put put) {
-        size = put.value().size();
-      } else if (write.change() instanceof Change.Append append) {
-        int stored = get(write.key()).map(row -> row.value().size()).orElse(0);
-        size = sizes.getOrDefault(write.key().bytes(), stored) + append.value().size();
-      }
-      if (size > KeyLimits.VALUE_BYTES_MAX) {
-        return false;
-      }
-      sizes.put(write.key().bytes(), size);
-    }
-    return true;
+    branches.apply(part.writes(branch));
   }
 
   private Optional<Row> get(Part.Key key) throws StoreDamage {

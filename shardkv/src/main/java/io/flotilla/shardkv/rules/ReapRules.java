@@ -96,7 +96,16 @@ final class ReapRules {
     return true;
   }
 
+  /** How many keys may join a lease when their locks are resolved. */
+  int lockedPuts(int shard, long lease) {
+    return locks.index().putsUnder(shard, lease);
+  }
+
   boolean hasLockedKey(int shard, long lease) throws StoreDamage {
+    // SAFETY locked-puts-keep-their-lease: a key that joined a removed lease would not be reaped
+    if (lockedPuts(shard, lease) > 0) {
+      return true;
+    }
     return ExpiryIndex.keysOf(rows, namespace(shard), lease).stream().anyMatch(locks::isLocked);
   }
 

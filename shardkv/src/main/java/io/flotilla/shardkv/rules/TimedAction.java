@@ -67,6 +67,11 @@ public record TimedAction(
     return new TimedAction(kind, term, OptionalLong.empty(), ByteString.EMPTY, 0);
   }
 
+  /** A put without a condition. */
+  public static TimedAction put(Term term, ByteString value) {
+    return new TimedAction(Kind.PUT, term, OptionalLong.empty(), value, 0);
+  }
+
   /** False for an action on a lease, whose key is only its name. */
   public boolean writesKey() {
     return kind == Kind.PUT || kind == Kind.TOUCH || kind == Kind.INCREMENT;

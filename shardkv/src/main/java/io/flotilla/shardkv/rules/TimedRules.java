@@ -91,7 +91,8 @@ final class TimedRules {
       if (holder != 0) {
         return Answer.of(Kind.OTHER_LEASE);
       }
-      if (lease.get().keys() >= ExpiryLimits.LEASE_KEYS_MAX) {
+      if (lease.get().keys() + reaping.lockedPuts(shard, lease.get().id())
+          >= ExpiryLimits.LEASE_KEYS_MAX) {
         return Answer.of(Kind.LEASE_FULL);
       }
     }

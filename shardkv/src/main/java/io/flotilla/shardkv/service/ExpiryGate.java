@@ -104,7 +104,7 @@ final class ExpiryGate {
 
   /** A locked key is not removed, so shared locks that overlap could keep a due key forever. */
   private boolean mayLock(OpenGroup group, PendingOperation operation, ByteString key, Now now) {
-    KvCommand.Prepare prepare = TransactionIntake.prepare(operation.request());
+    KvCommand.Prepare prepare = TransactionIntake.prepare(operation.request(), now);
     LockIndex locks = group.machine().transactions().index();
     try {
       if (locks.isEmpty()

@@ -61,6 +61,10 @@ public final class OperationRights {
     for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
       for (Write write : branch) {
         refusal = refusal.or(() -> access.check(Role.WRITE, write.getKey()));
+        if (write.getExpiry().hasLease()) {
+          refusal =
+              refusal.or(() -> access.check(Role.WRITE, write.getExpiry().getLease().getKey()));
+        }
       }
     }
     for (ByteString key : TransactionLimits.keys(request)) {

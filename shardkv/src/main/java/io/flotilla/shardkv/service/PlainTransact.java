@@ -84,6 +84,7 @@ final class PlainTransact {
       code =
           switch (refused.code()) {
             case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
+            case LEASE_EXPIRED -> RpcFailure.Code.LEASE_EXPIRED;
             case BUSY -> RpcFailure.Code.BUSY;
             case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
             case UNAVAILABLE, SESSION_EXPIRED -> RpcFailure.Code.UNAVAILABLE;

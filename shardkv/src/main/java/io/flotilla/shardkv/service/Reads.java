@@ -158,7 +158,7 @@ final class Reads {
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
-    Part part = TransactionIntake.part(operation.request());
+    Part part = TransactionIntake.part(operation.request(), TransactionIntake.UNTIMED);
     LockIndex locks = group.machine().transactions().index();
     List<Lock> writers =
         part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();

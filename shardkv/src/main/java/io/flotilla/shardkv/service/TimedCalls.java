@@ -63,7 +63,7 @@ final class TimedCalls {
     };
   }
 
-  private static Term term(Expiry expiry) {
+  static Term term(Expiry expiry) {
     return new Term(
         expiry.getTtlMs(), expiry.getAtMs(), expiry.getLease().getId(), expiry.getLease().getKey());
   }

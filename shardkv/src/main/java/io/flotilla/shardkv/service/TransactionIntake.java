@@ -6,7 +6,9 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.TimedAction;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Part;
@@ -24,7 +26,26 @@ import java.util.function.Function;
 
 /** Validates the calls of transactions and converts them to commands. Pure. */
 final class TransactionIntake {
+  /** The time for a call without lifetimes, or for one that is not proposed. */
+  static final Now UNTIMED = new Now(0, 0);
+
   private TransactionIntake() {}
+
+  /** Whether the call is one of a transaction whose command carries the time. */
+  static boolean isTimed(Operation operation) {
+    return covers(operation)
+        && (hasExpiry(request(operation).getThenList())
+            || hasExpiry(request(operation).getOtherwiseList()));
+  }
+
+  private static boolean hasExpiry(List<Write> writes) {
+    for (Write write : writes) {
+      if (write.hasExpiry()) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   static boolean covers(Operation operation) {
     return operation.hasDecide() || operation.hasPrepare() || operation.hasLook();
@@ -97,17 +118,17 @@ final class TransactionIntake {
         : Optional.of("the participants are out of range");
   }
 
-  static KvCommand.Prepare prepare(Operation operation) {
+  static KvCommand.Prepare prepare(Operation operation, Now now) {
     PrepareRequest prepare = operation.getPrepare();
     return new KvCommand.Prepare(
         operation.getShard(),
         prepare.getHome(),
         id(prepare.getTransaction()),
         prepare.getHoldMillis(),
-        part(operation));
+        part(operation, now));
   }
 
-  static KvCommand.Decide decide(Operation operation, boolean mayWait) {
+  static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now) {
     DecideRequest decide = operation.getDecide();
     OpId id = id(operation.getOp());
     boolean isPreparedId =
@@ -122,7 +143,7 @@ final class TransactionIntake {
     return new KvCommand.Decide(
         operation.getShard(),
         id,
-        part(operation),
+        part(operation, now),
         decide.getReadVersionsList(),
         Branch.ofCode(decide.getVotesValue()).orElseThrow(),
         map(
@@ -131,13 +152,13 @@ final class TransactionIntake {
         mayWait);
   }
 
-  static Part part(Operation operation) {
+  static Part part(Operation operation, Now now) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
     return new Part(
         map(part.getComparesList(), each -> compare(each, shards)),
-        map(part.getThenList(), each -> write(each, shards)),
-        map(part.getOtherwiseList(), each -> write(each, shards)),
+        map(part.getThenList(), each -> write(each, shards, now)),
+        map(part.getOtherwiseList(), each -> write(each, shards, now)),
         map(part.getReadsList(), each -> key(each, shards)));
   }
 
@@ -151,10 +172,14 @@ final class TransactionIntake {
     };
   }
 
-  private static Part.Write write(Write write, int shards) {
+  private static Part.Write write(Write write, int shards, Now now) {
     Change change =
         switch (write.getChangeCase()) {
-          case PUT -> new Change.Put(write.getPut());
+          case PUT ->
+              write.hasExpiry()
+                  ? new Change.Timed(
+                      now, TimedAction.put(TimedCalls.term(write.getExpiry()), write.getPut()))
+                  : new Change.Put(write.getPut());
           case APPEND -> new Change.Append(write.getAppend());
           case DELETE -> new Change.Delete();
           case CHANGE_NOT_SET -> throw new AssertionError("an unknown write was admitted");

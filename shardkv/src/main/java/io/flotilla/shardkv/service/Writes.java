@@ -10,6 +10,7 @@ import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -74,7 +75,13 @@ final class Writes {
           .map(now -> new Change.Timed(now, TimedCalls.action(request)))
           .ifPresent(change -> propose(group, operation, Intake.command(request, change)));
     } else if (request.hasPut() || expiry.clear(group, operation)) {
-      propose(group, operation, command(operation));
+      if (TransactionIntake.isTimed(request)) {
+        expiry
+            .timeFor(group, operation)
+            .ifPresent(now -> propose(group, operation, command(operation, now)));
+      } else {
+        propose(group, operation, command(operation, TransactionIntake.UNTIMED));
+      }
     }
   }
 
@@ -99,12 +106,12 @@ final class Writes {
     operation.joined(group.raft().proposalRound());
   }
 
-  private static KvCommand command(PendingOperation operation) {
+  private static KvCommand command(PendingOperation operation, Now now) {
     Operation request = operation.request();
     if (request.hasDecide()) {
-      return TransactionIntake.decide(request, LockQueues.mayWait(operation));
+      return TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
     }
-    return request.hasPrepare() ? TransactionIntake.prepare(request) : Intake.command(request);
+    return request.hasPrepare() ? TransactionIntake.prepare(request, now) : Intake.command(request);
   }
 
   private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {

@@ -7,6 +7,7 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.txn.Branch;
@@ -16,7 +17,9 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Transactions at the limits, which the model does not reach. */
@@ -34,6 +37,61 @@ class DecisionRulesTest {
         .isEqualTo(answered(Answer.Kind.VALUE_LIMIT));
     assertThat(group.apply(decide(1, twice))).isEqualTo(answered(Answer.Kind.VALUE_LIMIT));
     assertThat(group.put(0, 0, 0, "key", "")).isEqualTo(TestGroup.written(2));
+  }
+
+  @Test
+  void aDecideResolvesTheLocksOfItsOwnGroupInTheSameEntry() {
+    Part put =
+        new Part(
+            List.of(),
+            List.of(new Part.Write(KEY, new Change.Put(bytes("v")))),
+            List.of(),
+            List.of());
+    KvResult.Prepared vote =
+        (KvResult.Prepared) group.apply(new KvCommand.Prepare(SHARD, SHARD, id(1), 1, put));
+    group.apply(
+        new KvCommand.Decide(
+            SHARD,
+            id(1),
+            Part.EMPTY,
+            List.of(),
+            Branch.THEN,
+            List.of(new Decision.Participant(SHARD, vote.ticket())),
+            true));
+    assertThat(group.value("key")).contains("v");
+  }
+
+  @Test
+  void aLookIsNotDisturbedByReadersOrByOtherKeys() throws StoreDamage {
+    Part read = new Part(List.of(), List.of(), List.of(), List.of(KEY));
+    group.put(0, 0, 0, "key", "v");
+    PartRules.Look first = look(read).orElseThrow();
+    group.put(0, 0, 0, "other", "v");
+    group.apply(new KvCommand.Prepare(SHARD, 9, id(1), 1, read));
+    assertThat(look(read)).contains(first);
+  }
+
+  @Test
+  void aLockedPutKeepsItsLeaseAndItsRoomInIt() {
+    KvResult granted =
+        timed("key", TimedAction.of(TimedAction.Kind.GRANT, TimedAction.Term.ofTtl(100)));
+    TimedAction.Term lease =
+        TimedAction.Term.ofLease(((KvResult.Answered) granted).answer().version(), KEY.bytes());
+    TimedAction put = TimedAction.put(lease, bytes("v"));
+    for (int i = 1; i < ExpiryLimits.LEASE_KEYS_MAX; i++) {
+      timed("key" + i, put);
+    }
+    Part part =
+        new Part(
+            List.of(),
+            List.of(new Part.Write(KEY, new Change.Timed(new Now(5, 6), put))),
+            List.of(),
+            List.of());
+    assertThat(group.apply(new KvCommand.Prepare(SHARD, 9, id(1), 1, part)))
+        .isInstanceOf(KvResult.Prepared.class);
+    assertThat(timed("one more", put)).isEqualTo(answered(Answer.Kind.LEASE_FULL));
+    assertThat(timed("key", TimedAction.of(TimedAction.Kind.REVOKE, lease)))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
   }
 
   @Test
@@ -63,7 +121,12 @@ class DecisionRulesTest {
                 new Part.HasValue(KEY, bytes("v")),
                 new Part.HasVersion(KEY, 300)),
             List.of(new Part.Write(KEY, new Change.Put(bytes("v")))),
-            List.of(new Part.Write(KEY, new Change.Delete())),
+            List.of(
+                new Part.Write(KEY, new Change.Delete()),
+                new Part.Write(
+                    KEY,
+                    new Change.Timed(
+                        new Now(5, 6), TimedAction.put(TimedAction.Term.ofTtl(7), bytes("t"))))),
             List.of());
     TransactionId transaction = TransactionId.of(SHARD, id(1));
     List<Step> steps =
@@ -85,6 +148,14 @@ class DecisionRulesTest {
         KvCommandCodec.decode(ByteString.copyFrom(damaged)).ifPresent(TestGroup.serving(1)::apply);
       }
     }
+  }
+
+  private KvResult timed(String key, TimedAction action) {
+    return group.apply(0, 0, 0, key, new Change.Timed(new Now(5, 6), action));
+  }
+
+  private Optional<PartRules.Look> look(Part part) throws StoreDamage {
+    return new GroupRules(group.states, group.rows, MoveSizes.DEFAULT).parts().look(part);
   }
 
   private static KvCommand decide(long seq, Part part) {

@@ -55,6 +55,23 @@ public final class LockIndex {
     return !byKey.isEmpty() && byKey.containsKey(key);
   }
 
+  /** How many locked writes may give their key this lease. */
+  public int putsUnder(int shard, long lease) {
+    int puts = 0;
+    for (Lock lock : byId.subMap(firstIn(shard), firstIn(shard + 1)).values()) {
+      for (Branch branch : Branch.values()) {
+        for (Part.Write write : lock.prepare().part().writes(branch)) {
+          puts += write.lease() == lease ? 1 : 0;
+        }
+      }
+    }
+    return puts;
+  }
+
+  private static Lock.Id firstIn(int shard) {
+    return new Lock.Id(shard, new TransactionId(-1, 0, 0));
+  }
+
   /** The locks that conflict with {@code claim}. */
   public List<Lock> blocking(Part.Claim claim) {
     List<Lock> blocking = new ArrayList<>(0);

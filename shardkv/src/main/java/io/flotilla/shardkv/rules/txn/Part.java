@@ -17,7 +17,22 @@ public record Part(
   public record Key(int shard, ByteString bytes) {}
 
   /** An unconditional change of a key. */
-  public record Write(Key key, Change change) {}
+  public record Write(Key key, Change change) {
+    /** What it puts or appends. */
+    public ByteString value() {
+      if (change instanceof Change.Put put) {
+        return put.value();
+      } else if (change instanceof Change.Append append) {
+        return append.value();
+      }
+      return change instanceof Change.Timed timed ? timed.action().value() : ByteString.EMPTY;
+    }
+
+    /** The lease that it gives the key; 0 for none. */
+    public long lease() {
+      return change instanceof Change.Timed timed ? timed.action().term().lease() : 0;
+    }
+  }
 
   /** The use of a key. Two uses conflict if one of them is a write. */
   public record Claim(Key key, boolean isWrite) {}
@@ -59,6 +74,11 @@ public record Part(
       case OTHERWISE -> otherwise;
       case NONE -> List.of();
     };
+  }
+
+  /** What is left of this part once a compare has failed. */
+  public Part withoutThen() {
+    return new Part(compares, List.of(), otherwise, reads);
   }
 
   /** Every use of a key, in either branch. A key may occur more than once. */

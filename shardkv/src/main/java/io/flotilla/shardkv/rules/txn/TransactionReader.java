@@ -6,7 +6,9 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.TimedAction;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -107,8 +109,28 @@ public final class TransactionReader {
       case TransactionWriter.PUT -> new Change.Put(in.readBytes());
       case TransactionWriter.APPEND -> new Change.Append(in.readBytes());
       case TransactionWriter.DELETE -> new Change.Delete();
+      case TransactionWriter.TIMED_PUT ->
+          new Change.Timed(new Now(time(), time()), TimedAction.put(term(), in.readBytes()));
       default -> throw new IOException("unknown write");
     };
+  }
+
+  private TimedAction.Term term() throws IOException {
+    TimedAction.Term term = new TimedAction.Term(time(), time(), number(), in.readBytes());
+    require(
+        term.lease() >= 0
+            && Long.signum(term.ttlMillis())
+                    + Long.signum(term.expiresAt())
+                    + Long.signum(term.lease())
+                <= 1);
+    return term;
+  }
+
+  /** The sum of two times does not overflow. */
+  private long time() throws IOException {
+    long millis = number();
+    require(millis >= 0 && millis < Long.MAX_VALUE / 2);
+    return millis;
   }
 
   private <T> List<T> list(Field<T> field) throws IOException {

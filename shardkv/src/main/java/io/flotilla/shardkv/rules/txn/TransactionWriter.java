@@ -6,8 +6,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.flotilla.shardkv.rules.TimedAction;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,6 +21,7 @@ public final class TransactionWriter {
   static final int PUT = 1;
   static final int APPEND = 2;
   static final int DELETE = 3;
+  static final int TIMED_PUT = 4;
 
   static final int RESOLVE = 1;
   static final int END = 2;
@@ -121,6 +121,16 @@ public final class TransactionWriter {
     } else if (write.change() instanceof Change.Append append) {
       number(APPEND);
       bytes(append.value());
+    } else if (write.change() instanceof Change.Timed timed) {
+      TimedAction.Term term = timed.action().term();
+      number(TIMED_PUT);
+      number(timed.now().earliest());
+      number(timed.now().latest());
+      number(term.ttlMillis());
+      number(term.expiresAt());
+      number(term.lease());
+      bytes(term.leaseKey());
+      bytes(write.value());
     } else {
       Check.that(write.change() instanceof Change.Delete, "a conditional write in a transaction");
       number(DELETE);
@@ -160,14 +170,12 @@ public final class TransactionWriter {
   }
 
   private void number(long value) {
-    int bytes = CodedOutputStream.computeUInt64SizeNoTag(value);
-    reserve(bytes);
-    try {
-      CodedOutputStream.newInstance(buffer, size, bytes).writeUInt64NoTag(value);
-    } catch (IOException e) {
-      throw new UncheckedIOException("a buffer in memory failed", e);
+    reserve(CodedOutputStream.computeUInt64SizeNoTag(value));
+    long rest = value;
+    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+      buffer[size++] = (byte) (rest | 0x80);
     }
-    size += bytes;
+    buffer[size++] = (byte) rest;
   }
 
   private void reserve(int more) {

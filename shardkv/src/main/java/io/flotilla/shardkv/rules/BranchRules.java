@@ -1,0 +1,125 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.rules.Answer.Kind;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Checks the writes of one branch of a transaction in advance, so that applying them cannot fail.
+ * Pure over states and rows.
+ */
+final class BranchRules {
+  /** A key after the earlier writes of its branch. */
+  private record Planned(int valueBytes, long lease) {}
+
+  private final ShardStates states;
+  private final KeyRules keys;
+  private final ChangeRules changes;
+  private final ReapRules reaping;
+  private final LeaseRows leases;
+
+  BranchRules(ShardStates states, ShardRows rows, KeyRules keys, ReapRules reaping) {
+    this.states = states;
+    this.keys = keys;
+    this.changes = new ChangeRules(keys);
+    this.reaping = reaping;
+    this.leases = new LeaseRows(states, rows);
+  }
+
+  /** Why a write would fail; empty if none would. */
+  Optional<Kind> obstacle(List<Part.Write> writes) throws StoreDamage {
+    if (isPlain(writes)) {
+      return Optional.empty();
+    }
+    TreeMap<ByteString, Planned> planned = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (Part.Write write : writes) {
+      Planned before = planned.getOrDefault(write.key().bytes(), stored(write.key()));
+      Planned after = new Planned(write.value().size(), write.lease());
+      if (write.change() instanceof Change.Append) {
+        after = new Planned(before.valueBytes() + after.valueBytes(), before.lease());
+      }
+      Optional<Kind> obstacle =
+          after.valueBytes() > KeyLimits.VALUE_BYTES_MAX
+              ? Optional.of(Kind.VALUE_LIMIT)
+              : leaseObstacle(write, before.lease(), writes);
+      if (obstacle.isPresent()) {
+        return obstacle;
+      }
+      planned.put(write.key().bytes(), after);
+    }
+    return Optional.empty();
+  }
+
+  void apply(List<Part.Write> writes) throws StoreDamage {
+    for (Part.Write write : writes) {
+      int shard = write.key().shard();
+      ByteString key = write.key().bytes();
+      if (write.change() instanceof Change.Timed timed) {
+        // A row that is already due is written too. It is removed before anybody reads it.
+        long start = Math.max(states.time(shard).now(), timed.now().latest());
+        keys.put(
+            shard,
+            key,
+            keys.get(shard, key),
+            write.value(),
+            timed.action().term().startingAt(start));
+      } else {
+        changes.apply(shard, key, write.change());
+      }
+    }
+  }
+
+  /** Whether the writes succeed whatever their keys hold. */
+  private static boolean isPlain(List<Part.Write> writes) {
+    for (Part.Write write : writes) {
+      if (write.change() instanceof Change.Append
+          || write.lease() != 0
+          || write.value().size() > KeyLimits.VALUE_BYTES_MAX) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Planned stored(Part.Key key) throws StoreDamage {
+    Optional<Row> row = keys.get(key.shard(), key.bytes());
+    return new Planned(row.map(found -> found.value().size()).orElse(0), Lifetime.of(row).lease());
+  }
+
+  private Optional<Kind> leaseObstacle(Part.Write write, long holder, List<Part.Write> branch)
+      throws StoreDamage {
+    if (!(write.change() instanceof Change.Timed timed) || write.lease() == 0) {
+      return Optional.empty();
+    }
+    int shard = write.key().shard();
+    // A lease that is called expired here must not be kept alive under a slower clock.
+    reaping.advance(shard, timed.now().earliest());
+    Optional<LeaseRows.Held> lease =
+        leases
+            .get(shard, write.lease())
+            .filter(held -> held.key().equals(timed.action().term().leaseKey()));
+    if (lease.isEmpty() || lease.get().expiresAt() <= states.time(shard).now()) {
+      return Optional.of(Kind.NO_LEASE);
+    }
+    if (holder != 0) {
+      return holder == write.lease() ? Optional.empty() : Optional.of(Kind.OTHER_LEASE);
+    }
+    long joining =
+        reaping.lockedPuts(shard, write.lease())
+            + branch.stream()
+                .filter(each -> each.key().shard() == shard && each.lease() == write.lease())
+                .count();
+    return lease.get().keys() + joining > ExpiryLimits.LEASE_KEYS_MAX
+        ? Optional.of(Kind.LEASE_FULL)
+        : Optional.empty();
+  }
+}
