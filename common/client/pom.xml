@@ -242,16 +242,11 @@
                   <shadedPattern>io.flotilla.shaded.base.grpc</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>io.flotilla.base.port</pattern>
-                  <shadedPattern>io.flotilla.shaded.base.port</shadedPattern>
-                </relocation>
-                <relocation>
                   <pattern>io.flotilla.base.tls.</pattern>
                   <shadedPattern>io.flotilla.base.tls.Shaded</shadedPattern>
                   <includes>
                     <include>io.flotilla.base.tls.GrpcTls*</include>
                     <include>io.flotilla.base.tls.*Handshake*</include>
-                    <include>io.flotilla.base.tls.ServerTls*</include>
                     <include>io.flotilla.base.tls.TlsContexts*</include>
                   </includes>
                 </relocation>
@@ -324,6 +319,10 @@
               <sourceFileIncludes>
                 <sourceFileInclude>io/flotilla/client/**/*.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
+                <!-- Javadoc 17 crashes on a link to a type inside a record that it does not document. -->
+                <sourceFileInclude>io/flotilla/base/rpc/RpcFailure.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/base/tls/Tls.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/base/tls/TlsFile*.java</sourceFileInclude>
               </sourceFileIncludes>
               <doclint>none</doclint>
               <detectOfflineLinks>false</detectOfflineLinks>

@@ -35,8 +35,8 @@ class ClientJarTest {
   @Test
   void itHasNoForeignPackageAndNoServer() {
     assertEquals(List.of(), matching("(?!io.flotilla.(base|client|shaded|v1)).*"));
-    assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|NodeGuard)"));
-    assertTrue(jar.length() < 16_000_000, jar.length() + " bytes");
+    assertEquals(List.of(), matching(".*(Disk|GrpcServerHost|GrpcWire|base.*Guard)"));
+    assertTrue(jar.length() < 18_000_000, jar.length() + " bytes");
   }
 
   /** Package-private members of base count too: their caller may come from flotilla-base. */

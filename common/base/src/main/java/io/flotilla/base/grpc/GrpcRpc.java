@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
  * refused before it is sent. Neither this class nor the library retries. Bounds: {@link RpcLimits}.
  */
 public final class GrpcRpc implements Rpc, AutoCloseable {
+  static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
   private final RpcLimits limits;
   private final Connections connections;
   private final Optional<String> authorization;
@@ -154,7 +157,7 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
 
   private Metadata headers() {
     Metadata headers = new Metadata();
-    authorization.ifPresent(value -> headers.put(LoginGuard.AUTHORIZATION, value));
+    authorization.ifPresent(value -> headers.put(AUTHORIZATION, value));
     return headers;
   }
 

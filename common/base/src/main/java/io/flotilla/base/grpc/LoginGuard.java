@@ -23,9 +23,6 @@ import java.util.Objects;
  * The port must run on the loop of the {@link Logins}.
  */
 final class LoginGuard implements ServerInterceptor {
-  static final Metadata.Key<String> AUTHORIZATION =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
   /** The caller's rights, while a call starts and in its listener. */
   static final Context.Key<Access> ACCESS = Context.keyWithDefault("flotilla-access", Access.FULL);
 
@@ -47,7 +44,7 @@ final class LoginGuard implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     // Several headers are joined as in HTTP, and are then malformed.
-    Iterable<String> given = headers.getAll(AUTHORIZATION);
+    Iterable<String> given = headers.getAll(GrpcRpc.AUTHORIZATION);
     Origin origin =
         new Origin(
             String.valueOf(connection.get(UnaryMethod.CALLER)),
