@@ -3,9 +3,11 @@ package io.flotilla.testkit;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
+import io.flotilla.client.VersionedValue;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -13,7 +15,9 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -140,6 +144,26 @@ public final class FlotillaCluster
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return client().watch(spec);
+  }
+
+  @Override
+  public CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
+    return client().getAll(keys);
+  }
+
+  @Override
+  public CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
+    return client().putAll(rows);
+  }
+
+  @Override
+  public CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
+    return client().deleteAll(keys);
+  }
+
+  @Override
+  public CompletableFuture<Long> count(Range range) {
+    return client().count(range);
   }
 
   @Override
