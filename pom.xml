@@ -354,7 +354,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+            <!-- The compiler settings of deploy/bin/flotilla. -->
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600</argLine>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <!-- A separate thread, because a simulation that spins ignores interrupts. -->

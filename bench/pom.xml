@@ -15,6 +15,11 @@
   <name>Flotilla bench</name>
   <description>Whole-cluster simulation, drills, loads and microbenchmarks.</description>
 
+  <properties>
+    <!-- A simulation uses one thread, so two JVMs share the tests. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>

@@ -15,6 +15,11 @@
   <name>Flotilla shardkv</name>
   <description>The replicated key-value groups that own shards.</description>
 
+  <properties>
+    <!-- A simulation uses one thread, so two JVMs share the tests. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
