@@ -110,7 +110,10 @@ final class SimCall {
         () -> settle(() -> reply.fail(noAnswer("timed out"))));
     if (!network.isLost()) {
       long arrival =
-          simulation.now() + network.delayNanos(request.size()) + network.longDelayNanos();
+          simulation.now()
+              + network.delayNanos(request.size())
+              + network.longDelayNanos()
+              + network.callJitterNanos();
       network.carry(callerLife, arrival, "ask", request, this::arrived);
     }
   }

@@ -19,12 +19,15 @@ import java.util.random.RandomGenerator;
  * resets, refusals. Wire frames may also be lost, duplicated and reordered. One thread.
  */
 public final class SimNetwork {
+  private static final double JITTERED_SHARE = 0.25;
+
   private final Simulation simulation;
   private final RandomGenerator random;
   private final SimLinks links = new SimLinks();
   private final Map<String, SimRpcServer> servers = new TreeMap<>();
   private final Map<String, SimWire> wires = new TreeMap<>();
   private NetworkTiming timing = NetworkTiming.RACK;
+  private long callJitterNanosMax;
 
   SimNetwork(Simulation simulation) {
     this.simulation = simulation;
@@ -55,6 +58,14 @@ public final class SimNetwork {
   /** Sets the network delays. */
   public void timing(NetworkTiming changed) {
     timing = changed;
+  }
+
+  /**
+   * Delays a quarter of requests and stream frames by up to {@code nanosMax}, while Raft's wires
+   * stay fast. Zero ends it.
+   */
+  public void jitterCalls(long nanosMax) {
+    callJitterNanosMax = nanosMax;
   }
 
   /** Cuts both directions between every node of {@code some} and every one of {@code others}. */
@@ -170,6 +181,12 @@ public final class SimNetwork {
   private long longDelay(long nanosMax) {
     simulation.meter().count("flotilla_sim_long_delays_total", 1);
     return random.nextLong(nanosMax);
+  }
+
+  long callJitterNanos() {
+    return callJitterNanosMax > 0 && happens(JITTERED_SHARE)
+        ? random.nextLong(callJitterNanosMax)
+        : 0;
   }
 
   long keepaliveNanos() {

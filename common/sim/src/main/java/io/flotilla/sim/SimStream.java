@@ -125,7 +125,8 @@ final class SimStream {
 
     /** Sends something along this direction, behind everything sent before. */
     private void carry(String label, ByteString bytes, Runnable arrival) {
-      long delay = network.delayNanos(bytes.size()) + network.stallNanos();
+      long delay =
+          network.delayNanos(bytes.size()) + network.stallNanos() + network.callJitterNanos();
       lastArrivalNanos = Math.max(lastArrivalNanos, simulation.now() + delay);
       network.carry(life, lastArrivalNanos, label, bytes, arrival);
     }

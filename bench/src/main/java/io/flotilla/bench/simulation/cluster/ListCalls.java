@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Makes random calls on {@link ListKeys}, and describes their effects for the history. */
@@ -45,7 +46,8 @@ final class ListCalls {
 
   Call any(KeyValueStore store, Sender sender) {
     return switch (random.nextInt(16)) {
-      case 0, 1 -> get(store);
+      case 0 -> get(store::getVersioned, keys.draw(random, 1).get(0));
+      case 1 -> snapshot(sender, keys.names());
       case 2 -> append(store);
       case 3 -> scan(store);
       case 4 -> snapshot(sender, keys.draw(random, random.nextInt(2, 5)));
@@ -143,11 +145,9 @@ final class ListCalls {
         lastRun);
   }
 
-  private Call get(KeyValueStore store) {
-    String key = keys.draw(random, 1).get(0);
+  Call get(Function<ByteString, CompletableFuture<Optional<VersionedValue>>> reader, String key) {
     return new Call(
-        store.getVersioned(copyFromUtf8(key)).thenApply(found -> List.of(read(key, found))),
-        List.of());
+        reader.apply(copyFromUtf8(key)).thenApply(found -> List.of(read(key, found))), List.of());
   }
 
   private Call append(KeyValueStore store) {

@@ -3,7 +3,9 @@ package io.flotilla.bench.simulation.cluster;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.sim.Simulation;
+import io.flotilla.sim.history.serial.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +43,7 @@ final class TransactionWorkload {
   private final RandomGenerator random;
   private final ListKeys keys;
   private final ListCalls calls;
-  private final ListCalls.Sender unary;
+  private final UnaryTransport unary;
   private final List<TransactionClient> clients = new ArrayList<>();
   private final int callers;
   private long endNanos;
@@ -56,10 +58,7 @@ final class TransactionWorkload {
     this.calls = new ListCalls(keys, random);
     this.unary =
         new UnaryTransport(
-                simulation.network().rpc(simulation.node("txn-unary")),
-                cluster.nodes().size(),
-                random)
-            ::transact;
+            simulation.network().rpc(simulation.node("txn-unary")), cluster.nodes().size(), random);
     for (int number = 1; number <= MACHINES; number++) {
       Duration deadline = Duration.ofMillis(random.nextInt(500, 6_000));
       clients.add(new TransactionClient(cluster, "txn" + number, deadline, recorder));
@@ -69,6 +68,10 @@ final class TransactionWorkload {
   /** Starts calls for {@code nanos}. */
   void start(long nanos) {
     endNanos = simulation.now() + nanos;
+    // Otherwise a decision reaches its locks before any reader, and no commit fits between two
+    // reads.
+    simulation.network().jitterCalls(CALL_NANOS << random.nextInt(4));
+    simulation.at(nanos, "calls speed up", () -> simulation.network().jitterCalls(0));
     for (int caller = 0; caller < callers; caller++) {
       next(clients.get(caller % MACHINES), 0);
     }
@@ -137,11 +140,39 @@ final class TransactionWorkload {
   }
 
   private void call(TransactionClient client, int left) {
-    ListCalls.Sender sender = random.nextInt(UNARY_OF) == 0 ? unary : client.store()::transact;
-    client.record(calls.any(client.store(), sender), failure -> next(client, left - 1));
+    ListCalls.Sender sender =
+        random.nextInt(UNARY_OF) == 0 ? unary::transact : client.store()::transact;
+    ListCalls.Call call = calls.any(client.store(), sender);
+    client.record(
+        call,
+        failure -> {
+          if (failure.isEmpty()) {
+            call.answer().join().forEach(effect -> readBack(client, effect));
+          }
+          next(client, left - 1);
+        });
     if (random.nextInt(INTERRUPTED_OF) == 0) {
       after(random.nextLong(CALL_NANOS), "transaction interrupted", () -> interrupt(client));
     }
+  }
+
+  /** Reads the keys of a transaction that was just acknowledged. Some may still be locked. */
+  private void readBack(TransactionClient client, Effect effect) {
+    List<String> written = effect.appends().stream().map(Effect.Append::key).toList();
+    if (written.size() > 1) {
+      written.forEach(
+          key ->
+              after(1, "read back", () -> client.record(read(client.store(), key), failure -> {})));
+    }
+  }
+
+  /** A unary get may be answered by a follower. */
+  private ListCalls.Call read(KeyValueStore store, String key) {
+    return switch (random.nextInt(3)) {
+      case 0 -> calls.get(store::getVersioned, key);
+      case 1 -> calls.get(new PlainApi(unary)::get, key);
+      default -> calls.snapshot(store::transact, List.of(key));
+    };
   }
 
   private void interrupt(TransactionClient client) {

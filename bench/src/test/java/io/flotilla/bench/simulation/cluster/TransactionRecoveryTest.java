@@ -115,15 +115,21 @@ final class TransactionRecoveryTest {
     assertThat(world.text(A)).isEqualTo("ax");
   }
 
-  @Test void aDecisionFindsAMovedLockAfterALostPoll() {
-scene.await(world.client.admin().transferLeader(RIGHT, 5));
-scene.nodes(1, 3).forEach(left -> scene.nodes(5, 6).forEach(right -> world.simulation.network().oneWay(left, right)));
-scene.moveTo(0, 2);
-world.simulation.network().heal();
-world.run(appendTo("x", A, B));
-assertThat(scene.await(SECOND, world.client.get(A))).contains(bytes("x")); }
+  @Test
+  void aDecisionFindsAMovedLockAfterALostPoll() {
+    scene.await(world.client.admin().transferLeader(RIGHT, 5));
+    scene
+        .nodes(1, 3)
+        .forEach(
+            left ->
+                scene.nodes(5, 6).forEach(right -> world.simulation.network().oneWay(left, right)));
+    scene.moveTo(0, 2);
+    world.simulation.network().heal();
+    world.run(appendTo("x", A, B));
+    assertThat(scene.await(SECOND, world.client.get(A))).contains(bytes("x"));
+  }
 
-@Test
+  @Test
   void aLockMovesWithItsShard() {
     world.separateGroups();
     world.run(appendTo("x", A, B));
