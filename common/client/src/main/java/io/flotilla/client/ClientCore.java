@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -31,7 +32,7 @@ final class ClientCore {
   final AdminClient admin;
   final ReplicaClient replicas;
   final Watchers watchers;
-  final ConflictBackoff conflicts;
+  private final ConflictBackoff conflicts;
 
   private final RangeCall.Context ranges;
   private final Flushes flushes;
@@ -157,6 +158,36 @@ final class ClientCore {
     transactionInbox.add(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return track(options, result);
+  }
+
+  /**
+   * Counts as one pending call until it ends, so that limits and windows apply before it starts.
+   */
+  <T> CompletableFuture<T> atomically(
+      CallOptions options,
+      Function<TransactionScope, ? extends CompletionStage<T>> function,
+      KeyValueStore parts) {
+    CompletableFuture<T> result = seams.loop().newFuture();
+    try {
+      enter(options, 0);
+    } catch (FlotillaException busy) {
+      result.completeExceptionally(busy);
+      return track(options, result);
+    }
+    var unused =
+        new OptimisticTransaction<>(
+                parts, function, conflicts.within(options.deadlineNanos()), result)
+            .start();
+    // The caller's continuations must find the room already free.
+    return track(
+        options,
+        Futures.map(
+            result,
+            value -> value,
+            complete -> {
+              pending.release(0);
+              complete.run();
+            }));
   }
 
   private void begin(TransactionRun run) {

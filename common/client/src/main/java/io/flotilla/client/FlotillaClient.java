@@ -153,10 +153,7 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    OptimisticTransaction.Schedule schedule = core.conflicts.within(options.deadlineNanos());
-    CompletableFuture<T> result = core.seams.loop().newFuture();
-    return core.track(
-        options, new OptimisticTransaction<>(this, function, schedule, result).start());
+    return core.atomically(options, function, new FlotillaClient(core, options.forParts()));
   }
 
   @Override

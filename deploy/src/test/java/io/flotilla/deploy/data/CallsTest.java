@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -138,6 +139,25 @@ final class CallsTest {
       IntStream.range(0, 1_000).parallel().forEach(i -> window.increment("window", 1));
       window.flush().join();
       assertThat(client.get("window").join()).contains("1000");
+    }
+  }
+
+  @Test
+  void aWindowPacesOptimisticTransactions() {
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      FlotillaClient oneAtATime = client.withWindow(1);
+      AtomicInteger runs = new AtomicInteger();
+      for (int call = 0; call < 20; call++) {
+        var unused =
+            oneAtATime.atomically(
+                tx -> {
+                  runs.incrementAndGet();
+                  return tx.get("paced").thenAccept(old -> tx.put("paced", old.orElse("") + "x"));
+                });
+      }
+      oneAtATime.flush().join();
+      assertThat(runs).hasValue(20);
+      assertThat(client.get("paced").join()).contains("x".repeat(20));
     }
   }
 
