@@ -1,0 +1,242 @@
+package io.flotilla.recipes;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.flotilla.client.Transaction.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
+import io.flotilla.testkit.FakeFlotilla;
+import io.flotilla.testkit.FlotillaCluster;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs every recipe on real servers and on the fake. */
+final class RecipesTest {
+  private static final Duration LONG = Duration.ofHours(1);
+  private static final Duration SHORT = Duration.ofMillis(50);
+  private static final int THREADS = 8;
+
+  @RegisterExtension static final FlotillaCluster CLUSTER = new FlotillaCluster();
+
+  @Nested
+  final class OnServers extends Recipes {
+    OnServers() {
+      super(CLUSTER);
+    }
+
+    @Override
+    void passTime() {
+      LockSupport.parkNanos(SHORT.toNanos());
+    }
+  }
+
+  /** Its clock also allows tests of exact deadlines. */
+  @Nested
+  final class OnTheFake extends Recipes {
+    OnTheFake() {
+      super(new FakeFlotilla());
+    }
+
+    @Override
+    void passTime() {
+      advance(SHORT);
+    }
+
+    @Test
+    void lockAndSessionLastExactlyWhileTheyAreRenewed() {
+      FencedLock lock = new FencedLock(store, copyFromUtf8("renewed"), LONG);
+      SessionCache sessions = new SessionCache(store, LONG);
+      FencedLock.Hold hold = lock.acquire("ann");
+      String id = sessions.open("cart");
+      for (int round = 0; round < 3; round++) {
+        advance(LONG.minus(SHORT));
+        assertThat(lock.renew(hold)).isTrue();
+        assertThat(sessions.use(id)).contains("cart");
+      }
+      advance(LONG.plus(SHORT));
+      assertThat(lock.renew(hold)).isFalse();
+      assertThat(sessions.use(id)).isEmpty();
+      assertThat(lock.tryAcquire("bob")).isPresent();
+    }
+
+    private void advance(Duration time) {
+      ((FakeFlotilla) store).advance(time);
+    }
+  }
+
+  abstract static class Recipes {
+    final KeyValueStore store;
+
+    Recipes(KeyValueStore store) {
+      this.store = store;
+    }
+
+    abstract void passTime();
+
+    @Test
+    void lockFencesItsFormerOwner() {
+      FencedLock lock = new FencedLock(store, copyFromUtf8("lock"), LONG);
+      FencedLock.Hold first = lock.acquire("ann");
+      assertThat(lock.tryAcquire("bob")).isEmpty();
+      lock.release(first);
+      FencedLock.Hold second = lock.acquire("bob");
+      lock.release(first);
+
+      assertThat(second.token()).isGreaterThan(first.token());
+      assertThat(lock.renew(second)).isTrue();
+      assertThat(lock.write(second, put(copyFromUtf8("report"), copyFromUtf8("bob")))).isTrue();
+      assertThat(lock.write(first, put(copyFromUtf8("report"), copyFromUtf8("ann")))).isFalse();
+      assertThat(store.get("report").join()).contains("bob");
+    }
+
+    @Test
+    void candidatesLeadOneAfterAnother() {
+      LeaderElection election =
+          new LeaderElection(new FencedLock(store, copyFromUtf8("leader"), LONG));
+      List<Long> terms = new CopyOnWriteArrayList<>();
+      concurrently(
+          number ->
+              election.lead(
+                  "node" + number,
+                  hold -> {
+                    assertThat(election.leader())
+                        .contains(new LeaderElection.Leader("node" + number, hold.token()));
+                    terms.add(hold.token());
+                    return Collections.frequency(terms, hold.token()) < 2;
+                  }));
+
+      assertThat(terms).hasSize(2 * THREADS).isSorted();
+      assertThat(election.leader()).isEmpty();
+    }
+
+    @Test
+    void sessionEndsWhenClosedOrIdle() {
+      SessionCache sessions = new SessionCache(store, LONG);
+      String id = sessions.open("cart");
+      assertThat(sessions.use(id)).contains("cart");
+      sessions.close(id);
+      assertThat(sessions.use(id)).isEmpty();
+
+      String idle = new SessionCache(store, SHORT).open("cart");
+      await(() -> store.count(Range.prefix("session/")).join() == 0);
+      assertThat(sessions.use(idle)).isEmpty();
+    }
+
+    @Test
+    void eachJobIsFinishedOnceAlsoAfterItsWorkerDies() {
+      JobQueue queue = new JobQueue(store, "mail");
+      List<String> jobs = IntStream.range(0, 12).mapToObj(number -> "job" + number).toList();
+      jobs.forEach(queue::add);
+      JobQueue.Claim abandoned = queue.claim(SHORT).orElseThrow();
+      List<String> finished = new CopyOnWriteArrayList<>();
+      await(
+          () -> {
+            concurrently(
+                worker ->
+                    queue
+                        .claim(LONG)
+                        .filter(queue::finish)
+                        .ifPresent(claim -> finished.add(claim.payload())));
+            return finished.size() >= jobs.size();
+          });
+
+      assertThat(abandoned.payload()).isEqualTo("job0");
+      assertThat(queue.finish(abandoned)).isFalse();
+      assertThat(finished).containsExactlyInAnyOrderElementsOf(jobs);
+    }
+
+    @Test
+    void leaderboardListsEachPlayerOnceByScore() {
+      Leaderboard board = new Leaderboard(store, "chess");
+      concurrently(game -> board.add("ann lee", 10));
+      board.add("bob", 9);
+      board.add("cy", -3);
+
+      assertThat(board.top(10))
+          .containsExactly(
+              new Leaderboard.Entry("ann lee", 10 * THREADS),
+              new Leaderboard.Entry("bob", 9),
+              new Leaderboard.Entry("cy", -3));
+      assertThat(board.rank(9)).isEqualTo(2);
+    }
+
+    @Test
+    void limiterAllowsItsLimitInEachWindow() {
+      RateLimiter hourly = new RateLimiter(store, 3, LONG);
+      List<Boolean> answers = new CopyOnWriteArrayList<>();
+      concurrently(call -> answers.add(hourly.allow("ann")));
+      assertThat(Collections.frequency(answers, true)).isEqualTo(3);
+
+      RateLimiter brief = new RateLimiter(store, 1, SHORT.multipliedBy(4));
+      assertThat(brief.allow("bob")).isTrue();
+      await(() -> brief.allow("bob"));
+    }
+
+    @Test
+    void transfersNeitherOverdrawNorRepeat() {
+      Accounts accounts = new Accounts(store);
+      accounts.deposit("ann", 100);
+      concurrently(retry -> assertThat(accounts.transfer("rent", "ann", "bob", 5)).isTrue());
+      concurrently(number -> accounts.transfer("gift" + number, "ann", "cy", 30));
+
+      assertThat(Stream.of("ann", "bob", "cy").map(accounts::balance)).containsExactly(5L, 5L, 90L);
+    }
+
+    @Test
+    void outboxPublishesCommittedMessagesInOrder() {
+      Outbox outbox = new Outbox(store, "orders");
+      concurrently(
+          number ->
+              store
+                  .atomically(
+                      tx -> {
+                        tx.append(copyFromUtf8("order log"), copyFromUtf8("order" + number));
+                        return outbox.add(tx, "order" + number);
+                      })
+                  .join());
+      assertThatThrownBy(
+              store.atomically(tx -> outbox.add(tx, "aborted").thenRun(Recipes::crash))::join)
+          .hasMessageContaining("crash");
+      assertThatThrownBy(() -> outbox.relay((message, number) -> crash())).hasMessage("crash");
+
+      StringBuilder published = new StringBuilder();
+      assertThat(outbox.relay((message, number) -> published.append(message))).isEqualTo(THREADS);
+      assertThat(store.get("order log").join()).contains(published.toString());
+      assertThat(outbox.relay((message, number) -> crash())).isZero();
+    }
+
+    private void await(BooleanSupplier condition) {
+      for (int tries = 0; !condition.getAsBoolean(); tries++) {
+        assertThat(tries).as("tries").isLessThan(2_000);
+        passTime();
+      }
+    }
+
+    private static void crash() {
+      throw new IllegalStateException("crash");
+    }
+
+    private static void concurrently(IntConsumer task) {
+      IntStream.range(0, THREADS)
+          .mapToObj(
+              number ->
+                  CompletableFuture.runAsync(
+                      () -> task.accept(number), work -> new Thread(work).start()))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+  }
+}
