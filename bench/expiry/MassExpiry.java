@@ -15,7 +15,8 @@ final class MassExpiry {
   private static final int KEYS = 100_000;
   private static final int IN_FLIGHT = 512;
   private static final int WRITERS = 8;
-  private static final long FILL_MILLIS = 25_000;
+  private static final long REMOVAL_MILLIS_MAX = 60_000;
+  private static final long HOUR_MILLIS = 3_600_000;
   private static final long QUIET_MILLIS = 4_000;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
 
@@ -28,14 +29,19 @@ final class MassExpiry {
   public static void main(String[] arguments) {
     System.out.println("put p99 ms: quiet   while removed   times   removed after s");
     try (FlotillaClient client = FlotillaClient.connect(arguments[0])) {
+      MassExpiry load = new MassExpiry(client);
+      // This warms up the servers, and shows how far ahead the deadlines must be.
+      long start = System.currentTimeMillis();
+      load.fill(start + HOUR_MILLIS);
+      long fillMillis = System.currentTimeMillis() - start + QUIET_MILLIS;
       for (int round = Integer.parseInt(arguments[1]); round > 0; round--) {
-        new MassExpiry(client).round();
+        load.round(fillMillis);
       }
     }
   }
 
-  private void round() {
-    long due = System.currentTimeMillis() + FILL_MILLIS + QUIET_MILLIS;
+  private void round(long fillMillis) {
+    long due = System.currentTimeMillis() + fillMillis + QUIET_MILLIS;
     fill(due);
     if (System.currentTimeMillis() > due - QUIET_MILLIS) {
       throw new IllegalStateException("the keys were not written in time");
@@ -46,7 +52,7 @@ final class MassExpiry {
     LongStream.Builder busy = LongStream.builder();
     write(due + 1_000, busy);
     while (isAnyLeft()) {
-      if (System.currentTimeMillis() > due + FILL_MILLIS) {
+      if (System.currentTimeMillis() > due + REMOVAL_MILLIS_MAX) {
         throw new IllegalStateException("the keys were not removed in time");
       }
       write(System.currentTimeMillis() + 250, busy);
