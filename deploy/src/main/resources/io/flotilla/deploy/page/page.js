@@ -49,7 +49,8 @@ function table(id, names, rows) {
 }
 
 async function ask(what) {
-  const response = await fetch(`api/${what}`);
+  // A relative URL would inherit a login from the address bar, which fetch refuses.
+  const response = await fetch(new URL(`api/${what}`, location.origin + location.pathname));
   // The health report also comes with status 503.
   if (response.headers.get('Content-Type') !== 'application/json') {
     throw new Error((await response.text()).trim());
