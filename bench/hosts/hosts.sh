@@ -30,6 +30,7 @@ controllers=1=10.71.0.101:7101,2=10.71.0.102:7101,3=10.71.0.103:7101
 export FLOTILLA_ENDPOINTS=${controllers//[0-9]=/}
 
 remove_hosts() {
+  trap '' INT TERM
   local host
   for host in "${hosts[@]}"; do
     ip netns pids "$namespace-$host" | xargs -r kill -9 || true
@@ -59,7 +60,8 @@ await() {
 
 # get HOST ROUTE: from the admin port.
 get() {
-  ip netns exec "$namespace-0" curl --silent --fail --max-time 10 --noproxy '*' "http://$(address "$1"):7201$2"
+  ip netns exec "$namespace-0" curl --silent --fail --max-time 10 --noproxy '*' \
+    ${FLOTILLA_CA:+--cacert "$FLOTILLA_CA"} "http${FLOTILLA_CA:+s}://$(address "$1"):7201$2"
 }
 
 # add_host N [CONTROLLERS]: connects, installs and configures a host.
@@ -90,7 +92,7 @@ END
 
 # start N [LAUNCHER]: runs the node without privileges, and returns when its ports are open.
 start() {
-  JDK_JAVA_OPTIONS="-Xmx1g -XX:+UseSerialGC" ip netns exec "$namespace-$1" \
+  JDK_JAVA_OPTIONS="-Xmx1g -XX:+UseSerialGC ${server_options:-}" ip netns exec "$namespace-$1" \
     setpriv --reuid nobody --regid "$(id -g nobody)" --clear-groups \
     "${2:-$work/$1/release/bin/flotilla}" server --config "$work/$1/node.yaml" >>"$work/$1/output" 2>&1 3>&- &
   pids[$1]=$!
