@@ -1,4 +1,5 @@
 # Three nodes, each in a container with its own host name and volume. See docs/install.md.
+# Without compose.secure.yaml, they have no TLS and no users.
 #   docker compose up -d
 #   docker compose run --rm init
 #   docker compose exec node1 flotilla put greeting hello

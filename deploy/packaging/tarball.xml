@@ -57,7 +57,7 @@
         <include>*.md</include>
         <include>docs/**</include>
         <include>deploy</include>
-        <include>deploy/compose.yaml</include>
+        <include>deploy/compose*.yaml</include>
         <include>deploy/k8s/**</include>
         <include>deploy/monitoring/**</include>
       </includes>

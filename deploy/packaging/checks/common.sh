@@ -38,16 +38,17 @@ await() {
 }
 
 http() {
-  curl --fail --silent --show-error --noproxy '*' --max-time 20 "$@"
+  curl --fail --silent --show-error --noproxy '*' --max-time 20 ${FLOTILLA_CA:+--cacert "$FLOTILLA_CA"} "$@"
 }
 
 # Makes a cluster of the node on 127.0.0.1 and stores a key. The arguments run flotilla.
 init_and_put() {
-  await http 127.0.0.1:7201/livez
+  local admin=http${FLOTILLA_CA:+s}://127.0.0.1:7201
+  await http "$admin/livez"
   "$@" init --controllers 1=127.0.0.1:7101 --replicas 1 --timeout 120s >"$work/init.log" 2>&1
   "$@" put grüße hello --timeout 120s >/dev/null
   expect hello "$@" get grüße --timeout 120s
-  await http 127.0.0.1:7201/readyz
+  await http "$admin/readyz"
 }
 
 # Stops a server, which must exit with 0.

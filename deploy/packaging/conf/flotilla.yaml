@@ -10,7 +10,10 @@ node:
 # Only the id, the zone and `advertise` differ between hosts.
 
 #cluster: prod # Keeps an empty node from joining another cluster.
-#insecure: true # Only on a trusted network. Otherwise add the tls section of docs/security.md.
+#tls: # `flotilla certs` makes these; see docs/install.md.
+#  ca: /etc/flotilla/ca.crt
+#  cert: /etc/flotilla/node.crt
+#  key: /etc/flotilla/node.key
 #listen:
 #  client: 0.0.0.0:7101
 #  peer: 0.0.0.0:7301

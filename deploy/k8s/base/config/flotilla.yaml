@@ -1,7 +1,7 @@
 # Settings of all pods. The StatefulSet's variables add ids, addresses, hosts and zones.
 node:
   dir: /var/lib/flotilla/data
-insecure: true # TLS is off; see docs/security.md. The production overlay has a NetworkPolicy.
+insecure: true # No TLS and no users. The secure overlay overrides this.
 listen:
   client: 0.0.0.0:7101
   peer: 0.0.0.0:7301

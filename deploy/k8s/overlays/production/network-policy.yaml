@@ -1,4 +1,4 @@
-# The pods run without TLS. Only namespaces with these labels may reach it.
+# Only namespaces with these labels may reach the pods.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
