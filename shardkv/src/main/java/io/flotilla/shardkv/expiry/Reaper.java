@@ -113,6 +113,8 @@ public final class Reaper {
   }
 
   private void step() {
+    // The sleep is over. A wake-up must not start a second entry for the same pass.
+    sleepsUntil = 0;
     if (!machine.isOpen() || !raft.status().isLeader() || !machine.hasDeadlines()) {
       pass.clear();
       sleepsUntil = ShardTime.NEVER;

@@ -96,6 +96,30 @@ final class ExpiryGateTest {
   }
 
   @Test
+  void scanWaitsForARemovalThatIsSlowToCommit() {
+    millis += 61_000;
+    simulation.runFor(1_000 * MILLI);
+    assertThat(group.uncommitted()).hasSize(1);
+    List<Outcome> outcomes = new ArrayList<>();
+    operations.execute(
+        Operation.newBuilder()
+            .setScan(ScanRequest.newBuilder().addShards(0).setLimit(9))
+            .setGroup(1)
+            .setShardCount(1)
+            .build(),
+        loop.nanoTime() + 1_000 * MILLI,
+        outcomes::add);
+    for (int round = 0; round < 3; round++) {
+      group.grantReads();
+      simulation.runFor(50 * MILLI);
+      group.commit();
+    }
+
+    assertThat(outcomes).singleElement().matches(Outcome::hasScan);
+    assertThat(outcomes.get(0).getScan().getRowsList()).isEmpty();
+  }
+
+  @Test
   void badLifetimesAreNeverProposed() {
     int before = group.proposals;
     assertThat(
