@@ -10,6 +10,8 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.internal.v1.SeatsRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,6 +29,9 @@ public final class AuditedCalls {
   /** A backup changes nothing, but copies all data. */
   private static final Set<String> OTHERS = Set.of("Node/Init", "Backup/Open");
 
+  /** The state of a rebuilt controller holds the hashes of all users. */
+  private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "state");
+
   private static final int DENIED_BYTES_MAX = 8 << 10;
 
   private final AuditLog log;
@@ -43,10 +48,31 @@ public final class AuditedCalls {
     if (!SERVICES.contains(service) && method.getFile().getPackage().equals("flotilla.v1")) {
       return handler;
     }
+    if (actionOf(method).equals("Node/Seats")) {
+      return (call, reply) ->
+          handler.handle(call, new Recording(method, isFromOperator(call), call, reply));
+    }
     boolean isChange =
         (SERVICES.contains(service) && !READS.contains(method.getName()))
             || OTHERS.contains(actionOf(method));
     return (call, reply) -> handler.handle(call, new Recording(method, isChange, call, reply));
+  }
+
+  /**
+   * The controller's leader sends its seats routinely. A rebuild uses the same method, often with a
+   * node's certificate.
+   */
+  private static boolean isFromOperator(Call seats) {
+    String caller = seats.access().name();
+    if (!caller.isEmpty() && !CertificateNames.isNode(caller)) {
+      return true;
+    }
+    try {
+      SeatsRequest request = SeatsRequest.parseFrom(seats.request());
+      return request.getRebuild() != 0 || !request.getState().isEmpty();
+    } catch (InvalidProtocolBufferException malformed) {
+      return true;
+    }
   }
 
   private static String actionOf(MethodDescriptor method) {
@@ -64,14 +90,14 @@ public final class AuditedCalls {
     }
   }
 
-  /** Drops hashes and salts, and unknown fields, which could hold anything. */
+  /** Drops secret fields, and unknown fields, which could hold anything. */
   private static Message withoutSecrets(Message message) {
     Message.Builder shown = message.newBuilderForType();
     message
         .getAllFields()
         .forEach(
             (field, value) -> {
-              if (!field.getName().equals("hash") && !field.getName().equals("salt")) {
+              if (!SECRET_FIELDS.contains(field.getName())) {
                 shown.setField(field, shown(value));
               }
             });
