@@ -141,7 +141,8 @@ final class SeedRun {
       cluster.awaitLatestLevel();
     }
     // A second with transactions costs more processor time.
-    long window = (6 + simulation.random("window").nextInt(hasTransactions() ? 3 : 10)) * SECOND;
+    RandomGenerator seconds = simulation.random("window");
+    long window = (hasTransactions() ? 4 + seconds.nextInt(3) : 6 + seconds.nextInt(10)) * SECOND;
     workload.start(window);
     transactions.ifPresent(load -> load.start(window));
     nemesis.start(window);
