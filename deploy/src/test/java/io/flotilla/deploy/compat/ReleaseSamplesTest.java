@@ -56,6 +56,10 @@ final class ReleaseSamplesTest {
       assertRetriesGetTheirRecordedAnswers(node);
       assertHoldsTheRecords(node);
       assertThat(node.run("ctl", "moves", "--all").out()).hasLineCount(lines("moves.txt").size());
+      if (Files.exists(temp.resolve("users.json"))) {
+        assertThat(node.run("ctl", "user", "list", "-o", "json").succeeded().out().lines())
+            .containsExactlyElementsOf(lines("users.json"));
+      }
       node.run("ctl", "verify").succeeded();
       node.run("ctl", "leave", "2", "--wait").succeeded();
       node.run("put", "later", "write").succeeded();
