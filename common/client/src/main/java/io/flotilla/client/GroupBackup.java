@@ -11,6 +11,20 @@ import java.util.SortedMap;
  * @param term the term of the last entry included
  * @param index the index of that entry
  * @param rows the row count of each shard that the group served at that position
+ * @param hasUnresolvedWrites whether transactions kept keys locked for too long, so that their
+ *     writes may be missing even if they were acknowledged
  */
 public record GroupBackup(
-    long id, NodeAddress keeper, long term, long index, SortedMap<Integer, Long> rows) {}
+    long id,
+    NodeAddress keeper,
+    long term,
+    long index,
+    SortedMap<Integer, Long> rows,
+    boolean hasUnresolvedWrites) {
+
+  /** A backup without unresolved writes. */
+  public GroupBackup(
+      long id, NodeAddress keeper, long term, long index, SortedMap<Integer, Long> rows) {
+    this(id, keeper, term, index, rows, false);
+  }
+}

@@ -256,7 +256,8 @@ public final class ReplicaClient {
                         keeper,
                         response.getTerm(),
                         response.getIndex(),
-                        rows)))
+                        rows,
+                        response.getUnresolvedWrites())))
         .orElse(GroupCalls.Heard.notLeader(0));
   }
 

@@ -46,6 +46,7 @@ final class Backup {
   private final List<Taken> taken = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private final TreeMap<Integer, BackupIndex.Shard> indexed = new TreeMap<>();
+  private final Set<Integer> unresolved = new TreeSet<>();
   private Optional<BackupIndex> base = Optional.empty();
   private int files;
 
@@ -78,6 +79,11 @@ final class Backup {
   /** The failures of the last round. */
   List<String> failures() {
     return List.copyOf(failures);
+  }
+
+  /** The groups that were copied without the writes of some locks. */
+  List<Integer> unresolvedGroups() {
+    return List.copyOf(unresolved);
   }
 
   private int shards() {
@@ -169,6 +175,9 @@ final class Backup {
       Await.end(client.replicas().closeBackup(source).exceptionally(gone -> false));
     }
     add(part, group.gid(), source.term(), source.index(), wanted);
+    if (source.hasUnresolvedWrites() && !wanted.isEmpty()) {
+      unresolved.add(group.gid());
+    }
     return wanted;
   }
 

@@ -128,6 +128,13 @@ public final class BackupCommand extends ClientCommand {
     }
     backup.seal(cluster, map, Set.of());
     progress.end("saved", backup.rows());
+    for (int gid : backup.unresolvedGroups()) {
+      shell()
+          .say(
+              "warning: group %d has unresolved transactions, so the backup may lack acknowledged"
+                  + " writes; repeat it when all groups have a leader",
+              gid);
+    }
   }
 
   /** Makes {@code directory}, which must be empty or absent. */

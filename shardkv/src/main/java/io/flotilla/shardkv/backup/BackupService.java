@@ -29,6 +29,7 @@ import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.PageRow;
@@ -37,6 +38,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -138,7 +140,7 @@ public final class BackupService {
     try {
       long from = pinned.position().index();
       pinned.replay(log.stream().filter(entry -> entry.index() > from).toList());
-      node.seams().loop().execute(() -> keep(pinned, pinned.complete(), reply));
+      node.seams().loop().execute(() -> keep(pinned, pinned.complete(), false, reply));
     } catch (StoreDamage damage) {
       pinned.close();
       fail(reply, RpcFailure.Code.UNAVAILABLE, String.valueOf(damage.getMessage()));
@@ -159,10 +161,11 @@ public final class BackupService {
   private void awaitLocks(OpenGroup group, RpcReply reply) {
     TransactionRows rows = group.machine().transactions();
     long arrivals = rows.arrivals();
-    Consumer<PinnedGroup> opened =
-        pinned -> {
+    List<Lock> locks = rows.locks().stream().filter(Lock::mayWrite).toList();
+    BiConsumer<PinnedGroup, Boolean> opened =
+        (pinned, isLate) -> {
           if (rows.arrivals() == arrivals) {
-            keep(pinned, pinned.served(), reply);
+            keep(pinned, pinned.served(), isLate, reply);
           } else {
             pinned.close();
             awaitLocks(group, reply);
@@ -172,11 +175,12 @@ public final class BackupService {
         .lockedReads()
         .await(
             group,
-            List.copyOf(rows.locks()),
+            locks,
             node.seams().loop().nanoTime() + LOCKS_NANOS,
             ending -> {
               switch (ending) {
-                case FREED, LATE -> written(group, reply, opened);
+                case FREED -> written(group, reply, pinned -> opened.accept(pinned, false));
+                case LATE -> written(group, reply, pinned -> opened.accept(pinned, true));
                 case DEPOSED -> reply.answer(notLeader(0));
                 case BUSY -> fail(reply, RpcFailure.Code.BUSY, "too many reads are pending");
               }
@@ -207,13 +211,15 @@ public final class BackupService {
             });
   }
 
-  private void keep(PinnedGroup pinned, List<Integer> shards, RpcReply reply) {
+  private void keep(
+      PinnedGroup pinned, List<Integer> shards, boolean hasUnresolvedWrites, RpcReply reply) {
     long id = node.seams().random().nextLong();
     kept.put(id, new Kept(pinned, node.seams().loop().nanoTime()));
     node.seams().loop().schedule(IDLE_NANOS, () -> releaseIfIdle(id));
     BackupOpenResponse.Builder response =
         BackupOpenResponse.newBuilder()
             .setBackup(id)
+            .setUnresolvedWrites(hasUnresolvedWrites)
             .setNode(node.self().node())
             .setTerm(pinned.position().term())
             .setIndex(pinned.position().index());

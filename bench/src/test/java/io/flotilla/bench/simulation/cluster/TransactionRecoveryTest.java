@@ -81,6 +81,22 @@ final class TransactionRecoveryTest {
     assertThat(scene.await(scan).rows()).hasSize(1);
     assertThat(scene.await(look).rows()).hasSize(1);
     assertThat(scene.await(backup).rows()).containsEntry(0, 1L);
+    assertThat(scene.await(backup).hasUnresolvedWrites()).isFalse();
+  }
+
+  @Test
+  void aBackupReportsAnAcknowledgedWriteThatStaysLocked() {
+    GroupMembers left = scene.await(world.client.admin().query(-1)).groups().get(LEFT);
+    world.separateGroups();
+    world.run(when(absent(A)).then(put(B, bytes("A is only read"))));
+    assertThat(scene.await(world.client.replicas().openBackup(left)).hasUnresolvedWrites())
+        .isFalse();
+
+    world.run(appendTo("x", TransactionScene.C, D));
+    GroupBackup backup = scene.await(world.client.replicas().openBackup(left));
+
+    assertThat(backup.rows()).containsEntry(2, 0L);
+    assertThat(backup.hasUnresolvedWrites()).isTrue();
   }
 
   @Test

@@ -25,6 +25,11 @@ public record Lock(KvCommand.Prepare prepare, long ticket) {
     return prepare.lock();
   }
 
+  /** Whether either branch changes a key. */
+  public boolean mayWrite() {
+    return prepare.part().claims().stream().anyMatch(Part.Claim::isWrite);
+  }
+
   /** The step that asks home about this lock. */
   public Step.End end() {
     return new Step.End(prepare.home(), prepare.id(), prepare.shard());

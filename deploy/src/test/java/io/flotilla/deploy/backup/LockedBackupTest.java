@@ -1,0 +1,78 @@
+package io.flotilla.deploy.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.v1.OpId;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ctl backup} while a lock outlasts its wait. */
+final class LockedBackupTest {
+  private static final long TIMEOUT_NANOS = 10_000_000_000L;
+  private static final ByteString KEY = ByteString.copyFromUtf8("locked");
+
+  @Test
+  void oneWarningNamesTheGroup(@TempDir Path temp) throws IOException {
+    try (SingleNode node = new SingleNode(temp.resolve("cluster"));
+        FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      Transaction write = Transaction.always().then(Transaction.put(KEY, KEY));
+      client.transact(write).join();
+      assertThat(node.run("ctl", "backup", temp + "/free").succeeded().err())
+          .doesNotContain("warning");
+      ShardMap map = client.admin().query(-1).join();
+      prepare(node, map, write);
+
+      CommandResult backup = node.run("ctl", "backup", temp + "/locked").succeeded();
+
+      assertThat(backup.err())
+          .containsOnlyOnce("warning")
+          .contains("group " + map.shard(map.shardOf(KEY)).owner() + " has unresolved");
+    }
+  }
+
+  private static void prepare(SingleNode node, ShardMap map, Transaction write) {
+    int shard = map.shardOf(KEY);
+    Operation.Builder operation =
+        Operation.newBuilder()
+            .setGroup(map.shard(shard).owner())
+            .setShard(shard)
+            .setShardCount(map.shardCount())
+            .setRemainingNanos(TIMEOUT_NANOS);
+    operation
+        .getPrepareBuilder()
+        .setPart(write.request())
+        .setHome(shard ^ 1)
+        .setHoldMillis(TransactionLimits.HOLD_MILLIS_MAX)
+        .setTransaction(
+            OpId.newBuilder().setSession(Long.MAX_VALUE).setSeq(1).setFirstIncomplete(1));
+    ByteString request = operation.build().toByteString();
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+      Consumer<RpcReply> call =
+          reply ->
+              rpc.askWhenConnected(
+                  node.endpoint(),
+                  "flotilla.internal.v1.Kv/Execute",
+                  request,
+                  TIMEOUT_NANOS,
+                  reply);
+      Outcome outcome = Replies.future(Outcome.parser(), call).join().response().orElseThrow();
+      assertThat(outcome.getPrepare().hasVote()).as("%s", outcome).isTrue();
+    }
+  }
+}
