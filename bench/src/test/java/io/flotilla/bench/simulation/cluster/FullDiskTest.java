@@ -1,13 +1,18 @@
 package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.ReadLevel;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,6 +53,26 @@ final class FullDiskTest {
     scene.await(client.append(KEY, VALUE));
     assertThat(scene.await(client.get(KEY))).contains(VALUE.concat(VALUE));
     scene.end();
+  }
+
+  @Test
+  void aReadOfADueKeyWaitsForSpaceUnlessItIsStale() {
+    Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest());
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    FlotillaClient client = scene.client("client", Duration.ofSeconds(5));
+    scene.await(client.put(KEY, VALUE, PutOptions.ttl(Duration.ofSeconds(30))));
+    scene.nodes(1, 3).forEach(node -> node.disk().capacity(node.disk().used()));
+    assertThat(writeUntilOneFails(scene, client)).isTrue();
+    assertThat(scene.await(client.get(KEY))).contains(VALUE);
+
+    scene.pass(30 * SECOND);
+
+    assertThatThrownBy(() -> scene.await(client.get(KEY)))
+        .hasCauseInstanceOf(FlotillaException.class);
+    assertThat(scene.await(client.get(KEY, ReadLevel.STALE))).contains(VALUE);
+    scene.nodes(1, 3).forEach(node -> node.disk().capacity(1L << 40));
+    assertThat(scene.await(client.get(KEY))).isEmpty();
   }
 
   private static boolean writeUntilOneFails(Scene scene, FlotillaClient client) {
