@@ -54,7 +54,8 @@ public final class ControllerRole implements NodeRole {
   public void start(NodeAccess node) {
     HeldController controller = new HeldController(node, config);
     LocalSeat place =
-        new LocalSeat(node, controller, () -> registration.ifPresent(Registration::repeat));
+        new LocalSeat(
+            node, controller, this::knownUsers, () -> registration.ifPresent(Registration::repeat));
     Seams seams = node.seams();
     ControllerForwarder forwarder =
         new ControllerForwarder(seams.loop(), seams.rpc(), place::controllers);
@@ -68,10 +69,12 @@ public final class ControllerRole implements NodeRole {
     place.start();
     sync = users.map(local -> new UserSync(node, front::route, local));
     sync.ifPresent(UserSync::start);
-    new SeatReportService(
-            node, place, () -> sync.map(UserSync::table).orElse(Optional.of(UserTable.EMPTY)))
-        .bind();
+    new SeatReportService(node, place, this::knownUsers).bind();
     new ProfileService(node, config.placement()).bind();
+  }
+
+  private Optional<UserTable> knownUsers() {
+    return sync.map(UserSync::table).orElse(Optional.of(UserTable.EMPTY));
   }
 
   @Override

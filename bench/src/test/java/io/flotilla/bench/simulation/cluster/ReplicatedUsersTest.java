@@ -1,13 +1,19 @@
 package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Origin;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.internal.v1.SeatReport;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.sim.SimNode;
@@ -111,14 +117,51 @@ final class ReplicatedUsersTest {
     scene.nodes(1, 2).forEach(node -> node.crash(true));
     List.of(3, 4, 5).forEach(this::restart);
     scene.simulation().network().heal();
-    scene.await(
-        new ControllerRebuild(seams("rebuild"), config(5), List.of())
-            .run(List.of(1, 2), line -> {}));
+    rebuild(seams("rebuild"));
     scene.pass(10 * SECOND);
     assertThat(verdicts("root")).containsOnly("allowed");
     assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
     add("bob");
     assertThat(verdicts("bob")).containsOnly("allowed");
+  }
+
+  @Test
+  void aRebuildThatDropsTheUsersIsRefusedAndCanBeRepeated() {
+    begin(1);
+    add("root");
+    scene.nodes(1, 2).forEach(node -> node.crash(true));
+    scene.pass(5 * SECOND);
+    ClientSeams seams = seams("rebuild");
+    ClientSeams old = new ClientSeams(seams.loop(), new WithoutUsers(seams.rpc()), seams.random());
+
+    assertThatThrownBy(() -> rebuild(old)).hasStackTraceContaining("would lose the users");
+
+    rebuild(seams);
+    scene.pass(10 * SECOND);
+    assertThat(verdicts("root")).containsOnly("allowed");
+    assertThat(verdicts("anybody")).containsOnly("UNAUTHENTICATED");
+  }
+
+  /** Ignores the users in the nodes' reports, as release 0.2.0 does. */
+  private record WithoutUsers(Rpc rpc) implements Rpc {
+    @Override
+    public void ask(String address, String method, ByteString request, long nanos, RpcReply reply) {
+      RpcReply stripping =
+          Replies.parsing(
+              SeatReport.parser(),
+              report -> reply.answer(report.toBuilder().clearUsers().build().toByteString()),
+              reply::fail);
+      rpc.ask(address, method, request, nanos, method.endsWith("/Seat") ? stripping : reply);
+    }
+
+    @Override
+    public RpcStream open(String address, String method, RpcStream.Listener listener) {
+      return rpc.open(address, method, listener);
+    }
+  }
+
+  private void rebuild(ClientSeams seams) {
+    scene.await(new ControllerRebuild(seams, config(5), List.of()).run(List.of(1, 2), line -> {}));
   }
 
   private void begin(long seed) {
