@@ -35,6 +35,7 @@ final class SessionIssuer {
   private final NodeAccess node;
   private final ControllerCalls controller;
   private final List<Request> waiting = new ArrayList<>();
+  private final SessionRates rates = new SessionRates();
   private Optional<Block> block = Optional.empty();
   private SessionOffsets offsets = new SessionOffsets();
   private boolean isLeasing;
@@ -64,7 +65,12 @@ final class SessionIssuer {
 
   private void open(Request request) {
     long now = node.seams().loop().nanoTime();
-    if (block.isPresent() && isUsable(block.get(), now) && offsets.hasNext(request.user())) {
+    if (!rates.allows(request.user(), now)) {
+      request
+          .reply()
+          .fail(
+              new RpcFailure(RpcFailure.Code.BUSY, "the user opens too many sessions; reuse them"));
+    } else if (block.isPresent() && isUsable(block.get(), now) && offsets.hasNext(request.user())) {
       issue(block.get(), now, request);
     } else if (waiting.size() >= WAITING_MAX || isStopped) {
       request.reply().fail(unavailable());
@@ -92,6 +98,8 @@ final class SessionIssuer {
   }
 
   private void issue(Block from, long now, Request request) {
+    // Only issued ids count, so retries during a controller outage do not empty the bucket.
+    rates.charge(request.user(), now);
     long session = (from.number() << OpId.OFFSET_BITS) | offsets.next(request.user());
     long remaining = from.askedNanos() + from.lifeNanos() - now;
     request

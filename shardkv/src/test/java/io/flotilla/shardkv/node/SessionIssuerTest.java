@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.rules.OpId;
@@ -14,6 +20,7 @@ import io.flotilla.sim.Simulation;
 import io.flotilla.v1.OpenSessionResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +30,8 @@ class SessionIssuerTest {
 
   private final Simulation simulation = new Simulation(31);
   private final List<OpenSessionResponse> issued = new ArrayList<>();
+  private final List<RpcFailure.Code> refused = new ArrayList<>();
+  private final DirectServer direct = new DirectServer();
   private final BareNode node = new BareNode(simulation, this::start);
   private final Rpc client = simulation.network().rpc(simulation.node("client"));
   private long blocks;
@@ -74,6 +83,74 @@ class SessionIssuerTest {
     assertThat(issued.get(0).getSession() >>> OpId.OFFSET_BITS).isGreaterThan(1);
   }
 
+  @Test
+  void aFleetOfOneUserStartsAtOnce() {
+    openAs(1, 10_000);
+
+    assertThat(refused).isEmpty();
+    assertThat(issued.stream().map(OpenSessionResponse::getSession).distinct()).hasSize(10_000);
+  }
+
+  @Test
+  void oneUserCannotUseUpTheBlocks() {
+    for (int second = 0; second < 10; second++) {
+      openAs(1, 10_000);
+    }
+    assertThat(refused).containsOnly(RpcFailure.Code.BUSY);
+    assertThat(issued.size())
+        .isBetween(SessionRates.BURST, SessionRates.BURST + 10 * SessionRates.PER_SECOND);
+    assertThat(blocks).isLessThan(40);
+
+    issued.clear();
+    openAs(1, 100);
+    openAs(2, 2_000);
+    assertThat(issued).hasSize(2_100);
+  }
+
+  private void openAs(int user, int sessions) {
+    Call call =
+        new Call("OpenSession", ByteString.EMPTY, HOUR, "client:1", new User("user:" + user, user));
+    RpcReply reply =
+        Replies.parsing(
+            OpenSessionResponse.parser(), issued::add, failure -> refused.add(failure.code()));
+    for (int i = 0; i < sessions; i++) {
+      direct.handler.handle(call, reply);
+    }
+    simulation.runFor(BareNode.SECOND);
+  }
+
+  /** The simulated network has no logins, so calls of users go straight to the handler. */
+  private static final class DirectServer implements RpcServer {
+    private RpcHandler handler;
+
+    @Override
+    public void bind(String method, RpcHandler bound) {
+      handler = bound;
+    }
+
+    @Override
+    public void bindStream(String method, StreamHandler bound) {
+      throw new AssertionError(method);
+    }
+  }
+
+  private record User(String name, int number) implements Access {
+    @Override
+    public Optional<RpcFailure> checkLogin() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<RpcFailure> check(Access.Role role, ByteString prefix) {
+      return Optional.of(new RpcFailure(RpcFailure.Code.PERMISSION_DENIED, "no roles"));
+    }
+
+    @Override
+    public Optional<RpcFailure> charge(int requests) {
+      return Optional.empty();
+    }
+  }
+
   private void start(NodeAccess access) {
     access
         .seams()
@@ -85,6 +162,7 @@ class SessionIssuerTest {
         new SessionIssuer(
             access, new ControllerCalls(access.seams(), List.of(access.self().client())));
     issuer.bind(access.seams().server());
+    issuer.bind(direct);
     issuer.start();
   }
 
