@@ -27,21 +27,25 @@ final class PlainScan {
 
   private final EventLoop loop;
   private final FlotillaClient client;
-  private final TaskLimiter limiter;
+  private final TaskLimiter scans;
+
+  /** Counts can run for minutes, so they must not take the slots of scans. */
+  private final TaskLimiter counts;
 
   PlainScan(EventLoop loop, FlotillaClient client) {
     this.loop = loop;
     this.client = client;
-    this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+    this.scans = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+    this.counts = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
   }
 
   void bind(RpcServer server) {
     server.bind(
         "flotilla.v1.Kv/Scan",
-        (call, reply) -> loop.execute(() -> enqueue(call, reply, this::scan)));
+        (call, reply) -> loop.execute(() -> enqueue(scans, call, reply, this::scan)));
     server.bind(
         "flotilla.v1.Kv/Count",
-        (call, reply) -> loop.execute(() -> enqueue(call, reply, this::count)));
+        (call, reply) -> loop.execute(() -> enqueue(counts, call, reply, this::count)));
   }
 
   private CompletableFuture<ScanResponse> scan(ScanRequest request, Call call, RpcReply reply) {
@@ -62,11 +66,11 @@ final class PlainScan {
     CompletableFuture<? extends MessageLite> start(ScanRequest request, Call call, RpcReply reply);
   }
 
-  private void enqueue(Call call, RpcReply reply, Read read) {
+  private void enqueue(TaskLimiter limiter, Call call, RpcReply reply, Read read) {
     try {
       ScanRequest request = ScanRequest.parseFrom(call.request());
       if (!limiter.add(over -> answer(read.start(request, call, reply), reply, over))) {
-        fail(reply, RpcFailure.Code.BUSY, "too many scans wait on this node");
+        fail(reply, RpcFailure.Code.BUSY, "too many scans or counts wait on this node");
       }
     } catch (InvalidProtocolBufferException malformed) {
       fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "malformed request");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -119,6 +120,30 @@ class PlainScanTest {
     assertThat(scan(ScanRequest.newBuilder().setValueBytes(-1)).getRowsList())
         .extracting(row -> row.getValue().size())
         .containsOnly(10);
+  }
+
+  @Test
+  void longCountsDoNotDelayAScan() {
+    Change put = new Change.Put(ByteString.EMPTY);
+    for (int i = 0; i < 30_000; i++) {
+      ByteString key = ByteString.copyFromUtf8("{a}" + i);
+      int shard = map.shardOf(key);
+      groups.get(shard).apply(new KvCommand.Mutate(shard, OpId.NONE, key, put));
+    }
+    List<Object> ended = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      asker.ask(
+          ADDRESS,
+          "flotilla.v1.Kv/Count",
+          ByteString.EMPTY,
+          60_000_000_000L,
+          Replies.of(ended::add, ended::add));
+    }
+    simulation.runFor(10_000_000);
+
+    assertThat(scan(ScanRequest.newBuilder().setTo(ByteString.copyFromUtf8("{a}1"))).getRowsList())
+        .hasSize(1);
+    assertThat(ended).isEmpty();
   }
 
   private void fill(int valueBytes) {
