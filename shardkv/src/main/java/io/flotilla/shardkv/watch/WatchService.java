@@ -26,6 +26,9 @@ public final class WatchService {
   /** About 75,000 polls of one key each. */
   private static final long POLL_BYTES_MAX = 36L << 20;
 
+  /** About 64,000 plain watches of one key each, or 1,800 of a prefix over 256 shards. */
+  private static final long WATCH_BYTES_MAX = 64L << 20;
+
   private final EventLoop loop;
   private final Meter meter;
   private final Operations operations;
@@ -47,7 +50,7 @@ public final class WatchService {
     this.operations = operations;
     this.history =
         new History(historyBytes, () -> replicas.values().forEach(WatchedReplica::wakeOutdated));
-    this.watchers = new Watchers(seams, List.of(), maps);
+    this.watchers = new Watchers(seams, List.of(), maps, WATCH_BYTES_MAX);
     this.polls = new Polls(maps.cluster(), operations, replicas, history, watchers.links(), stats);
     this.probe = new LeaderProbe(maps.cluster(), watchers.links());
   }

@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;
 import io.flotilla.v1.PollResponse;
@@ -15,6 +16,7 @@ import io.flotilla.v1.PollResponses;
 import io.flotilla.v1.WatchKeysRequest;
 import io.flotilla.v1.WatchKeysResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -93,6 +95,41 @@ final class PlainWatchTest extends WatchScene {
     assertThat(poll(good.toBuilder().setCluster("another")).getFailure()).isEqualTo("UNAVAILABLE");
     assertThat(poll(good.toBuilder().setForwardTo(ClusterNode.clientAddress(7))).getMessage())
         .contains("no node of the map");
+  }
+
+  @Test
+  void watchesAreBusyAboveTheMemoryLimitUntilOthersClose() {
+    WatchKeysRequest ofKey = request.build();
+    WatchKeysRequest ofAll = request.setPrefix(ByteString.EMPTY).build();
+    String cluster = clusterOf(scene);
+    long[] now = WatchToken.parse(watch(2).frames.get(0).getToken()).positions(cluster, 0, 16);
+    String large = WatchToken.of(cluster, 0, Arrays.copyOf(now, 16_384)).toString();
+
+    List<RpcStream> filling = openUntilBusy(ofKey.toBuilder().setToken(large).build());
+    assertThat(filling).as("128 KiB each").hasSizeBetween(500, 512);
+    filling.get(0).close();
+    List<RpcStream> prefixes = openUntilBusy(ofAll);
+    assertThat(prefixes).isNotEmpty();
+    prefixes.forEach(RpcStream::close);
+
+    assertThat(openUntilBusy(ofKey)).hasSizeGreaterThan(3 * prefixes.size());
+  }
+
+  private List<RpcStream> openUntilBusy(WatchKeysRequest first) {
+    scene.pass(SECOND / 10);
+    List<RpcStream> opened = new ArrayList<>();
+    while (opened.size() < 1_000) {
+      Stream<WatchKeysResponse> stream = new Stream<>(WatchKeysResponse.parser());
+      RpcStream call = rpc.open(ClusterNode.clientAddress(1), "flotilla.v1.Watches/Watch", stream);
+      call.send(first.toByteString());
+      scene.until("the node answers", () -> stream.end.isDone() || !stream.frames.isEmpty());
+      if (stream.end.isDone()) {
+        assertThat(stream.end).isCompletedWithValue(RpcFailure.Code.BUSY);
+        return opened;
+      }
+      opened.add(call);
+    }
+    throw new AssertionError("no watch was refused");
   }
 
   private PollResponse poll(PollRequest.Builder poll) {

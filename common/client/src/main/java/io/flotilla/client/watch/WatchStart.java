@@ -16,6 +16,11 @@ import java.util.TreeMap;
  * it was given if those are not ahead. Owned by the loop.
  */
 final class WatchStart {
+  // Estimates of what a running watch holds: itself, for each shard, and for each group's poll.
+  private static final long WATCH_BYTES = 512;
+  private static final long SHARD_BYTES = 128;
+  private static final long POLL_BYTES = 384;
+
   private final Watchers client;
   private final Watcher watcher;
   private final WatchSpec spec;
@@ -33,12 +38,28 @@ final class WatchStart {
     this.deadline = client.loop().schedule(deadlineNanos, this::timedOut);
   }
 
-  void run(int attempts) {
+  void start() {
+    long tokenBytes = spec.token().map(WatchToken::sizeBytes).orElse(0L);
+    if (watcher.reserve(WATCH_BYTES + spec.key().size() + tokenBytes)) {
+      run(0);
+    }
+  }
+
+  /** The timer would keep the state of a closed watch until the deadline. */
+  void cancel() {
+    deadline.cancel();
+  }
+
+  private void run(int attempts) {
     if (client.routes().map().isEmpty()) {
       watcher.later(attempts, () -> run(attempts + 1));
       return;
     }
     shards = spec.shards(client.routes().map().get().shardCount());
+    int polls = Math.min(shards.size(), client.routes().map().get().groups().size());
+    if (!watcher.reserve(SHARD_BYTES * shards.size() + POLL_BYTES * polls)) {
+      return;
+    }
     try {
       given =
           spec.version().isPresent()

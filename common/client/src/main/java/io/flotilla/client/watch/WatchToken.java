@@ -61,6 +61,11 @@ public final class WatchToken {
     return depth < base.positions.length ? next : new WatchToken(next.flat(), Optional.empty());
   }
 
+  /** The memory of a parsed token. */
+  long sizeBytes() {
+    return (long) Long.BYTES * base.positions.length;
+  }
+
   private TokenText flat() {
     long[] positions = base.positions.clone();
     for (Optional<Step> step = last; step.isPresent(); step = step.get().previous()) {

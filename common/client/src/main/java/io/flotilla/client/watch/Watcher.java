@@ -28,6 +28,8 @@ public final class Watcher {
   private final TreeMap<Integer, Sent> polls = new TreeMap<>();
   private final List<Integer> held = new ArrayList<>();
   private Optional<Positions> positions = Optional.empty();
+  private Optional<WatchStart> starting = Optional.empty();
+  private long reservedBytes;
   private boolean isOver;
 
   private record Sent(List<Integer> shards, Runnable cancel) {}
@@ -61,7 +63,8 @@ public final class Watcher {
   /** Returns false if the watch is over already. */
   boolean findStart() {
     if (!isOver) {
-      new WatchStart(client, this, spec, deadlineNanos).run(0);
+      starting = Optional.of(new WatchStart(client, this, spec, deadlineNanos));
+      starting.get().start();
     }
     return !isOver;
   }
@@ -78,7 +81,20 @@ public final class Watcher {
     isOver = true;
     polls.values().forEach(sent -> sent.cancel().run());
     polls.clear();
-    client.remove(this);
+    starting.ifPresent(WatchStart::cancel);
+    starting = Optional.empty();
+    client.remove(this, reservedBytes);
+    reservedBytes = 0;
+  }
+
+  /** Reserves memory until the watch ends. Without room, it fails the watch and returns false. */
+  boolean reserve(long bytes) {
+    if (!client.reserve(bytes)) {
+      fail(FlotillaException.Code.BUSY, "the open watches use all memory for watches");
+      return false;
+    }
+    reservedBytes += bytes;
+    return true;
   }
 
   void fail(FlotillaException.Code code, String message) {
@@ -93,6 +109,7 @@ public final class Watcher {
   }
 
   void begin(List<Integer> shards, Positions start) {
+    starting = Optional.empty();
     positions = Optional.of(start);
     sink.started(start.token());
     follow(shards);

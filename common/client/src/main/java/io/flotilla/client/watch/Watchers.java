@@ -23,10 +23,18 @@ public final class Watchers {
   private final PollLinks links;
   private final Set<Watcher> open = new LinkedHashSet<>();
   private final ConcurrentLinkedQueue<Watcher> arriving = new ConcurrentLinkedQueue<>();
+  private final long bytesMax;
+  private long reservedBytes;
   private volatile Optional<String> closedBy = Optional.empty();
 
   /** Routes by the maps of {@code maps}, which the caller passes to {@link #mapChanged}. */
   public Watchers(ClientSeams seams, List<String> endpoints, MapWatch maps) {
+    this(seams, endpoints, maps, Long.MAX_VALUE);
+  }
+
+  /** Also refuses a watch if the state of all would exceed about {@code bytesMax}. */
+  public Watchers(ClientSeams seams, List<String> endpoints, MapWatch maps, long bytesMax) {
+    this.bytesMax = bytesMax;
     this.seams = seams;
     this.routes = new Routes(seams.loop(), maps);
     this.links = new PollLinks(seams, endpoints);
@@ -81,7 +89,17 @@ public final class Watchers {
     closedBy.ifPresentOrElse(this::refuseArriving, () -> loop().execute(this::admit));
   }
 
-  void remove(Watcher watcher) {
+  /** Accounts for more state of a watch; false if there is no room for it. */
+  boolean reserve(long bytes) {
+    if (bytes > bytesMax - reservedBytes) {
+      return false;
+    }
+    reservedBytes += bytes;
+    return true;
+  }
+
+  void remove(Watcher watcher, long bytes) {
+    reservedBytes -= bytes;
     open.remove(watcher);
   }
 
