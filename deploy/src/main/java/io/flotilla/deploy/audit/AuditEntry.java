@@ -1,6 +1,7 @@
 package io.flotilla.deploy.audit;
 
 import com.google.common.base.Ascii;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.deploy.view.JsonText;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,9 @@ public record AuditEntry(
 
   private static final int FIELD_CHARS_MAX = 4_096;
 
+  /** Fits 64 grants on the longest prefixes, with every byte escaped. */
+  private static final int USER_CHANGE_CHARS_MAX = 1_100_000;
+
   /** Something that the node did itself. */
   public static AuditEntry ofNode(int node, String action, String request) {
     return new AuditEntry(CertificateNames.node(node), "", action, request, OK, "");
@@ -38,12 +42,18 @@ public record AuditEntry(
               json.writeStringField("user", cut(user));
               json.writeStringField("from", from);
               json.writeStringField("action", action);
-              json.writeStringField("request", cut(request));
+              json.writeStringField("request", Ascii.truncate(request, requestCharsMax(), "..."));
               json.writeStringField("result", result);
               json.writeStringField("detail", cut(detail));
               json.writeEndObject();
             });
     return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** A cut must not hide a grant that may be in force. */
+  private int requestCharsMax() {
+    boolean mayHold = result.equals(OK) || result.equals(RpcFailure.Code.UNKNOWN_OUTCOME.name());
+    return mayHold && action.equals("Users/Change") ? USER_CHANGE_CHARS_MAX : FIELD_CHARS_MAX;
   }
 
   private static String cut(String text) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.audit;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -10,6 +11,7 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.internal.v1.SeatsRequest;
 import java.util.List;
@@ -33,6 +35,9 @@ public final class AuditedCalls {
   private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "state");
 
   private static final int DENIED_BYTES_MAX = 8 << 10;
+
+  /** Longer than any valid name or prefix. It keeps a single invalid grant from filling the log. */
+  private static final int VALUE_LENGTH_MAX = KeyLimits.KEY_BYTES_MAX + 1;
 
   private final AuditLog log;
 
@@ -107,6 +112,10 @@ public final class AuditedCalls {
   private static Object shown(Object value) {
     if (value instanceof List<?> repeated) {
       return repeated.stream().map(AuditedCalls::shown).toList();
+    } else if (value instanceof ByteString bytes) {
+      return bytes.substring(0, Math.min(bytes.size(), VALUE_LENGTH_MAX));
+    } else if (value instanceof String text) {
+      return Ascii.truncate(text, VALUE_LENGTH_MAX, "...");
     }
     return value instanceof Message nested ? withoutSecrets(nested) : value;
   }

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.MethodDescriptor;
@@ -8,16 +9,24 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.SeatsRequest;
 import io.flotilla.shardctrler.seat.SeatMessages;
+import io.flotilla.shardctrler.users.UserRules;
+import io.flotilla.shardctrler.users.UserTable;
+import io.flotilla.v1.Grant;
+import io.flotilla.v1.UserChange;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Which updates of the controller's seats reach the audit log. */
+/** What updates of the controller's seats and users leave in the audit log. */
 final class AuditedCallsTest {
   private static final MethodDescriptor SEATS =
       NodeOuterClass.getDescriptor().findServiceByName("Node").findMethodByName("Seats");
@@ -47,6 +56,53 @@ final class AuditedCallsTest {
     }
 
     assertThat(lines).singleElement().asString().contains("user:ada");
+  }
+
+  @Test
+  void theLongestAdditionShowsItsLastGrant() throws UserRules.Refused {
+    UserChange.Builder change = UserChange.newBuilder().setName("ada");
+    for (int i = 0; i < 63; i++) {
+      change.getAddBuilder().addGrants(readGrant(KeyLimits.KEY_BYTES_MAX));
+    }
+    change.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
+    assertThat(UserRules.apply(UserTable.EMPTY, change.build()).find("ada")).isPresent();
+
+    assertThat(lineOf(change, reply -> reply.answer(ByteString.EMPTY))).contains("ADMIN");
+    assertThat(lineOf(change, failing(RpcFailure.Code.NO_ANSWER))).contains("ADMIN");
+    assertThat(lineOf(change, failing(RpcFailure.Code.INVALID_ARGUMENT))).hasSizeLessThan(8 << 10);
+
+    change.getAddBuilder().addGrants(readGrant(KeyLimits.KEY_BYTES_MAX));
+    assertThatThrownBy(() -> UserRules.apply(UserTable.EMPTY, change.build()))
+        .hasMessageContaining("at most 64 grants");
+  }
+
+  @Test
+  void oversizedValuesAreCut() {
+    UserChange.Builder change =
+        UserChange.newBuilder().setName("a".repeat(1 << 20)).setGrant(readGrant(1 << 20));
+
+    assertThat(lineOf(change, failing(RpcFailure.Code.NO_ANSWER))).hasSizeLessThan(32 << 10);
+  }
+
+  private static Grant.Builder readGrant(int prefixBytes) {
+    return Grant.newBuilder()
+        .setRole(Grant.Role.READ)
+        .setPrefix(ByteString.copyFrom(new byte[prefixBytes]));
+  }
+
+  private static Consumer<RpcReply> failing(RpcFailure.Code code) {
+    return reply -> reply.fail(new RpcFailure(code, "cause"));
+  }
+
+  private String lineOf(UserChange.Builder change, Consumer<RpcReply> ending) {
+    MethodDescriptor method =
+        UserChange.getDescriptor().getFile().findServiceByName("Users").findMethodByName("Change");
+    calls
+        .around(method, (call, reply) -> ending.accept(reply))
+        .handle(
+            new Call("flotilla.v1.Users/Change", change.build().toByteString(), 1, "host:1"),
+            Replies.of(response -> {}, failure -> {}));
+    return lines.remove(0);
   }
 
   private void send(String caller, SeatsRequest.Builder request) {

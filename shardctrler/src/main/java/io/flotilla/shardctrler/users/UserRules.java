@@ -83,6 +83,10 @@ public final class UserRules {
       throws Refused {
     switch (change.getChangeCase()) {
       case ADD -> {
+        // Repeated grants count too, or they could push others out of the audit line.
+        require(
+            change.getAdd().getGrantsCount() <= GRANTS_MAX,
+            "a user has at most " + GRANTS_MAX + " grants");
         for (Grant grant : change.getAdd().getGrantsList()) {
           grant(user, grant);
         }
