@@ -63,6 +63,20 @@ public final class TransactionScope {
     put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
   }
 
+  /**
+   * Sets {@code key} to {@code value} with a TTL or lease. A later append keeps that lifetime.
+   *
+   * @throws IllegalArgumentException if {@code options} has a condition; read the key instead
+   */
+  public void put(ByteString key, ByteString value, PutOptions options) {
+    write(Transaction.put(key, value, options));
+  }
+
+  /** Sets {@code key} to text with a TTL or lease. */
+  public void put(String key, String value, PutOptions options) {
+    put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options);
+  }
+
   /** Appends {@code value} without reading the key, so it causes no conflict. */
   public void append(ByteString key, ByteString value) {
     write(Transaction.append(key, value));
@@ -117,6 +131,6 @@ public final class TransactionScope {
     }
     return first.hasAppend()
         ? Transaction.append(first.getKey(), first.getAppend().concat(second.getAppend()))
-        : Transaction.put(first.getKey(), first.getPut().concat(second.getAppend()));
+        : first.toBuilder().setPut(first.getPut().concat(second.getAppend())).build();
   }
 }

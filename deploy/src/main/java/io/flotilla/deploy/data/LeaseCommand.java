@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Grants, keeps and revokes leases. A lease is written as {@code ID@KEY}. */
 @Command(name = "lease", description = "Grant, keep alive or revoke a lease, which keys end with.")
 public final class LeaseCommand extends FlotillaCommand {
-  private static final Pattern NAME = Pattern.compile("([0-9]{1,18})@(.+)", Pattern.DOTALL);
+  static final Pattern NAME = Pattern.compile("([0-9]{1,18})@(.+)", Pattern.DOTALL);
 
   private LeaseCommand(Shell shell) {
     super(shell);

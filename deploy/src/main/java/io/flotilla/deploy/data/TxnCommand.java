@@ -3,6 +3,7 @@ package io.flotilla.deploy.data;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Parameters;
       "          {\"key\":\"c\",\"value\":\"x\"}],",
       "   \"then\": [{\"put\":\"b\",\"value\":\"y\"}, {\"delete\":\"a\"}],",
       "   \"else\": [{\"append\":\"c\",\"value\":\"z\"}],",
-      "   \"read\": [\"a\", \"c\"]}"
+      "   \"read\": [\"a\", \"c\"]}",
+      "A put may have \"ttl\":\"90s\" or \"lease\":\"ID@KEY\"."
     })
 public final class TxnCommand extends ClientCommand {
   @Parameters(paramLabel = "FILE", description = "A file, a pipe, or - for standard input.")
@@ -44,7 +46,7 @@ public final class TxnCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     Transaction transaction = read(new InputFile(name));
-    TransactionResult result = await(client.transact(transaction));
+    TransactionResult result = commit(client, transaction);
     try {
       for (ByteString key : transaction.request().getReadsList()) {
         shell().out().println(line(key, result.get(key)));
@@ -58,6 +60,19 @@ public final class TxnCommand extends ClientCommand {
           CommandFailure.reasonOf(unwritable));
     }
     return result.succeeded() ? Exit.DONE : Exit.NO;
+  }
+
+  /** Other commands exit with 1 for a lease that is gone. Here 1 means that "else" was applied. */
+  private TransactionResult commit(FlotillaClient client, Transaction transaction) {
+    try {
+      return await(client.transact(transaction));
+    } catch (FlotillaException failure) {
+      if (failure.code() == FlotillaException.Code.LEASE_EXPIRED) {
+        throw CommandFailure.usage(
+            "a lease has expired or was revoked; neither branch was applied");
+      }
+      throw failure;
+    }
   }
 
   private Transaction read(InputFile file) {

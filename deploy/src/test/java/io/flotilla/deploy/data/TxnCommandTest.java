@@ -61,6 +61,24 @@ final class TxnCommandTest {
         .startsWith("{\"key_b64\":\"/w==\",\"value_b64\":\"/g==\"");
   }
 
+  @Test
+  void aPutTakesATtlOrALease() {
+    String lease = node.run("lease", "grant", "owner", "--ttl", "1h").succeeded().out().strip();
+    String puts =
+        "{'then':[{'put':'timed','value':'x','ttl':'1h'},{'put':'owner','value':'x','lease':'"
+            + lease
+            + "'}]}";
+
+    txn(puts).succeeded();
+
+    assertThat(node.run("get", "timed", "-o", "json").out()).containsPattern("\"ttl_ms\":\\d{7}");
+    node.run("get", "owner").succeeded();
+    node.run("lease", "revoke", lease).succeeded();
+    assertThat(node.run("get", "owner").exit()).isEqualTo(1);
+    txn(puts).refused("lease", "neither branch");
+    txn("{'then':[{'put':'timed','value':'x','ttl':'0s'}]}").refused("TTL");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void readsFilesAsEditorsSaveThem(String encoding) throws IOException {
@@ -93,6 +111,9 @@ final class TxnCommandTest {
       'else':[{'put':'a','value':5}]}             | in quotes
       'else':[{'put':'a'}]}                       | with a value
       'else':[{'put':'a','delete':'b'}]}          | found {delete, put}
+      'else':[{'put':'a','value':'','ttl':90}]}   | not a duration
+      'else':[{'put':'a','value':'','lease':''}]} | not a lease
+      'else':[{'delete':'a','ttl':'1s'}]}         | found {delete, ttl}
       'then':[]}                                  | Duplicate field
       'read':[7]}                                 | key in quotes
       'read':['a',]}                              | comma before

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import java.time.Duration;
@@ -80,6 +81,27 @@ final class AtomicallyTest {
         .containsExactly("old12", "new2", "2", "absent");
     assertThat(keys.stream().map(key -> lab.scene().await(client.get(key)).orElse("absent")))
         .containsExactly("old12", "new2", "2", "absent");
+  }
+
+  @Test
+  void aTtlSurvivesAnAppendButNotAnotherPut() {
+    PutOptions ttl = PutOptions.ttl(Duration.ofSeconds(5));
+    lab.scene()
+        .await(
+            client.atomically(
+                tx -> {
+                  tx.put("a", "1", ttl);
+                  tx.append(bytes("a"), bytes("2"));
+                  tx.put("b", "1", ttl);
+                  tx.put("b", "2");
+                  return tx.get("a");
+                }));
+    assertThat(lab.get("a")).isEqualTo("12");
+
+    lab.scene().pass(Duration.ofSeconds(6).toNanos());
+
+    assertThat(lab.scene().await(client.get("a"))).isEmpty();
+    assertThat(lab.get("b")).isEqualTo("2");
   }
 
   @ParameterizedTest
