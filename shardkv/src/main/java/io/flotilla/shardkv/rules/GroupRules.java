@@ -10,7 +10,7 @@ import java.util.List;
  */
 public final class GroupRules {
   private final ClientRules client;
-  private final ExpiryRules expiry;
+  private final SessionExpiryRules expiry;
   private final MoveRules moves;
   private final PieceRules pieces;
   private final TransactionRows transactions;
@@ -37,7 +37,7 @@ public final class GroupRules {
         new PartRules(states, keys, new BranchRules(states, rows, keys, reaping), transactions);
     this.locks = new LockRules(states, transactions, parts);
     this.decisions = new DecisionRules(states, transactions, parts, locks, client);
-    this.expiry = new ExpiryRules(states, rows);
+    this.expiry = new SessionExpiryRules(states, rows);
     this.moves = new MoveRules(states, rows, expiry, changes);
     this.pieces = new PieceRules(states, rows);
   }

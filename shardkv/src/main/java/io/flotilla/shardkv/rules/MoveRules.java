@@ -17,10 +17,10 @@ import java.util.Optional;
 final class MoveRules {
   private final ShardStates states;
   private final ShardRows rows;
-  private final ExpiryRules expiry;
+  private final SessionExpiryRules expiry;
   private final ChangedKeys changes;
 
-  MoveRules(ShardStates states, ShardRows rows, ExpiryRules expiry, ChangedKeys changes) {
+  MoveRules(ShardStates states, ShardRows rows, SessionExpiryRules expiry, ChangedKeys changes) {
     this.states = states;
     this.rows = rows;
     this.expiry = expiry;

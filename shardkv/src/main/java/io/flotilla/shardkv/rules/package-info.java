@@ -15,7 +15,7 @@
  * ├ TimedRules, TimedAction, Now       set lifetimes; grant, keep and revoke leases
  * ├ ReapRules, ShardTime               remove what is due by the shard's time
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
- * ├ ExpiryRules                        expires sessions
+ * ├ SessionExpiryRules                 expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export
  * └ PieceRules, PieceCursor            import pieces; the position reached

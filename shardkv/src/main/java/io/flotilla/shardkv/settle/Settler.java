@@ -54,7 +54,7 @@ public final class Settler {
   private final Operations operations;
   private final Meter meter;
   private final SettleService service;
-  private final Courier courier;
+  private final StepSender sender;
   private final TreeMap<Integer, Progress> groups = new TreeMap<>();
   private final TreeSet<Integer> changed = new TreeSet<>();
   private boolean isTicking;
@@ -65,7 +65,7 @@ public final class Settler {
     this.operations = operations;
     this.meter = meter;
     this.service = new SettleService(operations);
-    this.courier = new Courier(loop, rpc, operations, service, refreshMap);
+    this.sender = new StepSender(loop, rpc, operations, service, refreshMap);
   }
 
   /** Binds the method that other nodes call. */
@@ -116,7 +116,7 @@ public final class Settler {
       }
     }
     changed.clear();
-    courier.flush();
+    sender.flush();
     tickLater();
   }
 
@@ -144,7 +144,7 @@ public final class Settler {
     }
     meter.gauge("flotilla_txn_locks", locks);
     meter.gauge("flotilla_txn_decisions", decisions);
-    courier.flush();
+    sender.flush();
     tickLater();
   }
 
@@ -155,11 +155,11 @@ public final class Settler {
     // SAFETY forget-after-all-have-resolved: a lock without its decision would be released
     if (push.missing.isEmpty()) {
       push.running++;
-      courier.add(new Step.Forget(push.decision.id()), reply -> push.running--);
+      sender.add(new Step.Forget(push.decision.id()), reply -> push.running--);
     }
     for (Decision.Participant participant : push.missing) {
       push.running++;
-      courier.add(push.decision.resolve(participant), reply -> resolved(push, participant, reply));
+      sender.add(push.decision.resolve(participant), reply -> resolved(push, participant, reply));
     }
   }
 
@@ -172,12 +172,12 @@ public final class Settler {
     }
   }
 
-  /** Time only starts the question. Home's answer frees the lock. */
+  /** A timeout only makes the leader ask home. Only home's answer frees the lock. */
   private void endIfOld(Progress progress, Lock lock) {
     long now = loop.nanoTime();
     long age = now - progress.firstSeenNanos.computeIfAbsent(lock.id(), id -> now);
     if (age >= lock.prepare().holdMillis() * NANOS_PER_MILLI && progress.ending.add(lock.id())) {
-      courier.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
+      sender.add(lock.end(), verdict -> ended(progress, lock.id(), verdict));
     }
   }
 
@@ -186,7 +186,7 @@ public final class Settler {
       progress.ending.remove(lock);
       return;
     }
-    courier.add(
+    sender.add(
         new Step.Resolve(lock, verdict.get()),
         reply -> {
           progress.ending.remove(lock);

@@ -19,14 +19,14 @@ import java.util.Optional;
 final class LeaderProbe {
   private final String cluster;
   private final PollLinks links;
-  private final List<Question> asked = new ArrayList<>();
+  private final List<Probe> asked = new ArrayList<>();
 
-  private static final class Question {
+  private static final class Probe {
     private final OpenGroup group;
     private Runnable cancel = () -> {};
     private boolean isConfirmed;
 
-    Question(OpenGroup group) {
+    Probe(OpenGroup group) {
       this.group = group;
     }
   }
@@ -38,11 +38,11 @@ final class LeaderProbe {
 
   /** Judges the last tick's answers, and asks again. */
   void tick(Collection<WatchedReplica> replicas, ShardMap map) {
-    for (Question question : asked) {
+    for (Probe probe : asked) {
       // SAFETY watched-leader-is-probed: only an active leader steps down without a majority
-      if (!question.isConfirmed) {
-        question.cancel.run();
-        question.group.raft().readIndex(result -> {});
+      if (!probe.isConfirmed) {
+        probe.cancel.run();
+        probe.group.raft().readIndex(result -> {});
       }
     }
     asked.clear();
@@ -66,13 +66,13 @@ final class LeaderProbe {
                 .setIsPrefix(true)
                 .addShards(0)
                 .addPositions(Long.MAX_VALUE);
-        Question question = new Question(group);
-        question.cancel =
+        Probe probe = new Probe(group);
+        probe.cancel =
             links.send(
                 member.client(),
                 poll,
-                response -> question.isConfirmed = response.getLeader() == self);
-        asked.add(question);
+                response -> probe.isConfirmed = response.getLeader() == self);
+        asked.add(probe);
       }
     }
   }

@@ -3,7 +3,7 @@ package io.flotilla.shardkv.rules.txn;
 import io.flotilla.shardkv.rules.KvCommand;
 
 /**
- * A prepared part. Its keys cannot change until home has ruled on it.
+ * A prepared part. Its keys cannot change until home has decided.
  *
  * @param prepare the command that took the lock
  * @param ticket the shard's modification counter at that time. It tells this lock from one that a

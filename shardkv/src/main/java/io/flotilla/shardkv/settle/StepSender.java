@@ -25,10 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Carries steps to the leaders of their shards. Steps for one group share a call and a log entry.
+ * Sends steps to the leaders of their shards. Steps for one group share a call and a log entry.
  * Each step is tried once. The limits on locks and decisions bound the queues. Owned by the loop.
  */
-final class Courier {
+final class StepSender {
   private static final int STEPS_MAX = 256;
 
   /** Calls under way to one group. Further steps gather into larger batches. */
@@ -36,10 +36,10 @@ final class Courier {
 
   private static final long CALL_NANOS = 1_000_000_000L;
 
-  private record Parcel(Step step, Consumer<Optional<Verdict>> then) {}
+  private record PendingStep(Step step, Consumer<Optional<Verdict>> then) {}
 
   private static final class Outbox {
-    private final ArrayDeque<Parcel> queued = new ArrayDeque<>();
+    private final ArrayDeque<PendingStep> queued = new ArrayDeque<>();
     private int running;
   }
 
@@ -51,7 +51,7 @@ final class Courier {
   private final Leaders leaders = new Leaders();
   private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
 
-  Courier(
+  StepSender(
       EventLoop loop, Rpc rpc, Operations operations, SettleService local, Runnable refreshMap) {
     this.loop = loop;
     this.rpc = rpc;
@@ -65,7 +65,7 @@ final class Courier {
    */
   void add(Step step, Consumer<Optional<Verdict>> then) {
     int gid = operations.map().map(map -> map.shard(step.shard()).owner()).orElse(0);
-    outboxes.computeIfAbsent(gid, any -> new Outbox()).queued.add(new Parcel(step, then));
+    outboxes.computeIfAbsent(gid, any -> new Outbox()).queued.add(new PendingStep(step, then));
   }
 
   void flush() {
@@ -75,14 +75,14 @@ final class Courier {
 
   private void drain(int gid, Outbox outbox) {
     while (outbox.running < RUNNING_MAX && !outbox.queued.isEmpty()) {
-      List<Parcel> batch = new ArrayList<>();
+      List<PendingStep> batch = new ArrayList<>();
       while (batch.size() < STEPS_MAX && !outbox.queued.isEmpty()) {
         batch.add(outbox.queued.remove());
       }
       outbox.running++;
       send(
           gid,
-          new KvCommand.Settle(batch.stream().map(Parcel::step).toList()),
+          new KvCommand.Settle(batch.stream().map(PendingStep::step).toList()),
           response -> loop.execute(() -> answered(outbox, batch, response)));
     }
   }
@@ -98,7 +98,7 @@ final class Courier {
       return;
     }
     NodeAddress node = leaders.guess(members.get());
-    Consumer<SettleResponse> heard =
+    Consumer<SettleResponse> onResponse =
         response -> {
           if (response.getRepliesCount() == 0) {
             leaders.failed(members.get(), node.node());
@@ -115,11 +115,11 @@ final class Courier {
         CALL_NANOS,
         Replies.onLoop(
             loop,
-            bytes -> heard.accept(parse(bytes)),
-            failure -> heard.accept(SettleResponse.getDefaultInstance())));
+            bytes -> onResponse.accept(parse(bytes)),
+            failure -> onResponse.accept(SettleResponse.getDefaultInstance())));
   }
 
-  private void answered(Outbox outbox, List<Parcel> batch, SettleResponse response) {
+  private void answered(Outbox outbox, List<PendingStep> batch, SettleResponse response) {
     outbox.running--;
     boolean isApplied = response.getRepliesCount() == batch.size();
     if (!isApplied

@@ -7,11 +7,11 @@ import io.flotilla.shardkv.store.row.StoreDamage;
  * watermark only grows, and is held while the shard is in transit: a source that removed sessions
  * after its freeze would send two different versions of its last rows. Pure over states and rows.
  */
-final class ExpiryRules {
+final class SessionExpiryRules {
   private final ShardStates states;
   private final SessionRows sessions;
 
-  ExpiryRules(ShardStates states, ShardRows rows) {
+  SessionExpiryRules(ShardStates states, ShardRows rows) {
     this.states = states;
     this.sessions = new SessionRows(rows);
   }
