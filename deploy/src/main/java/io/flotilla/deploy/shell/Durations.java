@@ -10,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Spans of time as people write them: {@code 100ms}, {@code 2s}, {@code 5m}, {@code 1h}. */
 public final class Durations implements ITypeConverter<Duration> {
   /** The accepted format, for error messages. */
-  public static final String FORM = "a whole number and one of us, ms, s, m, h (as in 100ms)";
+  public static final String FORM = "a whole number and one of us, ms, s, m, h, d (as in 100ms)";
 
   private static final List<Unit> UNITS =
       List.of(
@@ -18,7 +18,7 @@ public final class Durations implements ITypeConverter<Duration> {
           new Unit("ms", 1_000_000L),
           new Unit("s", 1_000_000_000L),
           new Unit("m", 60 * 1_000_000_000L),
-          new Unit("h", 3_600 * 1_000_000_000L));
+          new Unit("h", 3_600 * 1_000_000_000L), new Unit("d", 86_400 * 1_000_000_000L));
 
   private static final int DIGITS_MAX = 9;
 

@@ -35,8 +35,8 @@ final class ExpiryCommandsTest {
   void touchReplacesTheTtlOfAPut() throws IOException {
     node.run("put", "session", "v", "--ttl", "1h").succeeded();
     assertThat(ttl("session").asLong()).isBetween(1L, 3_600_000L);
-    node.run("touch", "session", "--ttl", "3h").succeeded();
-    assertThat(ttl("session").asLong()).isGreaterThan(3_600_000L);
+    node.run("touch", "session", "--ttl", "30d").succeeded();
+    assertThat(ttl("session").asLong()).isBetween(29 * 86_400_000L, 30 * 86_400_000L);
     node.run("touch", "session", "--forever").succeeded();
     assertThat(ttl("session").isNull()).isTrue();
     assertThat(node.run("touch", "absent", "--ttl", "1h").exit()).isEqualTo(1);
