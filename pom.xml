@@ -354,7 +354,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- The compiler settings of deploy/bin/flotilla. -->
+            <!-- The compiler settings of deploy/bin/flotilla for short runs. -->
             <argLine>--enable-native-access=ALL-UNNAMED -XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600</argLine>
             <trimStackTrace>false</trimStackTrace>
             <properties>
