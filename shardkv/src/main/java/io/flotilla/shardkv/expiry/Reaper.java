@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * Owned by the loop.
  */
 public final class Reaper {
-  private static final int ROWS_PER_ENTRY = 64;
+  private static final int ROWS_PER_ENTRY = 32;
   private static final int SHARDS_PER_ENTRY = 256;
 
   /** Clients' commands run alone during this pause between two entries. */
