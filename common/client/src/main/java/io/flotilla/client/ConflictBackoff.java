@@ -47,11 +47,12 @@ final class ConflictBackoff {
   }
 
   private void take(Run run) {
-    if (run.conflicts() == 0) {
+    // The winner of a first conflict has finished, so an immediate run usually succeeds.
+    if (run.conflicts() <= 1) {
       run.task().run();
     } else {
       waiting.add(run);
-      loop.schedule(backoff.nanosAfter(run.conflicts() - 1), () -> wake(run));
+      loop.schedule(backoff.nanosAfter(run.conflicts() - 2), () -> wake(run));
     }
   }
 

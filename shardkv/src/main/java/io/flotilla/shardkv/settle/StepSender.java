@@ -31,16 +31,16 @@ import java.util.function.Consumer;
 final class StepSender {
   private static final int STEPS_MAX = 256;
 
-  /** Calls under way to one group. Further steps gather into larger batches. */
-  private static final int RUNNING_MAX = 2;
-
   private static final long CALL_NANOS = 1_000_000_000L;
 
   private record PendingStep(Step step, Consumer<Optional<Verdict>> then) {}
 
   private static final class Outbox {
     private final ArrayDeque<PendingStep> queued = new ArrayDeque<>();
-    private int running;
+    private
+
+    /** One call is under way at a time, so that further steps gather into a larger batch. */
+    boolean isSending;
   }
 
   private final EventLoop loop;
@@ -69,17 +69,17 @@ final class StepSender {
   }
 
   void flush() {
-    outboxes.values().removeIf(outbox -> outbox.running == 0 && outbox.queued.isEmpty());
+    outboxes.values().removeIf(outbox -> !outbox.isSending && outbox.queued.isEmpty());
     outboxes.forEach(this::drain);
   }
 
   private void drain(int gid, Outbox outbox) {
-    while (outbox.running < RUNNING_MAX && !outbox.queued.isEmpty()) {
+    if (!outbox.isSending && !outbox.queued.isEmpty()) {
       List<PendingStep> batch = new ArrayList<>();
       while (batch.size() < STEPS_MAX && !outbox.queued.isEmpty()) {
         batch.add(outbox.queued.remove());
       }
-      outbox.running++;
+      outbox.isSending = true;
       send(
           gid,
           new KvCommand.Settle(batch.stream().map(PendingStep::step).toList()),
@@ -120,7 +120,7 @@ final class StepSender {
   }
 
   private void answered(Outbox outbox, List<PendingStep> batch, SettleResponse response) {
-    outbox.running--;
+    outbox.isSending = false;
     boolean isApplied = response.getRepliesCount() == batch.size();
     if (!isApplied
         || !response.getRepliesList().stream().allMatch(SettleResponse.Reply::getServed)) {

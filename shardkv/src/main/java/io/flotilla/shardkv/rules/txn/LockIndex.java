@@ -86,7 +86,14 @@ public final class LockIndex {
 
   /** Whether a lock conflicts with a key of {@code part}. */
   public boolean blocks(Part part) {
-    return !isEmpty() && part.claims().stream().anyMatch(claim -> !blocking(claim).isEmpty());
+    if (!isEmpty()) {
+      for (Part.Claim claim : part.claims()) {
+        if (!blocking(claim).isEmpty()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** The locks that may write a key in {@code range}. */
