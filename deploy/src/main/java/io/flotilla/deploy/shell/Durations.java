@@ -18,7 +18,8 @@ public final class Durations implements ITypeConverter<Duration> {
           new Unit("ms", 1_000_000L),
           new Unit("s", 1_000_000_000L),
           new Unit("m", 60 * 1_000_000_000L),
-          new Unit("h", 3_600 * 1_000_000_000L), new Unit("d", 86_400 * 1_000_000_000L));
+          new Unit("h", 3_600 * 1_000_000_000L),
+          new Unit("d", 86_400 * 1_000_000_000L));
 
   private static final int DIGITS_MAX = 9;
 
