@@ -37,10 +37,9 @@ final class StepSender {
 
   private static final class Outbox {
     private final ArrayDeque<PendingStep> queued = new ArrayDeque<>();
-    private
 
     /** One call is under way at a time, so that further steps gather into a larger batch. */
-    boolean isSending;
+    private boolean isSending;
   }
 
   private final EventLoop loop;
