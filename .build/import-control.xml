@@ -111,6 +111,14 @@
       <allow pkg="io.flotilla.shardkv.rules"/>
       <allow pkg="io.flotilla.shardkv.store.row"/>
     </subpackage>
+    <!-- No cycles: endpoint uses service, and both use message. -->
+    <subpackage name="service">
+      <disallow pkg="io.flotilla.shardkv.service.endpoint"/>
+      <subpackage name="message">
+        <disallow pkg="io.flotilla.shardkv.service"/>
+        <disallow pkg="io.flotilla.base.runtime"/>
+      </subpackage>
+    </subpackage>
     <!-- No cycles: store uses table and memory, these use walk, and all use row. -->
     <subpackage name="store">
       <allow local-only="true" pkg="io.flotilla.shardkv.store"/>

@@ -10,7 +10,7 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.shardctrler.users.RequestRates;
-import io.flotilla.shardkv.service.OperationRights;
+import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;

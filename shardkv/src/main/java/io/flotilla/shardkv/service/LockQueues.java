@@ -11,6 +11,8 @@ import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.service.ParkedCalls.Place;
+import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.LockIndex;
+import io.flotilla.shardkv.service.message.Refusals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.Meter;
+import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Refusal;
 import java.util.ArrayDeque;
@@ -58,12 +59,12 @@ public final class OperationStats {
   }
 
   /** Counts a refusal with the next flush. */
-  void refused(Refusal.Code code) {
+  public void refused(Refusal.Code code) {
     refusals[CODES.indexOf(code)]++;
   }
 
   /** The answers of the finished operations leave now. Every {@link Caller} must cause a flush. */
-  void flush() {
+  public void flush() {
     if (!finished.isEmpty()) {
       measure(clock.getAsLong());
     }

@@ -6,10 +6,13 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.GroupId;
 import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -157,7 +160,8 @@ public final class Operations {
     execute(new PendingOperation(request, loop.nanoTime(), deadlineNanos, caller, stats));
   }
 
-  void execute(PendingOperation operation) {
+  /** Executes one call that has already been timed. */
+  public void execute(PendingOperation operation) {
     Operation request = operation.request();
     if (map.isEmpty()) {
       operation.complete(Refusals.unavailable("this node has no map yet"));
@@ -177,8 +181,9 @@ public final class Operations {
     }
   }
 
-  Reads reads() {
-    return reads;
+  /** Serves a linearizable get on any replica. The answer is empty if only the leader can. */
+  public void getOnFollower(OpenGroup group, Operation get, Consumer<Optional<Outcome>> answer) {
+    reads.getOnFollower(group, get, answer);
   }
 
   private void admit(PendingOperation operation) {

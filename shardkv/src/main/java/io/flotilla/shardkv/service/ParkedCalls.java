@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.service.message.Refusals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;

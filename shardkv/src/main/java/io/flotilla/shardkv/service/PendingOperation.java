@@ -7,7 +7,7 @@ import io.flotilla.v1.Refusal;
 import java.util.Optional;
 
 /** One call in progress on this node. Owned by the loop. */
-final class PendingOperation {
+public final class PendingOperation {
   private final Operation request;
   private final long arrivedNanos;
   private final long deadlineNanos;
@@ -23,7 +23,7 @@ final class PendingOperation {
    * @param deadlineNanos on this node's clock; after it the call is no longer proposed
    * @param caller receives the outcome once, on the loop
    */
-  PendingOperation(
+  public PendingOperation(
       Operation request,
       long arrivedNanos,
       long deadlineNanos,
@@ -36,7 +36,7 @@ final class PendingOperation {
     this.stats = stats;
   }
 
-  Operation request() {
+  public Operation request() {
     return request;
   }
 
@@ -44,11 +44,11 @@ final class PendingOperation {
     return arrivedNanos;
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return deadlineNanos;
   }
 
-  void complete(Outcome outcome) {
+  public void complete(Outcome outcome) {
     if (outcome.hasRefusal()) {
       refusal = outcome.getRefusal().getCode();
     }
@@ -57,16 +57,16 @@ final class PendingOperation {
   }
 
   /** Whether the deadline has passed or the client has gone. */
-  boolean isOver(long nowNanos) {
+  public boolean isOver(long nowNanos) {
     return deadlineNanos <= nowNanos || caller.isGone();
   }
 
-  int sizeBytes() {
+  public int sizeBytes() {
     return request.getSerializedSize();
   }
 
   /** A read has left the queue. It may be answered without a round. */
-  void admitted(long nowNanos) {
+  public void admitted(long nowNanos) {
     admittedNanos = nowNanos;
   }
 

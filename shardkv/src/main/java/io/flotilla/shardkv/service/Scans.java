@@ -4,6 +4,8 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
 import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.service.message.Answers;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.KeyRange;

@@ -4,6 +4,7 @@ import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.message.Refusals;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Runs a limited number of tasks at a time, in FIFO order. This bounds their memory and the delay
  * that they cause on the loops. Owned by the loop.
  */
-final class TaskLimiter {
+public final class TaskLimiter {
   private final EventLoop loop;
   private final int runningMax;
   private final int waitingMax;
@@ -18,7 +18,7 @@ final class TaskLimiter {
   private int running;
   private Optional<Timeout> pause = Optional.empty();
 
-  TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
+  public TaskLimiter(EventLoop loop, int runningMax, int waitingMax) {
     this.loop = loop;
     this.runningMax = runningMax;
     this.waitingMax = waitingMax;
@@ -30,7 +30,7 @@ final class TaskLimiter {
    *
    * @return false if the queue is full; the work then never starts
    */
-  boolean add(Consumer<Runnable> work) {
+  public boolean add(Consumer<Runnable> work) {
     if (!isFree() && waiting.size() >= waitingMax) {
       return false;
     }

@@ -206,7 +206,7 @@ class LockQueuesTest {
 
   private Optional<Outcome> getOnFollower(Operation.Builder get) {
     List<Optional<Outcome>> answers = new ArrayList<>();
-    operations.reads().getOnFollower(group.open(), get.build(), answers::add);
+    operations.getOnFollower(group.open(), get.build(), answers::add);
     group.grantReads();
     return answers.get(0);
   }

@@ -9,6 +9,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.RoundTiming;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.SimMeter;
 import io.flotilla.sim.Simulation;
@@ -96,7 +97,7 @@ class OperationsTest {
   @Test // only a leader knows how far a follower must have applied
   void aFollowerThatReachesNoLeaderAnswersNothing() {
     List<Optional<Outcome>> found = new ArrayList<>();
-    operations.reads().getOnFollower(group.open(), get().build(), found::add);
+    operations.getOnFollower(group.open(), get().build(), found::add);
     group.answerReads(new ReadResult.NotLeader(0));
     assertThat(found).containsExactly(Optional.empty());
   }

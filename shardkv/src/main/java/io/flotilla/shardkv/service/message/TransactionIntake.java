@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
@@ -25,14 +25,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Validates the calls of transactions and converts them to commands. Pure. */
-final class TransactionIntake {
+public final class TransactionIntake {
   /** The time for a call without lifetimes, or for one that is not proposed. */
-  static final Now UNTIMED = new Now(0, 0);
+  public static final Now UNTIMED = new Now(0, 0);
 
   private TransactionIntake() {}
 
   /** Whether the call is one of a transaction whose command carries the time. */
-  static boolean isTimed(Operation operation) {
+  public static boolean isTimed(Operation operation) {
     return covers(operation)
         && (hasExpiry(request(operation).getThenList())
             || hasExpiry(request(operation).getOtherwiseList()));
@@ -47,12 +47,12 @@ final class TransactionIntake {
     return false;
   }
 
-  static boolean covers(Operation operation) {
+  public static boolean covers(Operation operation) {
     return operation.hasDecide() || operation.hasPrepare() || operation.hasLook();
   }
 
   /** The keys of a call that this class {@link #covers}, and what it does with them. */
-  static TransactRequest request(Operation operation) {
+  public static TransactRequest request(Operation operation) {
     return switch (operation.getRequestCase()) {
       case PREPARE -> operation.getPrepare().getPart();
       case DECIDE -> operation.getDecide().getPart();
@@ -118,7 +118,7 @@ final class TransactionIntake {
         : Optional.of("the participants are out of range");
   }
 
-  static KvCommand.Prepare prepare(Operation operation, Now now) {
+  public static KvCommand.Prepare prepare(Operation operation, Now now) {
     PrepareRequest prepare = operation.getPrepare();
     return new KvCommand.Prepare(
         operation.getShard(),
@@ -128,7 +128,7 @@ final class TransactionIntake {
         part(operation, now));
   }
 
-  static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now) {
+  public static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now) {
     DecideRequest decide = operation.getDecide();
     OpId id = id(operation.getOp());
     boolean isPreparedId =
@@ -152,7 +152,7 @@ final class TransactionIntake {
         mayWait);
   }
 
-  static Part part(Operation operation, Now now) {
+  public static Part part(Operation operation, Now now) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
     return new Part(

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
@@ -8,6 +8,10 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.service.Caller;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.OperationRights;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import static io.flotilla.base.shard.KeyLimits.SCAN_ROWS_MAX;
 
@@ -16,18 +16,18 @@ import io.flotilla.v1.Operation;
 import java.util.Optional;
 
 /** Validates client operations and converts them to commands. Pure. */
-final class Intake {
+public final class Intake {
   private static final long REMAINING_NANOS_MAX = 3_600_000_000_000L;
 
   private Intake() {}
 
   /** The deadline for {@code remainingNanos}, which is clamped to between zero and one hour. */
-  static long deadline(long nowNanos, long remainingNanos) {
+  public static long deadline(long nowNanos, long remainingNanos) {
     return nowNanos + Math.max(0, Math.min(remainingNanos, REMAINING_NANOS_MAX));
   }
 
   /** Why {@code operation} is invalid; empty if it is valid. */
-  static Optional<String> problemOf(Operation operation, int shardCount) {
+  public static Optional<String> problemOf(Operation operation, int shardCount) {
     if (operation.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
       return Optional.of("the operation has no request that this release knows");
     }
@@ -76,11 +76,11 @@ final class Intake {
   }
 
   /** The command for a valid mutation. */
-  static KvCommand.Mutate command(Operation operation) {
+  public static KvCommand.Mutate command(Operation operation) {
     return command(operation, change(operation));
   }
 
-  static KvCommand.Mutate command(Operation operation, Change change) {
+  public static KvCommand.Mutate command(Operation operation, Change change) {
     OpId id =
         operation.hasOp()
             ? new OpId(
@@ -91,16 +91,16 @@ final class Intake {
     return new KvCommand.Mutate(operation.getShard(), id, keyOf(operation), change);
   }
 
-  static boolean isRead(Operation operation) {
+  public static boolean isRead(Operation operation) {
     return operation.hasGet() || operation.hasScan() || operation.hasLook();
   }
 
   /** Whether any replica may answer. */
-  static boolean isStale(Operation operation) {
+  public static boolean isStale(Operation operation) {
     return operation.getGet().getLevel() == GetRequest.Level.STALE;
   }
 
-  static ByteString keyOf(Operation operation) {
+  public static ByteString keyOf(Operation operation) {
     return switch (operation.getRequestCase()) {
       case GET -> operation.getGet().getKey();
       case PUT -> operation.getPut().getKey();

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.TransactionLimits;
@@ -8,16 +8,16 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 
 /** Builds refusals. All except "unknown" guarantee that the attempt had no effect. */
-final class Refusals {
+public final class Refusals {
   private Refusals() {}
 
-  static Outcome notLeader(int leader) {
+  public static Outcome notLeader(int leader) {
     return Outcome.newBuilder()
         .setRefusal(Refusal.newBuilder().setCode(Refusal.Code.NOT_LEADER).setLeader(leader))
         .build();
   }
 
-  static Outcome wrongOwner(ShardState.Forward forward) {
+  public static Outcome wrongOwner(ShardState.Forward forward) {
     return Outcome.newBuilder()
         .setRefusal(
             Refusal.newBuilder()
@@ -27,15 +27,15 @@ final class Refusals {
         .build();
   }
 
-  static Outcome busy() {
+  public static Outcome busy() {
     return of(Refusal.Code.BUSY, "a limit of this node is reached");
   }
 
-  static Outcome invalid(String message) {
+  public static Outcome invalid(String message) {
     return of(Refusal.Code.INVALID_ARGUMENT, message);
   }
 
-  static Outcome unsupported(int needed, int level) {
+  public static Outcome unsupported(int needed, int level) {
     return of(
         Refusal.Code.UNSUPPORTED,
         "the call needs feature level " + needed + ", and the cluster uses " + level);
@@ -45,24 +45,24 @@ final class Refusals {
     return of(Refusal.Code.LEASE_EXPIRED, "the lease has expired or was revoked");
   }
 
-  static Outcome outOfTime() {
+  public static Outcome outOfTime() {
     return of(Refusal.Code.UNAVAILABLE, "deadline exceeded; nothing was changed");
   }
 
-  static Outcome unavailable(String message) {
+  public static Outcome unavailable(String message) {
     return of(Refusal.Code.UNAVAILABLE, message);
   }
 
-  static Outcome unknown() {
+  public static Outcome unknown() {
     return unknown("proposed, but leadership was lost before it was applied");
   }
 
-  static Outcome unknown(String message) {
+  public static Outcome unknown(String message) {
     return of(Refusal.Code.UNKNOWN, message);
   }
 
   /** The refusal for a failed check of {@link OperationRights}. */
-  static Outcome notAdmitted(RpcFailure failure) {
+  public static Outcome notAdmitted(RpcFailure failure) {
     Refusal.Code code =
         switch (failure.code()) {
           case UNAUTHENTICATED -> Refusal.Code.UNAUTHENTICATED;
@@ -74,7 +74,7 @@ final class Refusals {
     return of(code, failure.message());
   }
 
-  static Outcome refused(KvResult.Reason reason) {
+  public static Outcome refused(KvResult.Reason reason) {
     return switch (reason) {
       case BUSY ->
           of(

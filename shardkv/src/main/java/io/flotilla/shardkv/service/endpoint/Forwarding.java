@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -7,6 +7,11 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.PendingOperation;
+import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;

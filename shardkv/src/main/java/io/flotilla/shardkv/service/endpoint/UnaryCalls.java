@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;

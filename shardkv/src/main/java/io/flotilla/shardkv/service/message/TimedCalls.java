@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.TimedAction;
@@ -13,18 +13,18 @@ import io.flotilla.v1.TouchRequest;
 import java.util.OptionalLong;
 
 /** Converts valid calls on lifetimes and leases to actions. Pure. */
-final class TimedCalls {
+public final class TimedCalls {
   private TimedCalls() {}
 
   /** Whether the call's command carries the time. */
-  static boolean isTimed(Operation operation) {
+  public static boolean isTimed(Operation operation) {
     return operation.hasPutWith()
         || operation.hasTouch()
         || operation.hasLease()
         || operation.getIncrement().hasTtlMs();
   }
 
-  static TimedAction action(Operation operation) {
+  public static TimedAction action(Operation operation) {
     return switch (operation.getRequestCase()) {
       case PUT_WITH -> put(operation.getPutWith());
       case TOUCH -> touch(operation.getTouch());

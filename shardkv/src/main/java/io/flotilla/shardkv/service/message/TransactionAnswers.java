@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.PartRules;
@@ -15,14 +15,14 @@ import io.flotilla.v1.TransactionOutcome;
 import java.util.Optional;
 
 /** Converts the results of a transaction's calls to client outcomes. Pure. */
-final class TransactionAnswers {
+public final class TransactionAnswers {
   /** A prepare met a lock, and may not wait. */
-  static final Outcome LOCKED =
+  public static final Outcome LOCKED =
       Outcome.newBuilder().setPrepare(PrepareResponse.getDefaultInstance()).build();
 
   private TransactionAnswers() {}
 
-  static Outcome prepared(TransactRequest part, KvResult.Prepared prepared) {
+  public static Outcome prepared(TransactRequest part, KvResult.Prepared prepared) {
     return Outcome.newBuilder()
         .setPrepare(
             PrepareResponse.newBuilder()
@@ -35,7 +35,7 @@ final class TransactionAnswers {
     return Outcome.newBuilder().setDecide(DecideResponse.newBuilder().setOutcome(outcome)).build();
   }
 
-  static Outcome looked(TransactRequest part, Optional<PartRules.Look> look) {
+  public static Outcome looked(TransactRequest part, Optional<PartRules.Look> look) {
     if (look.isPresent() && !look.get().vote().fits()) {
       return Refusals.refused(KvResult.Reason.READ_LIMIT);
     }

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +19,10 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.SoloGroup;
+import io.flotilla.shardkv.service.message.Answers;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -14,6 +14,12 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.shardkv.service.Caller;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.PendingOperation;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
@@ -130,18 +136,16 @@ public final class KvService {
         new PendingOperation(
             get, now, deadline, outcome -> finish(outcome, caller), operations.stats());
     operation.admitted(now);
-    operations
-        .reads()
-        .getOnFollower(
-            group,
-            get,
-            answer -> {
-              if (answer.isPresent()) {
-                operation.complete(answer.get());
-              } else {
-                routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), caller);
-              }
-            });
+    operations.getOnFollower(
+        group,
+        get,
+        answer -> {
+          if (answer.isPresent()) {
+            operation.complete(answer.get());
+          } else {
+            routeAway(get, map, Math.max(1, deadline - loop.nanoTime()), caller);
+          }
+        });
   }
 
   private void routeAway(Operation operation, ShardMap map, long remainingNanos, Caller caller) {

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -6,6 +6,12 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.service.Caller;
+import io.flotilla.shardkv.service.OperationStats;
+import io.flotilla.shardkv.service.PendingOperation;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.OperationRights;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
 import io.flotilla.v1.Operation;

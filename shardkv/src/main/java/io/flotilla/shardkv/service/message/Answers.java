@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.message;
 
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
@@ -24,10 +24,10 @@ import io.flotilla.v1.TransactionOutcome;
 import java.util.Optional;
 
 /** Converts the state machine's answers to client outcomes. Pure. */
-final class Answers {
+public final class Answers {
   private Answers() {}
 
-  static Outcome of(Operation operation, Answer answer) {
+  public static Outcome of(Operation operation, Answer answer) {
     return switch (answer.kind()) {
       case WRITTEN -> written(operation, answer.version());
       case DELETED -> operation.hasDeleteIfVersion() ? deletedIfVersion(true, 0) : deleted(true);
@@ -53,7 +53,7 @@ final class Answers {
     };
   }
 
-  static Outcome got(Optional<Row> row) {
+  public static Outcome got(Optional<Row> row) {
     GetResponse.Builder response = GetResponse.newBuilder();
     row.ifPresent(
         found ->
@@ -66,11 +66,11 @@ final class Answers {
     return Outcome.newBuilder().setGet(response).build();
   }
 
-  static Outcome withoutValue(Outcome got) {
+  public static Outcome withoutValue(Outcome got) {
     return Outcome.newBuilder().setGet(got.getGet().toBuilder().clearValue()).build();
   }
 
-  static Outcome scanned(ScanRequest scan, ScanPage page) {
+  public static Outcome scanned(ScanRequest scan, ScanPage page) {
     ScanResponse.Builder response =
         ScanResponse.newBuilder()
             .setMore(page.more())

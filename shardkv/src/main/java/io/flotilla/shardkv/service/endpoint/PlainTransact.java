@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.service;
+package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
@@ -12,6 +12,8 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.time.Duration;

@@ -1,0 +1,12 @@
+/**
+ * Receives the calls of the Kv service, and routes them to this node's groups or to another node.
+ *
+ * <pre>
+ * KvService, UnaryCalls          bind the service; route and convert unary calls
+ * ├ BatchConnection, Forwarding  one client's stream; relays its calls
+ * ├ UnaryBatches                 many operations in one unary call
+ * ├ PlainScan                    scans and counts of the whole cluster
+ * └ PlainTransact                coordinates unary transactions
+ * </pre>
+ */
+package io.flotilla.shardkv.service.endpoint;
