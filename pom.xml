@@ -568,7 +568,6 @@
               <!-- The rooms that touch the real world: nothing here runs in the simulator. -->
               <excludes>
                 io/flotilla/base/runtime/ThreadEventLoop.java,
-                io/flotilla/base/runtime/WatchedLoop.java,
                 io/flotilla/base/tls/**,
                 io/flotilla/base/port/**,
                 io/flotilla/base/grpc/**,

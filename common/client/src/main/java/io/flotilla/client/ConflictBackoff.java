@@ -49,7 +49,7 @@ final class ConflictBackoff {
   private void take(Run run) {
     // The winner of a first conflict has finished, so an immediate run usually succeeds.
     if (run.conflicts() <= 1) {
-      run.task().run();
+      loop.runContinuation(run.task());
     } else {
       waiting.add(run);
       loop.schedule(backoff.nanosAfter(run.conflicts() - 2), () -> wake(run));
@@ -58,7 +58,7 @@ final class ConflictBackoff {
 
   private void wake(Run run) {
     if (waiting.remove(run)) {
-      run.task().run();
+      loop.runContinuation(run.task());
     }
   }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.runtime.WatchedLoop;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -30,11 +29,12 @@ import java.util.function.Supplier;
  *
  * <p>Thread-safe. Calls in flight are limited by {@link ClientConfig#maxPending} and to 256 MiB of
  * keys and values; beyond that, a call returns a future that has already failed with BUSY. See
- * {@link #withWindow} to wait instead. Futures are completed on the client's own thread, so
- * continuations must not block. A continuation that waits for another call gets an {@link
- * IllegalStateException}; see {@link #withExecutor}. Cancelling the future of a call stops all
- * attempts that are not yet sent. A failed call completes with a {@link FlotillaException}, whose
- * code says whether the call may have taken effect.
+ * {@link #withWindow} to wait instead. Futures are completed on the client's own thread, one at a
+ * time. A continuation that waits for the future of another call gets an {@link
+ * IllegalStateException}. Any other wait works, but delays all calls until a new thread takes over;
+ * see {@link #withExecutor}. Cancelling the future of a call stops all attempts that are not yet
+ * sent. A failed call completes with a {@link FlotillaException}, whose code says whether the call
+ * may have taken effect.
  */
 public final class FlotillaClient implements KeyValueStore {
   private final ClientCore core;
@@ -58,22 +58,19 @@ public final class FlotillaClient implements KeyValueStore {
   public static FlotillaClient connect(ClientConfig config) {
     AtomicReference<Runnable> onBroken = new AtomicReference<>();
     NetworkLoop loop =
-        new NetworkLoop(
+        NetworkLoop.forApplication(
             "flotilla-client",
             failure -> {
               broken(failure);
               Optional.ofNullable(onBroken.get()).ifPresent(Runnable::run);
             });
     GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
-    WatchedLoop watched =
-        new WatchedLoop(loop, config.deadline().toNanos(), FlotillaClient::blocked);
-    ClientSeams seams = new ClientSeams(watched, rpc, new SplittableRandom());
+    ClientSeams seams = new ClientSeams(loop, rpc, new SplittableRandom());
     FlotillaClient client =
         new FlotillaClient(
             seams,
             config,
             () -> {
-              watched.close();
               rpc.close();
               loop.close();
             });
@@ -189,12 +186,6 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public void close() {
     core.close();
-  }
-
-  private static FlotillaException blocked() {
-    return new FlotillaException(
-        FlotillaException.Code.UNKNOWN_OUTCOME,
-        "a continuation blocks the client's thread; the call may still take effect");
   }
 
   /** Logs a broken invariant that has stopped the client. */

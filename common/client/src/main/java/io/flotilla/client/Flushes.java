@@ -3,6 +3,7 @@ package io.flotilla.client;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,9 +17,21 @@ final class Flushes {
   private final EventLoop loop;
   private final Supplier<List<PendingCall>> pending;
   private final Inbox<Flush> inbox;
-  private final ConcurrentSkipListMap<Long, CompletableFuture<?>> tracked =
-      new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, Tracked> tracked = new ConcurrentSkipListMap<>();
   private final AtomicLong lastId = new AtomicLong();
+
+  /** {@code ended} receives the failure of {@code write}, and {@code recorded} follows it. */
+  private record Tracked(
+      CompletableFuture<?> write,
+      CompletableFuture<Optional<Throwable>> ended,
+      CompletableFuture<Void> recorded) {
+    void follow() {
+      var unused =
+          write.whenComplete(
+              (value, failure) ->
+                  ended.complete(Optional.ofNullable(failure).filter(any -> !write.isCancelled())));
+    }
+  }
 
   private record Flush(CallOptions options, CompletableFuture<Void> result) {}
 
@@ -34,15 +47,13 @@ final class Flushes {
   /** Includes a write that consists of several calls. */
   void track(CallOptions options, CompletableFuture<?> write) {
     long id = lastId.incrementAndGet();
-    CompletableFuture<?> recorded =
-        write.whenComplete(
-            (value, failure) -> {
-              if (failure != null && !write.isCancelled()) {
-                options.writeFailed(failure);
-              }
-            });
-    tracked.put(id, recorded);
-    var unused = recorded.whenComplete((value, failure) -> tracked.remove(id));
+    CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+    Tracked entry =
+        new Tracked(
+            write, ended, ended.thenAccept(failure -> failure.ifPresent(options::writeFailed)));
+    tracked.put(id, entry);
+    var unused = entry.recorded().thenRun(() -> tracked.remove(id));
+    entry.follow();
   }
 
   CompletableFuture<Void> flush(CallOptions options) {
@@ -56,7 +67,14 @@ final class Flushes {
   }
 
   private void start(Flush flush) {
-    List<CompletableFuture<?>> writes = new ArrayList<>(tracked.values());
+    List<CompletableFuture<?>> writes = new ArrayList<>();
+    for (Tracked entry : tracked.values()) {
+      if (entry.write().isDone()) {
+        // Its first stage may be waiting behind a blocked continuation.
+        entry.follow();
+      }
+      writes.add(entry.recorded());
+    }
     pending.get().stream()
         .filter(call -> call.isMutation)
         .forEach(call -> call.completion.result().ifPresent(writes::add));

@@ -58,7 +58,7 @@ public interface KeyValueStore extends AutoCloseable {
    * <pre>{@code store.atomically(tx -> tx.get("a").thenAccept(a -> tx.put("b", a.orElse(""))))}
    * </pre>
    *
-   * <p>The function must not block, and should have no other effects. A run may read keys at
+   * <p>The function should not block, and should have no other effects. A run may read keys at
    * different moments, but the result or exception of such a run is discarded.
    *
    * @param function returns a stage that completes after its last write. If it fails, nothing is

@@ -232,8 +232,10 @@ final class NodeStream {
         pace.answered(outcome.getCall());
         sent.remove(outcome.getCall()).ifPresent(attempt -> answered(attempt, outcome, now));
       }
-      if (!queue.isEmpty()) {
-        flushSoon();
+      if (!queue.isEmpty() && !isFlushQueued) {
+        // After the continuations of these answers, so that their calls share the frame.
+        isFlushQueued = true;
+        loop.runContinuation(() -> loop.execute(this::flush));
       }
     } catch (InvalidProtocolBufferException malformed) {
       // A local close triggers no callback, so report the end here.

@@ -93,7 +93,7 @@ final class Verification {
 
   private void stepped(DigestResponse answer) {
     lastHeard = seams.loop().nanoTime();
-    progress.at(answer.getRows(), answer.getShard());
+    seams.loop().runContinuation(() -> progress.at(answer.getRows(), answer.getShard()));
     if (answer.getDone()) {
       lastIndex = answer.getIndex();
       nodes.values().forEach(this::collect);

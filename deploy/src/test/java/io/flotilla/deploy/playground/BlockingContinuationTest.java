@@ -1,28 +1,40 @@
 package io.flotilla.deploy.playground;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that blocks the client's thread is told so, and the client goes on. */
+/** A wait in a continuation fails at once or works, and the client goes on. */
 @Timeout(120)
 final class BlockingContinuationTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
@@ -55,7 +67,8 @@ final class BlockingContinuationTest {
               () -> client.scan(KEY, 1, Optional.empty()).get(1, TimeUnit.HOURS),
               () -> client.admin().status().join());
       for (Callable<?> wait : waits) {
-        assertThat(thrownInContinuation(client, wait))
+        assertThat(catchThrowable(inContinuation(() -> client.get(KEY), wait)::get))
+            .cause()
             .isInstanceOf(IllegalStateException.class)
             .hasMessageContaining("thenCompose");
       }
@@ -64,47 +77,101 @@ final class BlockingContinuationTest {
   }
 
   @Test
-  void waitingForAllOfSeveralCallsFailsThemBeforeTheirDeadline() throws Exception {
+  void otherWaitsForCallsWork() throws Exception {
     try (FlotillaClient client = FlotillaClient.connect(config)) {
-      assertThat(
-              thrownInContinuation(
-                  client,
-                  () -> CompletableFuture.allOf(client.get(KEY), client.admin().nodes()).join()))
-          .hasMessageContaining("a continuation blocks");
-      assertThat(client.put(KEY, KEY)).succeedsWithin(Duration.ofMinutes(1));
+      inContinuation(() -> client.get(KEY), () -> await(client.admin().nodes())).get();
+      inContinuation(() -> client.admin().nodes(), () -> await(client.put(KEY, KEY))).get();
+      inContinuation(() -> client.putAll(Map.of(KEY, KEY)), () -> await(client.flush())).get();
+      assertThat(client.atomically(tx -> completedFuture(await(tx.get(KEY)))).get()).contains(KEY);
     }
   }
 
   @Test
-  void deadlinesHoldWhileAContinuationWaitsForALatch() throws Exception {
-    try (FlotillaClient client =
-        FlotillaClient.connect(config.withDeadline(Duration.ofMillis(500)))) {
-      Callable<?> wait =
-          () -> {
-            CountDownLatch latch = new CountDownLatch(1);
-            CompletableFuture<?> call = client.get(KEY);
-            call.whenComplete((value, failure) -> latch.countDown());
-            latch.await();
-            return call.join();
-          };
-      assertThat(thrownInContinuation(client, wait)).hasMessageContaining("a continuation blocks");
+  void aWatchGoesOnWhileItsContinuationWaits() throws Exception {
+    try (FlotillaClient client = FlotillaClient.connect(config);
+        Watch watch = client.watch(WatchSpec.key(KEY)).get()) {
+      CompletableFuture<List<KeyChange>> second =
+          watch
+              .next()
+              .thenApply(first -> await(client.delete(KEY).thenCompose(any -> watch.next())));
+      client.put(KEY, KEY).get();
+      assertThat(second.get()).singleElement().matches(change -> change.value().isEmpty());
     }
   }
 
-  /** Repeats if the call was so fast that its continuation ran on the test's thread. */
-  private static Throwable thrownInContinuation(FlotillaClient client, Callable<?> wait)
-      throws Exception {
-    Thread test = Thread.currentThread();
-    Throwable thrown = null;
-    while (thrown == null) {
-      thrown =
-          client
-              .get(KEY)
-              .handle(
-                  (value, failure) ->
-                      Thread.currentThread() == test ? null : catchThrowable(wait::call))
-              .get();
+  @Test
+  void callsAndCloseWorkWhileContinuationsWaitForALatchAndAPipe() throws Exception {
+    CountDownLatch latch = new CountDownLatch(1);
+    Semaphore entered = new Semaphore(0);
+    Pipe pipe = Pipe.open();
+    List<CompletableFuture<?>> blocked = new ArrayList<>();
+    CompletableFuture<?> pending;
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      List<Callable<?>> waits =
+          List.of(
+              () -> pipe.source().read(ByteBuffer.allocate(1)),
+              () -> latch.await(1, TimeUnit.HOURS));
+      for (Callable<?> wait : waits) {
+        blocked.add(
+            inContinuation(
+                () -> client.get(KEY),
+                () -> {
+                  entered.release();
+                  return wait.call();
+                }));
+        entered.acquire();
+        client.put(KEY, KEY).get();
+      }
+      pending = client.watch(WatchSpec.key(KEY)).get().next();
     }
-    return thrown;
+    assertThat(catchThrowable(pending::get)).hasMessageContaining("closed");
+    assertThat(blocked).noneMatch(CompletableFuture::isDone);
+    latch.countDown();
+    pipe.sink().close();
+    blocked.forEach(CompletableFuture::join);
+    pipe.source().close();
+  }
+
+  @Test
+  void manyContinuationsWaitAtOnceAndEachWriteCountsOnce() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("strokes");
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      Stream.generate(
+              () -> inContinuation(() -> client.get(KEY), () -> await(client.append(key, KEY))))
+          .limit(100)
+          .toList()
+          .forEach(CompletableFuture::join);
+      assertThat(client.get(key).get().orElseThrow().size()).isEqualTo(100 * KEY.size());
+    }
+  }
+
+  /** Waits in a way that the client's futures cannot refuse. */
+  private static <T> T await(CompletableFuture<T> call) {
+    CompletableFuture.allOf(call).join();
+    return call.join();
+  }
+
+  /** Repeats if the call was so fast that its continuation ran on the test's thread. */
+  private static CompletableFuture<?> inContinuation(
+      Supplier<CompletableFuture<?>> call, Callable<?> wait) {
+    Thread test = Thread.currentThread();
+    AtomicBoolean isMissed = new AtomicBoolean();
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    do {
+      call.get()
+          .whenComplete(
+              (value, failure) -> {
+                if (Thread.currentThread() == test) {
+                  isMissed.set(true);
+                  return;
+                }
+                try {
+                  result.complete(wait.call());
+                } catch (Exception thrown) {
+                  result.completeExceptionally(thrown);
+                }
+              });
+    } while (isMissed.getAndSet(false));
+    return result;
   }
 }

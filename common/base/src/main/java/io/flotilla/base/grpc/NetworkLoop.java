@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
@@ -19,6 +20,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.netty.shaded.io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -52,15 +54,30 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
    * A loop on a thread called {@code name}. {@code onFatal} receives the first exception of a task.
    */
   public NetworkLoop(String name, Consumer<Throwable> onFatal) {
-    this.onFatal = onFatal;
-    this.loop =
+    this(
         new SingleThreadIoEventLoop(
             null,
             new DefaultThreadFactory(name, true),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory(),
+            io(),
             Integer.MAX_VALUE,
             RejectedExecutionHandlers.reject(),
-            TASKS_MILLIS_MAX);
+            TASKS_MILLIS_MAX),
+        onFatal);
+  }
+
+  private NetworkLoop(IoEventLoop loop, Consumer<Throwable> onFatal) {
+    this.loop = loop;
+    this.onFatal = onFatal;
+  }
+
+  /** A loop that goes on while a continuation or a stage of one of its futures blocks. */
+  public static NetworkLoop forApplication(String name, Consumer<Throwable> onFatal) {
+    return new NetworkLoop(
+        new HandoverLoop(new DefaultThreadFactory(name, true), io(), TASKS_MILLIS_MAX), onFatal);
+  }
+
+  private static IoHandlerFactory io() {
+    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
   @Override
@@ -95,7 +112,24 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
 
   @Override
   public boolean inLoop() {
-    return loop.inEventLoop();
+    return loop.inEventLoop()
+        || (loop instanceof HandoverLoop handover && handover.inContinuation());
+  }
+
+  @Override
+  public void runContinuation(Runnable continuation) {
+    if (loop instanceof HandoverLoop handover) {
+      handover.runContinuation(continuation);
+    } else {
+      continuation.run();
+    }
+  }
+
+  @Override
+  public <T> CompletableFuture<T> newFuture() {
+    return loop instanceof HandoverLoop handover
+        ? new DeferredFuture<>(this, handover)
+        : EventLoop.super.newFuture();
   }
 
   /**

@@ -16,6 +16,9 @@
  * └ UnaryMethod, ServerStream   serve one method or stream
  * GrpcWire, WireLink            the peer port; the queue for one peer
  * NetworkLoop                   an event loop that also serves sockets
+ * ├ HandoverLoop                moves a client's loop to a new thread
+ * ├ BlockWatchdog               detects the blocked continuation that requires it
+ * └ DeferredFuture              keeps continuations out of the loop's tasks
  * BoundedStream                 bounds the unsent bytes of a stream
  * ByteMethods, ByteMarshaller   methods whose messages are bytes
  * FailureStatus                 failures to gRPC statuses and back

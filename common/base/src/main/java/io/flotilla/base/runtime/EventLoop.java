@@ -25,6 +25,14 @@ public interface EventLoop {
   /** Whether the caller runs on this loop. */
   boolean inLoop();
 
+  /**
+   * Runs an application's code, at once or after the current task. It must not touch the state of
+   * the loop. On the loop.
+   */
+  default void runContinuation(Runnable continuation) {
+    continuation.run();
+  }
+
   /** A future for this loop to complete. Waiting for it on this loop throws. Any thread. */
   default <T> CompletableFuture<T> newFuture() {
     return new LoopFuture<>(this);

@@ -6,10 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A future that a loop completes, and that the same loop therefore may not wait for. */
-class LoopFuture<T> extends CompletableFuture<T> {
+public class LoopFuture<T> extends CompletableFuture<T> {
   private final EventLoop loop;
 
-  LoopFuture(EventLoop loop) {
+  /** An incomplete future of {@code loop}. */
+  protected LoopFuture(EventLoop loop) {
     this.loop = loop;
   }
 

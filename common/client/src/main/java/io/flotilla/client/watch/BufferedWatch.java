@@ -97,14 +97,15 @@ final class BufferedWatch implements Watch, WatchSink {
   }
 
   private void serve() {
-    for (var next = firstWaiting(); next.isPresent(); next = firstWaiting()) {
+    while (isAwaited()) {
       if (buffer.isEmpty()) {
         returned = received;
         passed = received;
         return;
       }
       passed = returned;
-      if (next.get().complete(List.copyOf(buffer))) {
+      var next = waiting.poll();
+      if (next != null && next.complete(List.copyOf(buffer))) {
         returned = received;
         buffer.clear();
         bufferBytes = 0;
@@ -113,8 +114,8 @@ final class BufferedWatch implements Watch, WatchSink {
     }
   }
 
-  private Optional<CompletableFuture<List<KeyChange>>> firstWaiting() {
+  private boolean isAwaited() {
     waiting.removeIf(CompletableFuture::isDone);
-    return Optional.ofNullable(waiting.peek());
+    return !waiting.isEmpty();
   }
 }
