@@ -3,10 +3,12 @@ package io.flotilla.base.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,7 @@ final class NameLookupTest {
         .containsOnlyOnce("the host name of node_1:")
         .doesNotContain("Exception")
         .containsSubsequence(
+            "a plain call is UNSENT",
             "(the host name does not resolve)",
             "(the host name does not resolve)",
             "reached",
@@ -56,6 +59,15 @@ final class NameLookupTest {
         host.bind(METHOD, (call, reply) -> reply.answer(call.request()));
         host.open();
         String address = host.address().replace("127.0.0.1", "node_1");
+        CompletableFuture<Object> code = new CompletableFuture<>();
+        rpc.ask(
+            address,
+            METHOD,
+            ByteString.EMPTY,
+            TimeUnit.MINUTES.toNanos(1),
+            Replies.of(code::complete, failure -> code.complete(failure.code())));
+        System.out.println("a plain call is " + code.join());
+        TimeUnit.NANOSECONDS.sleep(2 * Connections.PAUSE_NANOS);
         ask(rpc, address);
         TimeUnit.NANOSECONDS.sleep(2 * Connections.PAUSE_NANOS);
         ask(rpc, address);

@@ -106,7 +106,6 @@ final class GrpcRpcTest extends RpcContract {
   @Test
   void callWithBadAddressOrExpiredDeadlineIsUnsent() {
     assertThat(ask("not an address", 1, 10)).isEqualTo(Code.UNSENT.name());
-    assertThat(ask("no-such-host.invalid:1", 1, 10)).isEqualTo(Code.UNSENT.name());
     assertThat(ask(deadAddress(), 1, 0)).isEqualTo(Code.UNSENT.name());
   }
 
