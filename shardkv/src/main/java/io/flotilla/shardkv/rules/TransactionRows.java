@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -42,6 +43,10 @@ public final class TransactionRows {
   private final LockIndex locks = new LockIndex();
   private final TreeMap<TransactionId, Decision> decisions = new TreeMap<>();
   private final TreeMap<Integer, Long> lockBytes = new TreeMap<>();
+
+  /** The sizes of the locks that count for more than the minimum. */
+  private final TreeMap<Lock.Id, Integer> largeLocks = new TreeMap<>();
+
   private final BitSet indexed = new BitSet();
   private Listener listener = shard -> {};
   private boolean isLoaded;
@@ -112,6 +117,7 @@ public final class TransactionRows {
           .forEach(locks::remove);
       decisions.keySet().removeIf(id -> id.home() == shard);
       lockBytes.remove(shard);
+      largeLocks.keySet().removeIf(id -> id.shard() == shard);
     } else if (state.tally().sessions() > 0) {
       read(state.namespace(shard));
     }
@@ -133,7 +139,7 @@ public final class TransactionRows {
                     .orElseThrow(() -> new StoreDamage(namespace.toString(), "lock row")),
                 row.counter());
         locks.add(lock);
-        charge(lock, 1);
+        charge(lock, row);
         arrivals++;
       } else {
         Decision decision =
@@ -153,11 +159,9 @@ public final class TransactionRows {
 
   void add(Lock lock) {
     locks.add(lock);
-    charge(lock, 1);
-    put(
-        lock.id().shard(),
-        key(LOCK, lock.id().transaction()),
-        Row.of(TransactionWriter.encode(lock.prepare()), lock.ticket()));
+    Row row = Row.of(TransactionWriter.encode(lock.prepare()), lock.ticket());
+    charge(lock, row);
+    put(lock.id().shard(), key(LOCK, lock.id().transaction()), row);
   }
 
   void add(Decision decision) {
@@ -170,7 +174,8 @@ public final class TransactionRows {
 
   void free(Lock lock) {
     locks.remove(lock);
-    charge(lock, -1);
+    long bytes = Objects.requireNonNullElse(largeLocks.remove(lock.id()), Limits.LOCK_BYTES_MIN);
+    lockBytes.merge(lock.id().shard(), -bytes, Long::sum);
     remove(lock.id().shard(), key(LOCK, lock.id().transaction()));
   }
 
@@ -180,9 +185,12 @@ public final class TransactionRows {
     }
   }
 
-  private void charge(Lock lock, int sign) {
-    long bytes = Math.max(Limits.LOCK_BYTES_MIN, TransactionWriter.encode(lock.prepare()).size());
-    lockBytes.merge(lock.id().shard(), sign * bytes, Long::sum);
+  private void charge(Lock lock, Row row) {
+    int bytes = Math.max(Limits.LOCK_BYTES_MIN, row.value().size());
+    if (bytes > Limits.LOCK_BYTES_MIN) {
+      largeLocks.put(lock.id(), bytes);
+    }
+    lockBytes.merge(lock.id().shard(), (long) bytes, Long::sum);
   }
 
   private void put(int shard, ByteString key, Row row) {
