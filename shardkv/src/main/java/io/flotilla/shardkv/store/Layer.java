@@ -21,6 +21,9 @@ import java.util.TreeSet;
 
 /** One immutable layer of a checkpoint: sorted tables with the entries of some keys. Any loop. */
 final class Layer {
+  /** A long walk reads several pairs at a time, because each mapped read calls into the JVM. */
+  private static final int AHEAD_PAIRS_MAX = 16;
+
   private final LayerEntry entry;
   private final List<TableFile> tables;
   private final TreeSet<Namespace> hidden = new TreeSet<>();
@@ -91,6 +94,8 @@ final class Layer {
     private final boolean isForward;
     private int table;
     private Optional<Iterator<Map.Entry<byte[], byte[]>>> pairs = Optional.empty();
+    private List<Map.Entry<byte[], byte[]>> ahead = List.of();
+    private int taken;
     private ByteString key = ByteString.EMPTY;
     private Optional<StoredRow> row = Optional.empty();
 
@@ -123,11 +128,14 @@ final class Layer {
         if (pairs.isEmpty()) {
           pairs = Optional.of(isForward ? file.walk(from, to) : file.walkBack(from, to));
         }
-        Optional<Map.Entry<byte[], byte[]>> pair = file.next(pairs.get());
-        if (pair.isPresent()) {
-          byte[] tableKey = pair.get().getKey();
-          key = TableKey.keyOf(tableKey);
-          row = file.row(tableKey, pair.get().getValue());
+        if (taken == ahead.size()) {
+          ahead = file.next(pairs.get(), isForward ? Math.min(taken + 1, AHEAD_PAIRS_MAX) : 1);
+          taken = 0;
+        }
+        if (!ahead.isEmpty()) {
+          Map.Entry<byte[], byte[]> pair = ahead.get(taken++);
+          key = TableKey.keyOf(pair.getKey());
+          row = file.row(pair.getKey(), pair.getValue());
           return;
         }
         pairs = Optional.empty();

@@ -1,30 +1,36 @@
 package io.flotilla.shardkv.store.table;
 
-import com.google.common.hash.BloomFilter;
-import com.google.common.hash.Funnels;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import com.google.common.primitives.Longs;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
  * A Bloom filter over a table's keys. It takes fingerprints, so that a lookup in several tables
  * hashes the key once. Immutable.
+ *
+ * <p>Its bytes are those of Guava's {@code BloomFilter} of longs. That class allocates a hasher for
+ * each key and sets each bit atomically, which takes a seventh of a checkpoint.
  */
 public final class KeyFilter {
   /** Costs ten bits per key. */
   private static final double FALSE_POSITIVES = 0.01;
 
+  private static final int PROBES = 7;
+
+  /** Guava's number for double hashing with both halves of MurmurHash3. */
+  private static final byte STRATEGY = 1;
+
+  private static final int HEAD_BYTES = 2 + Integer.BYTES;
   private static final HashFunction FINGERPRINT = Hashing.farmHashFingerprint64();
 
-  private final BloomFilter<Long> filter;
+  private final int probes;
+  private final long[] words;
 
-  private KeyFilter(BloomFilter<Long> filter) {
-    this.filter = filter;
+  private KeyFilter(int probes, long[] words) {
+    this.probes = probes;
+    this.words = words;
   }
 
   public static long fingerprint(byte[] tableKey) {
@@ -33,23 +39,52 @@ public final class KeyFilter {
 
   /** Decodes a filter. Any exception means that the bytes are malformed. */
   static KeyFilter decode(byte[] bytes) throws IOException {
-    return new KeyFilter(
-        BloomFilter.readFrom(new ByteArrayInputStream(bytes), Funnels.longFunnel()));
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    byte strategy = in.get();
+    int probes = in.get();
+    int count = in.getInt();
+    if (strategy != STRATEGY || probes < 1 || count < 1 || count != in.remaining() / Long.BYTES) {
+      throw new IOException("malformed header");
+    }
+    long[] words = new long[count];
+    in.asLongBuffer().get(words);
+    return new KeyFilter(probes, words);
   }
 
   byte[] encode() {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try {
-      filter.writeTo(bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException("a buffer in memory failed", e);
-    }
-    return bytes.toByteArray();
+    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + words.length * Long.BYTES);
+    out.put(STRATEGY).put((byte) probes).putInt(words.length).asLongBuffer().put(words);
+    return out.array();
   }
 
   /** Whether the table may have the key. */
   boolean mayContain(long fingerprint) {
-    return filter.mightContain(fingerprint);
+    return probe(fingerprint, false);
+  }
+
+  /** Sets the bits of a key, or tests them. The hash is the 128-bit MurmurHash3 of eight bytes. */
+  private boolean probe(long fingerprint, boolean isAdded) {
+    long block =
+        (Long.rotateLeft(fingerprint * 0x87c37b91114253d5L, 31) * 0x4cf5ad432745937fL) ^ Long.BYTES;
+    long second = avalanche(block + 2 * Long.BYTES);
+    long hash = avalanche(block + Long.BYTES) + second;
+    long stride = hash + second;
+    for (int i = 0; i < probes; i++) {
+      long bit = ((hash + i * stride) & Long.MAX_VALUE) % ((long) words.length * Long.SIZE);
+      int word = (int) (bit / Long.SIZE);
+      if (isAdded) {
+        words[word] |= 1L << bit;
+      } else if ((words[word] & (1L << bit)) == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static long avalanche(long word) {
+    long x = (word ^ (word >>> 33)) * 0xff51afd7ed558ccdL;
+    x = (x ^ (x >>> 33)) * 0xc4ceb9fe1a85ec53L;
+    return x ^ (x >>> 33);
   }
 
   /**
@@ -67,10 +102,14 @@ public final class KeyFilter {
     }
 
     KeyFilter build() {
-      BloomFilter<Long> filter =
-          BloomFilter.create(Funnels.longFunnel(), Math.max(1, size), FALSE_POSITIVES);
-      Longs.asList(fingerprints).subList(0, size).forEach(filter::put);
-      return new KeyFilter(filter);
+      long bits =
+          (long) (-Math.max(1, size) * Math.log(FALSE_POSITIVES) / (Math.log(2) * Math.log(2)));
+      KeyFilter filter =
+          new KeyFilter(PROBES, new long[(int) ((bits + Long.SIZE - 1) / Long.SIZE)]);
+      for (int i = 0; i < size; i++) {
+        filter.probe(fingerprints[i], true);
+      }
+      return filter;
     }
   }
 }

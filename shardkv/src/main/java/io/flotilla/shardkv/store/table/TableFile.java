@@ -13,8 +13,10 @@ import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -157,10 +159,17 @@ public final class TableFile {
                 .iterator());
   }
 
-  /** The next pair of such a walk; nothing at the end. */
-  public Optional<Map.Entry<byte[], byte[]>> next(Iterator<Map.Entry<byte[], byte[]>> walk)
+  /** The next pairs of such a walk, at most {@code max}; none at the end. */
+  public List<Map.Entry<byte[], byte[]>> next(Iterator<Map.Entry<byte[], byte[]>> walk, int max)
       throws StoreDamage {
-    return guarded(() -> walk.hasNext() ? Optional.of(walk.next()) : Optional.empty());
+    return guarded(
+        () -> {
+          List<Map.Entry<byte[], byte[]>> pairs = new ArrayList<>(max);
+          while (pairs.size() < max && walk.hasNext()) {
+            pairs.add(walk.next());
+          }
+          return pairs;
+        });
   }
 
   /** Decodes a pair's row; empty for a removal marker. */
