@@ -164,9 +164,8 @@ public final class SortedFileStore implements KvStore {
   public boolean fetch(List<RowKey> rows, Runnable then) {
     // Many operations of one session need the same row.
     LinkedHashSet<RowKey> filed = new LinkedHashSet<>();
-    for (RowKey row : rows) {
-      boolean isHere = recent.knows(row.namespace(), row.kind(), row.key());
-      if (!isHere && files.mayContain(row)) {
+    for (RowKey row : recent.unknown(rows)) {
+      if (files.mayContain(row)) {
         filed.add(row);
       }
     }

@@ -11,6 +11,7 @@ import java.nio.ByteOrder;
  */
 final class KeyIndex {
   private static final int SLOTS_MIN = 4;
+  private static final int TAIL_BYTES = 2;
 
   /** The multiplier of Fibonacci hashing: the product's upper bits depend on all input bits. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
@@ -52,7 +53,7 @@ final class KeyIndex {
     if (size == 0) {
       return RowPages.NONE;
     }
-    int hash = key.hashCode();
+    int hash = hash(key);
     int i = place(hash);
     for (long slot = get(i); slot != 0; slot = get(i)) {
       if ((int) (slot >>> Integer.SIZE) == hash && rows.isOf((int) slot, key)) {
@@ -63,22 +64,38 @@ final class KeyIndex {
     return RowPages.NONE;
   }
 
+  /** The record at which the probe for a hash starts, or {@link RowPages#NONE}. */
+  int first(int hash) {
+    return size == 0 ? RowPages.NONE : (int) get(place(hash));
+  }
+
+  /** The first record with this hash, or {@link RowPages#NONE}. Reads no record. */
+  int candidate(int hash) {
+    int i = place(hash);
+    long slot = get(i);
+    while (slot != 0 && (int) (slot >>> Integer.SIZE) != hash) {
+      i = next(i);
+      slot = get(i);
+    }
+    return (int) slot;
+  }
+
   /** Adds the record of a new key. */
   void add(ByteString key, int address) {
     size++;
     if (size * 3L > slots * 2L) {
       grow();
     }
-    fill(slot(key.hashCode(), address));
+    fill(slot(hash(key), address));
   }
 
   /** Updates the address of a key's record. */
   void move(ByteString key, int from, int to) {
-    int i = place(key.hashCode());
+    int i = place(hash(key));
     while ((int) get(i) != from) {
       i = next(i);
     }
-    set(i, slot(key.hashCode(), to));
+    set(i, slot(hash(key), to));
   }
 
   /** Returns the pages to the pool. Later lookups fail. */
@@ -129,6 +146,18 @@ final class KeyIndex {
 
   private static int at(int i) {
     return (i & ((1 << PAGE_BITS) - 1)) * Long.BYTES;
+  }
+
+  /**
+   * The cached hash of a byte string has base 31, so binary counters such as session ids collide:
+   * 65,536 of them share 8,161 hashes. Mixing in the last bytes separates them.
+   */
+  static int hash(ByteString key) {
+    int tail = 0;
+    for (int i = Math.max(0, key.size() - TAIL_BYTES); i < key.size(); i++) {
+      tail = tail << Byte.SIZE | (key.byteAt(i) & 0xff);
+    }
+    return key.hashCode() + tail * (int) SPREAD;
   }
 
   private static long slot(int hash, int address) {

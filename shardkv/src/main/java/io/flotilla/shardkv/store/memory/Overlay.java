@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
@@ -37,8 +38,20 @@ public final class Overlay {
   /** Empty tables, returned for unknown namespaces. */
   private final Found nothing;
 
-  /** The tables of a namespace, by its epoch. */
-  private record Found(long epoch, Tables tables) {}
+  /** The tables of a namespace, by its epoch. The two that a put uses are one load away. */
+  private record Found(
+      long epoch, Tables tables, boolean hidesBelow, RowTable data, RowTable sessions) {
+    Found(long epoch, Tables tables) {
+      this(epoch, tables, tables.hidesBelow(), tables.of(RowKind.DATA), tables.of(RowKind.SESSION));
+    }
+
+    RowTable of(RowKind kind) {
+      if (kind == RowKind.DATA) {
+        return data;
+      }
+      return kind == RowKind.SESSION ? sessions : tables.of(kind);
+    }
+  }
 
   /**
    * The tables of a namespace.
@@ -83,15 +96,29 @@ public final class Overlay {
   }
 
   Slot get(Namespace namespace, RowKind kind, ByteString key) {
-    Tables tables = find(namespace).tables();
+    Found tables = find(namespace);
     Slot slot = tables.of(kind).get(key);
     return slot.isKnown() || !tables.hidesBelow() ? slot : Slot.REMOVED;
   }
 
   /** Whether {@link #get} would find something. */
   boolean knows(Namespace namespace, RowKind kind, ByteString key) {
-    Tables tables = find(namespace).tables();
+    Found tables = find(namespace);
     return tables.hidesBelow() || tables.of(kind).knows(key);
+  }
+
+  /** Those of {@code rows} for which {@link #knows} is false. */
+  List<RowKey> unknown(List<RowKey> rows) {
+    if (rows.isEmpty() || namespaces.isEmpty()) {
+      return rows;
+    }
+    RowTable[] tables = new RowTable[rows.size()];
+    for (int i = 0; i < tables.length; i++) {
+      tables[i] = find(rows.get(i).namespace()).of(rows.get(i).kind());
+    }
+    List<RowKey> unknown = RowTable.unknown(tables, rows);
+    unknown.removeIf(row -> find(row.namespace()).hidesBelow());
+    return unknown;
   }
 
   void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
@@ -99,7 +126,7 @@ public final class Overlay {
     if (found.epoch() != namespace.epoch()) {
       found = enter(namespace, tables(namespace, false));
     }
-    bytes += found.tables().of(kind).put(key, slot);
+    bytes += found.of(kind).put(key, slot);
   }
 
   void drop(Namespace namespace) {
@@ -179,6 +206,10 @@ public final class Overlay {
 
   /** Walks the rows from a {@link Direction#start}, skipping removed keys. */
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
+    if (kind == RowKind.SESSION && direction == Direction.FORWARD) {
+      // Every put writes this table, while its scans are rare and mostly end at the first row.
+      return find(namespace).tables().of(kind).walkOnce(start);
+    }
     order(namespace, kind, Integer.MAX_VALUE);
     return find(namespace).tables().of(kind).walk(start, direction);
   }

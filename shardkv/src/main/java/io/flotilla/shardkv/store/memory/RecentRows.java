@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.HidingWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -62,12 +63,9 @@ public final class RecentRows implements TableMemory.Holder {
     return slot;
   }
 
-  /** Whether {@link #get} would find something. */
-  public boolean knows(Namespace namespace, RowKind kind, ByteString key) {
-    return active.knows(namespace, kind, key)
-        || frozen.knows(namespace, kind, key)
-        || recent.knows(namespace, kind, key)
-        || older.knows(namespace, kind, key);
+  /** Those of {@code rows} for which {@link #get} would find nothing. */
+  public List<RowKey> unknown(List<RowKey> rows) {
+    return older.unknown(recent.unknown(frozen.unknown(active.unknown(rows))));
   }
 
   public void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {

@@ -144,6 +144,14 @@ final class RowPages {
     return (int) INT.get(page, at + CAPACITY) == ELSEWHERE ? large.get(value).size() : value;
   }
 
+  int keyBytes(int address) {
+    return keyBytes(page(address), at(address));
+  }
+
+  private static int keyBytes(byte[] page, int at) {
+    return (int) INT.get(page, at) >>> STATE_BITS;
+  }
+
   /** The key of a record. */
   ByteString key(int address) {
     byte[] page = page(address);
@@ -251,6 +259,30 @@ final class RowPages {
         rightKey + keyBytes(page(right), at(right)));
   }
 
+  /** The length of the common prefix of two different keys. */
+  int mismatch(int left, int right) {
+    int leftKey = at(left) + KEY;
+    int rightKey = at(right) + KEY;
+    return Arrays.mismatch(
+        page(left),
+        leftKey,
+        leftKey + keyBytes(left),
+        page(right),
+        rightKey,
+        rightKey + keyBytes(right));
+  }
+
+  /** Eight bytes of a key as a big-endian number, padded with zeros. */
+  long keyWord(int address, int from) {
+    byte[] page = page(address);
+    int size = keyBytes(address);
+    long word = 0;
+    for (int i = from; i < from + Long.BYTES; i++) {
+      word = word << Byte.SIZE | (i < size ? page[at(address) + KEY + i] & 0xff : 0);
+    }
+    return word;
+  }
+
   /** Whether a record has this key. */
   boolean isOf(int address, ByteString key) {
     byte[] page = page(address);
@@ -286,10 +318,6 @@ final class RowPages {
     }
     Row row = slot.row().get();
     return row.lifetime().isLimited() ? row.lifetime().header().concat(row.value()) : row.value();
-  }
-
-  private static int keyBytes(byte[] page, int at) {
-    return (int) INT.get(page, at) >>> STATE_BITS;
   }
 
   private byte[] page(int address) {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
@@ -10,7 +11,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * An overlay's entries for one namespace and kind, hashed for point reads. Keys are sorted lazily,
@@ -58,6 +61,39 @@ final class RowTable {
   /** Whether {@link #get} would find something, without the cost of a copy. */
   boolean knows(ByteString key) {
     return index.find(key) != RowPages.NONE;
+  }
+
+  /**
+   * Those of {@code keys} that the table at the same position does not know.
+   *
+   * <p>A lookup mostly waits for two cache misses, on its slot and on its record. Each has its own
+   * short loop here, so that the processor overlaps the misses of all keys.
+   */
+  static List<RowKey> unknown(RowTable[] tables, List<RowKey> keys) {
+    int[] hashes = new int[tables.length];
+    int[] records = new int[tables.length];
+    int[] keyBytes = new int[tables.length];
+    for (int i = 0; i < tables.length; i++) {
+      hashes[i] = KeyIndex.hash(keys.get(i).key());
+    }
+    for (int i = 0; i < tables.length; i++) {
+      records[i] = tables[i].index.first(hashes[i]);
+    }
+    for (int i = 0; i < tables.length; i++) {
+      if (records[i] != RowPages.NONE) {
+        records[i] = tables[i].index.candidate(hashes[i]);
+      }
+    }
+    for (int i = 0; i < tables.length; i++) {
+      keyBytes[i] = records[i] == RowPages.NONE ? -1 : tables[i].pages.keyBytes(records[i]);
+    }
+    List<RowKey> unknown = new ArrayList<>();
+    for (int i = 0; i < tables.length; i++) {
+      if (keyBytes[i] < 0 || !tables[i].knows(keys.get(i).key())) {
+        unknown.add(keys.get(i));
+      }
+    }
+    return unknown;
   }
 
   /** Sets the entry of a key and returns the growth of {@link #bytes}. */
@@ -133,6 +169,22 @@ final class RowTable {
   }
 
   /**
+   * Walks forward like {@link #walk}, but keeps no order that later writes would have to maintain.
+   * Each call visits every row.
+   */
+  LayerWalk walkOnce(ByteString start) {
+    PriorityQueue<Integer> heap = new PriorityQueue<>(pages::compareKeys);
+    for (int record = pages.after(RowPages.NONE);
+        record != RowPages.NONE;
+        record = pages.after(record)) {
+      if (pages.hasRow(record) && KeyOrder.compare(pages.key(record), start) >= 0) {
+        heap.add(record);
+      }
+    }
+    return new KeyWalk(Stream.generate(heap::remove).limit(heap.size()).map(pages::key).iterator());
+  }
+
+  /**
    * Sorts up to {@code max} keys for the next walk. Returns the number processed; fewer than {@code
    * max} means that all are sorted.
    */
@@ -161,23 +213,23 @@ final class RowTable {
 
   /** Walks all keys in a private sorted copy that shares no state with {@link #walk}. */
   LayerWalk sorted() {
-    List<Integer> records = new ArrayList<>(index.size());
-    for (int record = pages.after(RowPages.NONE);
-        record != RowPages.NONE;
-        record = pages.after(record)) {
-      records.add(record);
+    int[] records = new int[index.size()];
+    int record = RowPages.NONE;
+    for (int i = 0; i < records.length; i++) {
+      record = pages.after(record);
+      records[i] = record;
     }
-    records.sort(pages::compareKeys);
-    return new RecordWalk(records.iterator());
+    return new RecordWalk(RecordSort.byKey(pages, records));
   }
 
   /** A walk over records of a frozen table. It needs no lookups, because no record moves. */
   private final class RecordWalk implements LayerWalk {
-    private final Iterator<Integer> records;
+    private final int[] records;
+    private int next;
     private int record = RowPages.NONE;
     private ByteString key = ByteString.EMPTY;
 
-    RecordWalk(Iterator<Integer> records) {
+    RecordWalk(int[] records) {
       this.records = records;
     }
 
@@ -198,7 +250,7 @@ final class RowTable {
 
     @Override
     public void advance() {
-      record = records.hasNext() ? records.next() : RowPages.NONE;
+      record = next < records.length ? records[next++] : RowPages.NONE;
       key = atEnd() ? ByteString.EMPTY : pages.key(record);
     }
   }

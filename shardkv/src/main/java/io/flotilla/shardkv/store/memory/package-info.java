@@ -5,6 +5,7 @@
  * RecentRows                        the overlays of one store
  * └ Overlay                         one layer in memory
  *   └ RowTable, KeyIndex, RowPages  a hash table over pages of bytes
+ *     └ RecordSort                  orders its rows for a checkpoint
  * TableMemory, PagePool             the node's memory budget; reused pages
  * </pre>
  */

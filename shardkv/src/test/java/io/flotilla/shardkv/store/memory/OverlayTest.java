@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -14,6 +15,7 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** When the keys of a layer are put in order. */
@@ -44,6 +46,32 @@ final class OverlayTest {
     layer.drop(WALKED);
     layer.drop(OTHER);
     assertThat(layer.bytes()).isZero();
+  }
+
+  @Test
+  void scanOfSessionsLeavesNoOrderForPutsToMaintain() throws Exception {
+    Overlay scanned = new Overlay(MEMORY);
+    Overlay plain = new Overlay(MEMORY);
+    for (int i = 0; i < KEYS; i++) {
+      ByteString key = SessionRows.key(KEYS - i);
+      scanned.put(WALKED, RowKind.SESSION, key, Slot.of(Row.of(key, 0)));
+      plain.put(WALKED, RowKind.SESSION, key, Slot.of(Row.of(key, 0)));
+      LayerWalk walk = scanned.walk(WALKED, RowKind.SESSION, ByteString.EMPTY, Direction.FORWARD);
+      walk.advance();
+      assertThat(walk.key()).isEqualTo(key);
+    }
+    assertThat(scanned.bytes()).isEqualTo(plain.bytes());
+  }
+
+  @Test
+  void consecutiveSessionsHaveDistinctHashes() {
+    int sessions = 100_000;
+    assertThat(
+            IntStream.range(0, sessions)
+                .map(i -> KeyIndex.hash(SessionRows.key(i)))
+                .distinct()
+                .count())
+        .isEqualTo(sessions);
   }
 
   private static void fill(Overlay layer) {

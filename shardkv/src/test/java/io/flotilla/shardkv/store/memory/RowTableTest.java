@@ -110,6 +110,8 @@ final class RowTableTest {
             model.tailMap(middle, true).entrySet().stream()
                 .filter(entry -> entry.getValue().row().isPresent())
                 .toList());
+    assertThat(entries(table.walkOnce(middle)))
+        .isEqualTo(entries(table.walk(middle, Direction.FORWARD)));
     assertThat(table.rows())
         .isEqualTo(model.values().stream().filter(slot -> slot.row().isPresent()).count());
     assertThat(table.liveBytes())
