@@ -1,6 +1,7 @@
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.flotilla.bench.simulation.cluster.Mix;
 import io.flotilla.bench.simulation.cluster.SeedRunner;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -54,7 +55,7 @@ final class Killers implements TestExecutionListener {
       PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
       SeedRunner runner = new SeedRunner(out, Runnable::run);
       try {
-        runner.run(seed, seed, () -> false);
+        runner.run(Mix.PLAIN, seed, seed, () -> false);
       } catch (RuntimeException | Error broken) {
         red("SeedsTest", Long.toString(seed), broken.toString());
       }

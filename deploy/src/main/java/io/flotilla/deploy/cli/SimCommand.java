@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.bench.simulation.cluster.Exclusions;
+import io.flotilla.bench.simulation.cluster.Mix;
 import io.flotilla.bench.simulation.cluster.Scenario;
 import io.flotilla.bench.simulation.cluster.SeedRunner;
 import io.flotilla.bench.simulation.scenario.Scenarios;
@@ -56,6 +57,11 @@ final class SimCommand extends FlotillaCommand {
   private Optional<String> scenario = Optional.empty();
 
   @Option(
+      names = "--transactions",
+      description = "add transactions to the load, and judge strict serializability")
+  private boolean hasTransactions;
+
+  @Option(
       names = "--trace",
       description = "print the seed's timeline, the same byte for byte on every run")
   private boolean isTraced;
@@ -105,9 +111,9 @@ final class SimCommand extends FlotillaCommand {
     if (scenario.isPresent()) {
       play(runner, scenarioOf(scenario.get()));
     } else if (isTraced) {
-      runner.trace(seed.orElseThrow(), exclusions);
+      runner.trace(mix(), seed.orElseThrow(), exclusions);
     } else if (isShrunk) {
-      runner.shrink(seed.orElseThrow(), exclusions);
+      runner.shrink(mix(), seed.orElseThrow(), exclusions);
     } else {
       run(runner, exclusions);
       runner.printCoverage();
@@ -131,6 +137,13 @@ final class SimCommand extends FlotillaCommand {
     if (scenario.isPresent() && (isShrunk || isReduced)) {
       throw CommandFailure.usage("a scenario has no faults or clients to leave out");
     }
+    if (scenario.isPresent() && hasTransactions) {
+      throw CommandFailure.usage("a scenario has its own load: leave out --transactions");
+    }
+  }
+
+  private Mix mix() {
+    return hasTransactions ? Mix.TRANSACTIONS : Mix.PLAIN;
   }
 
   private Exclusions exclusions() {
@@ -157,10 +170,10 @@ final class SimCommand extends FlotillaCommand {
 
   private void run(SeedRunner runner, Exclusions exclusions) {
     if (seed.isPresent()) {
-      runner.run(seed.get(), exclusions);
+      runner.run(mix(), seed.get(), exclusions);
     } else {
       Range range = seedsOr(DEFAULT);
-      runner.run(range.from(), range.to(), enough());
+      runner.run(mix(), range.from(), range.to(), enough());
     }
   }
 

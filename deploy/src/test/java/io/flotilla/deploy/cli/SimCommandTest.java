@@ -60,6 +60,13 @@ final class SimCommandTest {
   }
 
   @Test
+  void transactionsRunOnRequest() {
+    assertThat(run("sim --transactions --seed 3 --trace --clients 1")).isZero();
+
+    assertThat(lines()).anyMatch(line -> line.contains("txn1.") && line.contains("appends"));
+  }
+
+  @Test
   void excludedFaultsDoNotOccur() {
     run("sim --seed 3 --trace --without moves,kill --clients 1 --strikes 2-3");
 
@@ -77,6 +84,7 @@ final class SimCommandTest {
         "sim --seed 1 --minutes 1",
         "sim --minutes 0",
         "sim --shrink",
+        "sim --scenario frozen-source --transactions",
         "sim --without kill",
         "sim --seed 1 --without typo",
         "sim --seed 1 --clients 0",

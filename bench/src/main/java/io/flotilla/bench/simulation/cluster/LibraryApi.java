@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
@@ -9,19 +10,25 @@ import io.flotilla.sim.SimNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Our client library in a process of its own, which may end in the middle of its calls. */
 final class LibraryApi implements ClientApi {
   private final SimCluster cluster;
   private final String machine;
-  private final Duration deadline;
+  private final Supplier<FlotillaClient> clients;
   private FlotillaClient client;
 
   LibraryApi(SimCluster cluster, String machine, Duration deadline) {
+    this(cluster, machine, deadline, UnaryOperator.identity());
+  }
+
+  LibraryApi(SimCluster cluster, String machine, Duration deadline, UnaryOperator<Rpc> wrapper) {
     this.cluster = cluster;
     this.machine = machine;
-    this.deadline = deadline;
-    this.client = cluster.client(machine, deadline);
+    this.clients = () -> cluster.client(machine, deadline, wrapper);
+    this.client = clients.get();
   }
 
   /** The client of the current process. */
@@ -32,14 +39,14 @@ final class LibraryApi implements ClientApi {
   /** Closes the client, which ends its calls, and takes a new one. */
   void reopen() {
     client.close();
-    client = cluster.client(machine, deadline);
+    client = clients.get();
   }
 
   /** Kills the process, so that its calls never complete, and starts a new one. */
   void die() {
     SimNode process = cluster.simulation().node(machine);
     process.crash(false);
-    process.restart(() -> client = cluster.client(machine, deadline));
+    process.restart(() -> client = clients.get());
   }
 
   @Override

@@ -29,7 +29,7 @@ final class ScenarioRun {
             .mapToLong(Map.Entry::getValue)
             .sum();
     return new SeedResult(
-        Optional.of(scenario.name()),
+        " --scenario " + scenario.name(),
         seed,
         Exclusions.NONE,
         failure,

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The result of one seed.
  *
- * @param scenario its name; empty for a random run
+ * @param option selects the scenario or mix in the command; empty, or with a space in front
  * @param seed the seed
  * @param exclusions the parts left out
  * @param failure the violation, if any
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param coverage how often each rare state was reached
  */
 record SeedResult(
-    Optional<String> scenario,
+    String option,
     long seed,
     Exclusions exclusions,
     Optional<Failure> failure,
@@ -35,7 +35,7 @@ record SeedResult(
 
   /** The command that runs it again. */
   String replay() {
-    String what = scenario.map(name -> " --scenario " + name).orElse("");
-    return "flotilla sim" + what + " --seed " + seed + exclusions.options() + " --trace";
+
+    return "flotilla sim" + option + " --seed " + seed + exclusions.options() + " --trace";
   }
 }

@@ -27,9 +27,6 @@ final class SeedRun {
   /** One in this many seeds ends with a {@link StarvedMajority}. */
   private static final int STARVED_EVERY = 4;
 
-  /** One in this many seeds has a {@link TransactionWorkload} in place of half its clients. */
-  private static final int TRANSACTIONS_EVERY = 5;
-
   private static final long OPERATIONS_MIN = 680;
   private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
   private static final int COLD_KEYS_PER_STYLE = 14;
@@ -37,6 +34,7 @@ final class SeedRun {
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
+  private final Mix mix;
   private final Simulation simulation;
   private final SimCluster cluster;
   private final Truth truth = new Truth();
@@ -48,7 +46,8 @@ final class SeedRun {
   private final Mover mover;
   private final Exclusions exclusions;
 
-  private SeedRun(long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
+  private SeedRun(Mix mix, long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
+    this.mix = mix;
     this.simulation = new Simulation(seed);
     this.exclusions = exclusions;
     RandomGenerator random = simulation.random("cluster");
@@ -64,13 +63,17 @@ final class SeedRun {
             ? Optional.of(
                 new TransactionWorkload(cluster, workload.recorder(), exclusions.clients()))
             : Optional.empty();
+    ReadsAtFreeze reads = new ReadsAtFreeze(cluster, keys);
     cluster.tap(
         new MoveTap(
             shard -> {
               workload.chase(keys.ofShard(shard, cluster.config().shards()));
               transactions.ifPresent(load -> load.chase(shard));
             },
-            new ReadsAtFreeze(cluster, keys)::freezing));
+            (leader, move) -> {
+              reads.freezing(leader, move);
+              transactions.ifPresent(load -> load.freezing(leader, move));
+            }));
     this.nemesis = new Nemesis(cluster, exclusions);
     this.mover = new Mover(cluster, truth, workload.recorder());
     simulation.afterEveryEvent(workload.recorder()::check);
@@ -78,11 +81,10 @@ final class SeedRun {
   }
 
   private boolean hasTransactions() {
-    return simulation.seed() % TRANSACTIONS_EVERY == 2;
+    return mix == Mix.TRANSACTIONS;
   }
 
   private Workload workload(Keys keys) {
-
     return new Workload(
         cluster,
         keys,
@@ -111,8 +113,9 @@ final class SeedRun {
    * @param exclusions the parts to leave out
    * @param lines receives every line of the timeline
    */
-  static SeedResult of(long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
-    SeedRun run = new SeedRun(seed, exclusions, lines);
+  static SeedResult of(
+      Mix mix, long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
+    SeedRun run = new SeedRun(mix, seed, exclusions, lines);
     Optional<Failure> failure = Optional.empty();
     try {
       run.live();
@@ -121,7 +124,7 @@ final class SeedRun {
       failure = Optional.of(Failure.of(seed, simulation.now(), simulation.trace(), broken));
     }
     return new SeedResult(
-        Optional.empty(),
+        mix.option,
         seed,
         exclusions,
         failure,
@@ -140,9 +143,7 @@ final class SeedRun {
     if (hasTransactions()) {
       cluster.awaitLatestLevel();
     }
-    // A second with transactions costs more processor time.
-    RandomGenerator seconds = simulation.random("window");
-    long window = (hasTransactions() ? 4 + seconds.nextInt(3) : 6 + seconds.nextInt(10)) * SECOND;
+    long window = (6 + simulation.random("window").nextInt(10)) * SECOND;
     workload.start(window);
     transactions.ifPresent(load -> load.start(window));
     nemesis.start(window);

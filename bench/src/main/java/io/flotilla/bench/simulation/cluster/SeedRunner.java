@@ -45,18 +45,18 @@ public final class SeedRunner {
   }
 
   /** Runs seeds {@code from} to {@code to}, ending early when {@code enough} says so. */
-  public void run(long from, long to, BooleanSupplier enough) {
-    runAll(from, to, enough, seed -> SeedRun.of(seed, Exclusions.NONE, Optional.empty()));
+  public void run(Mix mix, long from, long to, BooleanSupplier enough) {
+    runAll(from, to, enough, seed -> SeedRun.of(mix, seed, Exclusions.NONE, Optional.empty()));
   }
 
   /** Runs one seed with something left out. */
-  public void run(long seed, Exclusions exclusions) {
-    add(SeedRun.of(seed, exclusions, Optional.empty()));
+  public void run(Mix mix, long seed, Exclusions exclusions) {
+    add(SeedRun.of(mix, seed, exclusions, Optional.empty()));
   }
 
   /** Runs one seed and prints its whole timeline, the same one every time. */
-  public void trace(long seed, Exclusions exclusions) {
-    add(SeedRun.of(seed, exclusions, Optional.of(out::println)));
+  public void trace(Mix mix, long seed, Exclusions exclusions) {
+    add(SeedRun.of(mix, seed, exclusions, Optional.of(out::println)));
   }
 
   /** Runs a scenario with seeds {@code from} to {@code to}, or until {@code enough} is true. */
@@ -96,10 +96,11 @@ public final class SeedRunner {
   }
 
   /** Runs one seed and, if it fails, searches for a smaller run that violates the same rule. */
-  public void shrink(long seed, Exclusions exclusions) {
-    SeedResult result = SeedRun.of(seed, exclusions, Optional.empty());
+  public void shrink(Mix mix, long seed, Exclusions exclusions) {
+    SeedResult result = SeedRun.of(mix, seed, exclusions, Optional.empty());
     if (result.failure().isPresent()) {
-      result = Shrinker.shrink(result, (same, less) -> SeedRun.of(same, less, Optional.empty()));
+      result =
+          Shrinker.shrink(result, (same, less) -> SeedRun.of(mix, same, less, Optional.empty()));
     }
     add(result);
   }

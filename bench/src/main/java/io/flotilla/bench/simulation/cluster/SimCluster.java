@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated cluster, initialized and configured with the calls an operator would use. One thread.
@@ -66,10 +68,17 @@ final class SimCluster {
 
   /** A client on a machine of its own. */
   FlotillaClient client(String name, Duration deadline) {
+    return client(name, deadline, UnaryOperator.identity());
+  }
+
+  /** The same, with {@code wrapper} around its network. */
+  FlotillaClient client(String name, Duration deadline, UnaryOperator<Rpc> wrapper) {
     SimNode machine = simulation.node(name);
     return FlotillaClient.over(
         new ClientSeams(
-            machine.loop("client"), simulation.network().rpc(machine), machine.random("client")),
+            machine.loop("client"),
+            wrapper.apply(simulation.network().rpc(machine)),
+            machine.random("client")),
         ClientConfig.of(addresses()).withDeadline(deadline));
   }
 

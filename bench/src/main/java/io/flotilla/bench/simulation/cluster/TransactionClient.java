@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.sim.Simulation;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A client process of the transaction workload. It records its calls, and may die during them. */
 final class TransactionClient {
@@ -22,10 +24,15 @@ final class TransactionClient {
   private final Map<String, CompletableFuture<?>> pending = new LinkedHashMap<>();
   private long calls;
 
-  TransactionClient(SimCluster cluster, String name, Duration deadline, Recorder recorder) {
+  TransactionClient(
+      SimCluster cluster,
+      String name,
+      Duration deadline,
+      Recorder recorder,
+      UnaryOperator<Rpc> wrapper) {
     this.simulation = cluster.simulation();
     this.name = name;
-    this.library = new LibraryApi(cluster, name, deadline);
+    this.library = new LibraryApi(cluster, name, deadline, wrapper);
     this.recorder = recorder;
   }
 

@@ -2,14 +2,17 @@ package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.serial.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -45,6 +48,7 @@ final class TransactionWorkload {
   private final ListCalls calls;
   private final UnaryTransport unary;
   private final List<TransactionClient> clients = new ArrayList<>();
+  private final LateSteps lateSteps;
   private final int callers;
   private long endNanos;
 
@@ -54,6 +58,7 @@ final class TransactionWorkload {
     this.recorder = recorder;
     this.callers = Math.min(CALLERS, callersMax);
     this.random = simulation.random("transactions");
+    this.lateSteps = new LateSteps(cluster);
     this.keys = new ListKeys(random);
     this.calls = new ListCalls(keys, random);
     this.unary =
@@ -61,8 +66,18 @@ final class TransactionWorkload {
             simulation.network().rpc(simulation.node("txn-unary")), cluster.nodes().size(), random);
     for (int number = 1; number <= MACHINES; number++) {
       Duration deadline = Duration.ofMillis(random.nextInt(500, 6_000));
-      clients.add(new TransactionClient(cluster, "txn" + number, deadline, recorder));
+      // The interceptor splits frames, so one client runs without it.
+      addClient(
+          "txn" + number,
+          deadline,
+          number == 1 ? rpc -> rpc : rpc -> new InterceptedRpc(rpc, lateSteps::delayCommits));
     }
+  }
+
+  private TransactionClient addClient(String name, Duration deadline, UnaryOperator<Rpc> wrapper) {
+    TransactionClient client = new TransactionClient(cluster, name, deadline, recorder, wrapper);
+    clients.add(client);
+    return client;
   }
 
   /** Starts calls for {@code nanos}. */
@@ -72,6 +87,7 @@ final class TransactionWorkload {
     // reads.
     simulation.network().jitterCalls(CALL_NANOS << random.nextInt(4));
     simulation.at(nanos, "calls speed up", () -> simulation.network().jitterCalls(0));
+    simulation.at(nanos, "late steps end", lateSteps::stop);
     for (int caller = 0; caller < callers; caller++) {
       next(clients.get(caller % MACHINES), 0);
     }
@@ -99,6 +115,11 @@ final class TransactionWorkload {
     }
   }
 
+  /** A leader has just proposed to freeze a shard. */
+  void freezing(ClusterNode leader, Stamp move) {
+    lateSteps.freezing(leader, move);
+  }
+
   /** Runs until all calls have ended. */
   void awaitCalls() {
     Check.that(
@@ -109,9 +130,7 @@ final class TransactionWorkload {
 
   /** On a healthy cluster: conflicting calls must all be answered. Then reads all keys at once. */
   void finish() {
-    TransactionClient last =
-        new TransactionClient(cluster, "txn-last", Duration.ofSeconds(20), recorder);
-    clients.add(last);
+    TransactionClient last = addClient("txn-last", Duration.ofSeconds(20), rpc -> rpc);
     for (int round = 0; round < CALM_ROUNDS; round++) {
       for (int caller = 0; caller < callers; caller++) {
         last.record(

@@ -17,7 +17,8 @@
  * │ ├ TransactingApi                             each call inside a transaction
  * │ └ PlainApi, UnaryTransport, StreamTransport  without it, by unary calls or streams
  * └ Recorder, PageRead                           the history; a scan page as single reads
- * TransactionWorkload                            transactions, in every fifth seed
+ * Mix, TransactionWorkload                       the seeds with transactions
+ * LateSteps, InterceptedRpc                      their delayed and repeated steps
  * └ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * Mover                                          moves shards and replicas all the time
  * Nemesis                                        injects and repairs faults

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** A seed gives the same run in another process, whatever ran before it. */
 final class SameSeedTest {
-  private static final long SEEDS = 20;
+  private static final long SEEDS = 22;
+
+  /** Later seeds run transactions. */
+  private static final long PLAIN_SEEDS = 20;
 
   @Test
   void theSameSeedGivesTheSameTimelineInAnotherJvm() throws Exception {
@@ -49,7 +52,8 @@ final class SameSeedTest {
     /** The result and timeline of a seed, summarized in one line. */
     static String summary(long seed) {
       List<String> lines = new ArrayList<>();
-      SeedResult result = SeedRun.of(seed, Exclusions.NONE, Optional.of(lines::add));
+      Mix mix = seed <= PLAIN_SEEDS ? Mix.PLAIN : Mix.TRANSACTIONS;
+      SeedResult result = SeedRun.of(mix, seed, Exclusions.NONE, Optional.of(lines::add));
       assertThat(result.traceHash()).isNotZero();
       return seed
           + " trace "

@@ -11,13 +11,16 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit.
- * Together they must reach every rare state. {@code -Dflotilla.firstSeed} and {@code
- * -Dflotilla.seeds} choose other or fewer seeds.
+ * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit. A
+ * tenth as many more run transactions. Together they must reach every rare state. {@code
+ * -Dflotilla.firstSeed} and {@code -Dflotilla.seeds} choose other or fewer seeds, of the mix {@code
+ * -Dflotilla.mix}.
  */
 final class SeedsTest {
   private static final long SEEDS = 200;
   private static final long SEEDS_OF_COMMIT = 20;
+  private static final long TRANSACTION_SEEDS = 20;
+  private static final long TRANSACTION_SEEDS_OF_COMMIT = 2;
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
@@ -30,12 +33,15 @@ final class SeedsTest {
     Long first = Long.getLong("flotilla.firstSeed");
     Long seeds = Long.getLong("flotilla.seeds");
     if (first != null || seeds != null) {
-      run(first == null ? 1 : first, seeds == null ? SEEDS : seeds);
+      Mix mix = Mix.valueOf(System.getProperty("flotilla.mix", "PLAIN"));
+      run(mix, first == null ? 1 : first, seeds == null ? SEEDS : seeds);
       judge();
       return;
     }
-    run(1, SEEDS);
-    run(firstOfCommit(), SEEDS_OF_COMMIT);
+    run(Mix.PLAIN, 1, SEEDS);
+    run(Mix.PLAIN, firstOfCommit(), SEEDS_OF_COMMIT);
+    run(Mix.TRANSACTIONS, 1, TRANSACTION_SEEDS);
+    run(Mix.TRANSACTIONS, firstOfCommit(), TRANSACTION_SEEDS_OF_COMMIT);
     judge();
     assertThat(runner.coverage())
         .hasSize(Coverage.Place.values().length)
@@ -48,9 +54,9 @@ final class SeedsTest {
     }
   }
 
-  private void run(long first, long seeds) {
-    out.println("seeds " + first + "-" + (first + seeds - 1));
-    runner.run(first, first + seeds - 1, () -> false);
+  private void run(Mix mix, long first, long seeds) {
+    out.println("seeds " + first + "-" + (first + seeds - 1) + mix.option);
+    runner.run(mix, first, first + seeds - 1, () -> false);
   }
 
   private void judge() {

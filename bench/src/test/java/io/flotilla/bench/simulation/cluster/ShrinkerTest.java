@@ -67,7 +67,7 @@ final class ShrinkerTest {
 
   private static SeedResult result(Exclusions exclusions, Optional<String> rule) {
     return new SeedResult(
-        Optional.empty(),
+        "",
         1,
         exclusions,
         rule.map(name -> new Failure(name, name)),
