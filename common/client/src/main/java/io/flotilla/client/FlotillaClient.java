@@ -8,6 +8,7 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class FlotillaClient implements KeyValueStore {
 
   /** Connects with the given settings. Returns immediately; calls wait for the cluster. */
   public static FlotillaClient connect(ClientConfig config) {
+    requireUsableProtobuf();
     AtomicReference<Runnable> onBroken = new AtomicReference<>();
     NetworkLoop loop =
         NetworkLoop.forApplication(
@@ -186,6 +188,16 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public void close() {
     core.close();
+  }
+
+  /** Early releases of protobuf 4 lack the base classes of messages that also run on 3.25. */
+  private static void requireUsableProtobuf() {
+    try {
+      var unused = QueryRequest.getDefaultInstance();
+    } catch (LinkageError unusable) {
+      throw new IllegalStateException(
+          "flotilla-client needs protobuf-java 3.25, or 4.27.5 or later", unusable);
+    }
   }
 
   /** Logs a broken invariant that has stopped the client. */
