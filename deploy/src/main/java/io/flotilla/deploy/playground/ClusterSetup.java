@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Turns running servers into a serving cluster: bootstrap, registration, groups, first ownership.
@@ -39,6 +40,11 @@ final class ClusterSetup {
 
   /** Returns when every shard is served. */
   void run() {
+    run(admin -> {});
+  }
+
+  /** Also calls {@code last} on the serving cluster. */
+  void run(Consumer<AdminClient> last) {
     wait.until("the controllers are initialized", this::initialized);
     ClientConfig config = ClientConfig.of(layout.endpoints()).withTls(tls).withDeadline(ANSWER_MAX);
     try (FlotillaClient client = FlotillaClient.connect(config)) {
@@ -48,6 +54,7 @@ final class ClusterSetup {
       wait.until("the groups exist", () -> joined(admin));
       wait.until("every shard has an owner", () -> owned(admin.query(-1).join()));
       wait.until("every shard is served", () -> served(client, admin.query(-1).join()));
+      last.accept(admin);
     }
   }
 

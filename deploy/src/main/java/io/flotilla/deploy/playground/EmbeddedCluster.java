@@ -6,7 +6,9 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.net.InetAddresses;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.client.AdminClient;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.v1.SetPlacementRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -63,7 +65,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** Makes a cluster of the servers, and returns when every shard is served. */
   public void bootstrap() {
     StartWait wait = new StartWait(servers, layout.nodeIds(), System.err::println);
-    new ClusterSetup(layout, Tls.NONE, wait).run();
+    new ClusterSetup(layout, Tls.NONE, wait)
+        .run(admin -> wait.until("placement is off", () -> disablePlacement(admin)));
   }
 
   /** Client addresses in node order. */
@@ -87,6 +90,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     layout.nodeIds().forEach(servers::kill);
     servers.close();
     MoreFiles.deleteRecursively(layout.dir(), RecursiveDeleteOption.ALLOW_INSECURE);
+  }
+
+  /** Only the test moves replicas. This call also raises the feature level without a delay. */
+  private static boolean disablePlacement(AdminClient admin) {
+    admin.setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build()).join();
+    return true;
   }
 
   private void startServers() throws IOException {

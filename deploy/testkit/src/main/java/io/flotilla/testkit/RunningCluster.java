@@ -5,13 +5,11 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.GroupStatusMessage;
-import io.flotilla.v1.SetPlacementRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Started servers, their client, and the faults that a test asks for. Thread-safe. */
@@ -27,20 +25,12 @@ final class RunningCluster {
   private final FlotillaClient client;
 
   RunningCluster() {
-    // The client loads its classes while the servers wait for their first elections.
-    CompletableFuture<Void> bootstrap =
-        CompletableFuture.runAsync(
-            servers::bootstrap, task -> new Thread(task, "flotilla-bootstrap").start());
-    this.client = FlotillaClient.connect(ClientConfig.of(endpoints).withDeadline(DEADLINE));
     try {
-      bootstrap.join();
-      // Only the test moves replicas. This call also raises the feature level without a delay.
-      client
-          .admin()
-          .setPlacement(SetPlacementRequest.newBuilder().setEnabled(false).build())
-          .join();
+      servers.bootstrap();
+      // Only now, because loading the client's classes would slow the servers' start.
+      this.client = FlotillaClient.connect(ClientConfig.of(endpoints).withDeadline(DEADLINE));
     } catch (RuntimeException failure) {
-      close();
+      servers.close();
       throw failure;
     }
   }
