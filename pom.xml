@@ -38,6 +38,8 @@
     <!-- Bounds for one test and for the tests of one module. Build machines can be very slow. -->
     <test.timeout>30m</test.timeout>
     <surefire.timeout>7200</surefire.timeout>
+    <!-- The compiler settings of deploy/bin/flotilla for short runs, and the cheapest collector. -->
+    <test.jvm>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:+UseSerialGC -XX:NewSize=256m</test.jvm>
     <checksums>verify</checksums>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -354,8 +356,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- The compiler settings of deploy/bin/flotilla for short runs. -->
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED ${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <!-- A separate thread, because a simulation that spins ignores interrupts. -->

@@ -15,6 +15,11 @@
   <name>Flotilla deploy</name>
   <description>The command line, the server process, and the packages.</description>
 
+  <properties>
+    <!-- The servers of the tests inherit this. They end before the optimizing compiler pays off. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>

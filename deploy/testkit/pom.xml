@@ -15,6 +15,10 @@
   <name>Flotilla test kit</name>
   <description>A cluster in the JVM of a test, and an in-memory fake.</description>
 
+  <properties>
+    <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
+  </properties>
+
   <dependencies>
     <!-- The server goes into the jar as nested jars. It comes first, so that this module's tests
          use the plain client: the other one is complete only after packaging. -->

@@ -32,6 +32,7 @@ final class ProcessServers implements Servers {
   private static final List<String> INHERITED =
       List.of(
           "-XX:SharedArchiveFile=",
+          "-XX:TieredStopAtLevel=",
           "-XX:FreqInlineSize=",
           "-XX:MaxInlineLevel=",
           "-XX:InlineSmallCode=",
