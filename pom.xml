@@ -421,6 +421,11 @@
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.1</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <outputName>sbom.cdx</outputName>
+            <skipAttach>true</skipAttach>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -458,6 +463,7 @@
           <version>3.10.3</version>
           <configuration>
             <protocVersion>${protobuf.version}</protocVersion>
+            <protocDigest>${protoc.digest}</protocDigest>
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
             <failOnMissingSources>false</failOnMissingSources>
           </configuration>
@@ -607,6 +613,59 @@
       </activation>
       <properties>
         <javac.lint>-Xlint:all,-processing,-serial,-classfile,-this-escape</javac.lint>
+      </properties>
+    </profile>
+    <!-- The checksums of protoc: the current version, and the oldest one of common/client. -->
+    <profile>
+      <id>protoc-linux-x86_64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <protoc.digest>sha256:f6ee22d65361338459208da8bff801c9ca689741cba9187b34990dd45198f864</protoc.digest>
+        <oldest-protoc.digest>sha256:e34121274da8409bc86c093b868e05df198cbe1f5017202a560866390ae3d6ec</oldest-protoc.digest>
+      </properties>
+    </profile>
+    <profile>
+      <id>protoc-linux-aarch_64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <protoc.digest>sha256:cb89a125fd3d6c1ee86ee65a2bcbd7c3ac7c3fab1a806e0c466f162882053cb7</protoc.digest>
+        <oldest-protoc.digest>sha256:4e4d9f8a17b2d0f3aa5eb6e668e2a9b36be95e6f6900e73ae9776aa20f958450</oldest-protoc.digest>
+      </properties>
+    </profile>
+    <profile>
+      <id>protoc-osx-x86_64</id>
+      <activation>
+        <os>
+          <name>mac os x</name>
+          <arch>x86_64</arch>
+        </os>
+      </activation>
+      <properties>
+        <protoc.digest>sha256:56ba0f583d8761975d177670a3375564fd2bf5a7d96182a9d0c3b818a893c0ff</protoc.digest>
+        <oldest-protoc.digest>sha256:85e4b7b9412d9f897d8701d9bb0652bdcec8d047ea318449579f4228da0322b4</oldest-protoc.digest>
+      </properties>
+    </profile>
+    <profile>
+      <id>protoc-osx-aarch_64</id>
+      <activation>
+        <os>
+          <name>mac os x</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <protoc.digest>sha256:765ccb18be73e565bfc3e2ad94e85039ca28f928b3e62b487e51b7b8fdf1dcfb</protoc.digest>
+        <oldest-protoc.digest>sha256:d2300cc09a7a4f347d289b06ac4c0c9d2f99e4eb44fe6467e9f49a2dca66fd81</oldest-protoc.digest>
       </properties>
     </profile>
   </profiles>

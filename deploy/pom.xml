@@ -178,9 +178,6 @@
                 <configuration>
                   <projectType>application</projectType>
                   <includeProvidedScope>false</includeProvidedScope>
-                  <outputFormat>json</outputFormat>
-                  <outputName>sbom.cdx</outputName>
-                  <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
             </executions>

@@ -89,6 +89,7 @@
             <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
             <sourceDirectory>${project.basedir}/../base/src/main/protobuf</sourceDirectory>
           </sourceDirectories>
+          <protocDigest>${oldest-protoc.digest}</protocDigest>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <!-- The incremental mode does not notice another protoc version. -->
           <incrementalCompilation>false</incrementalCompilation>
@@ -159,6 +160,22 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sbom</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/sbom/${project.artifactId}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
