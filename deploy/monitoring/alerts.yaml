@@ -166,5 +166,5 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} rejects connections before their login"
+          summary: "{{ $labels.instance }} rejects connections"
           description: Its audit.log has the addresses and causes.

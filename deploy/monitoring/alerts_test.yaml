@@ -369,5 +369,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
-              summary: a rejects connections before their login
+              summary: a rejects connections
               description: Its audit.log has the addresses and causes.

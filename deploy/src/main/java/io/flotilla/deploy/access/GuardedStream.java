@@ -2,6 +2,7 @@ package io.flotilla.deploy.access;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
@@ -68,6 +69,11 @@ final class GuardedStream implements RpcStream, RpcStream.Listener {
   @Override
   public Access access() {
     return stream.access();
+  }
+
+  @Override
+  public CallerMemory memory() {
+    return stream.memory();
   }
 
   @Override

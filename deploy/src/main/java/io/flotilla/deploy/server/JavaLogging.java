@@ -36,11 +36,18 @@ final class JavaLogging extends Handler {
     String message = String.valueOf(format.formatMessage(event));
     if (event.getLevel().intValue() >= Level.SEVERE.intValue()) {
       LoggerFactory.getLogger(name).error(message, event.getThrown());
-    } else if (event.getLevel().intValue() >= Level.WARNING.intValue()) {
+    } else if (event.getLevel().intValue() >= Level.WARNING.intValue()
+        && !isUnreadResponse(event)) {
       LoggerFactory.getLogger(name).warn(line(message, Optional.ofNullable(event.getThrown())));
     } else {
       LoggerFactory.getLogger(name).debug(message, event.getThrown());
     }
+  }
+
+  /** gRPC warns of every call that ends with unsent data. Slow callers would flood the log. */
+  private static boolean isUnreadResponse(LogRecord event) {
+    return event.getThrown() != null
+        && "Stream closed before write could take place".equals(event.getThrown().getMessage());
   }
 
   /**

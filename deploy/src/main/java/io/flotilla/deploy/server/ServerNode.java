@@ -219,6 +219,7 @@ public final class ServerNode implements AutoCloseable {
     security.start(loop, registry, isNew);
     wire.open(tls, security.guard("peer"));
     clientPort.limit(security.guard("client"));
+    clientPort.limit(ClientBudget.start(loop, registry));
     Logins audited =
         new AuditedLogins(logins, name -> users.table().find(name).isPresent(), security.audit());
     clientPort.requireLogin(audited);

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -175,7 +176,12 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
               .setDeleted(change.value().isEmpty())
               .setExpired(change.isExpired()));
     }
-    stream.send(response.build().toByteString());
+    WatchKeysResponse built = response.build();
+    if (WatchService.fits(built, stream)) {
+      stream.send(built.toByteString());
+    } else {
+      fail(CallerMemory.FULL);
+    }
   }
 
   private void fail(RpcFailure failure) {

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -145,6 +146,11 @@ final class PollConnection implements RpcStream.Listener {
   /** Checks the right again, because it may have been revoked while the poll waited. */
   private PollResponse addressed(Poll poll, PollResponse response) {
     return denial(poll)
+        .or(
+            () ->
+                WatchService.fits(response, stream)
+                    ? Optional.empty()
+                    : Optional.of(CallerMemory.FULL))
         .map(failure -> PollLinks.failure(failure.code(), failure.message()))
         .orElse(response)
         .toBuilder()

@@ -1,8 +1,10 @@
 package io.flotilla.shardkv.watch;
 
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
@@ -28,6 +30,9 @@ public final class WatchService {
 
   /** About 64,000 plain watches of one key each, or 1,800 of a prefix over 256 shards. */
   private static final long WATCH_BYTES_MAX = 64L << 20;
+
+  /** Refusing a smaller response would save less than the open watch holds. */
+  private static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
   private final EventLoop loop;
   private final Meter meter;
@@ -107,6 +112,12 @@ public final class WatchService {
   /** A replica was removed from here. Its history stays. */
   public void closed(int gid) {
     Optional.ofNullable(replicas.remove(gid)).ifPresent(WatchedReplica::close);
+  }
+
+  /** One large change may go to thousands of watchers in one turn. */
+  static boolean fits(MessageLite response, RpcStream stream) {
+    int bytes = response.getSerializedSize();
+    return bytes <= SMALL_RESPONSE_BYTES || stream.memory().hasRoom(bytes);
   }
 
   Polls polls() {

@@ -84,10 +84,11 @@ abstract class BoundedStream implements RpcStream {
    * last frame.
    */
   final void arrived(ByteString frame, Listener listener) {
+    int bytes = frame.size();
     if (listening) {
-      listener.onFrame(frame, this::taken);
+      listener.onFrame(frame, () -> taken(bytes));
     } else {
-      taken();
+      taken(bytes);
     }
   }
 
@@ -106,7 +107,8 @@ abstract class BoundedStream implements RpcStream {
     return Optional.of(aborted.orElse(reason));
   }
 
-  private void taken() {
+  private void taken(int bytes) {
+    memory().add(-bytes);
     if (taken.incrementAndGet() % TAKEN_BATCH == 0) {
       request(TAKEN_BATCH);
     }

@@ -3,6 +3,7 @@ package io.flotilla.base.grpc;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.PortNegotiator;
 import io.flotilla.base.rpc.Logins;
@@ -60,6 +61,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private boolean isServing;
   private boolean reflecting;
   private PortGuard guard = new PortGuard(LoginLimits.DEFAULT, rejection -> {});
+  private Optional<PortBudget> budget = Optional.empty();
   private Tls tls = Tls.NONE;
   private Optional<Logins> logins = Optional.empty();
   private Map<String, SenderCheck> nodeMethods = Map.of();
@@ -124,6 +126,12 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   public void limit(PortGuard ofPort) {
     Check.that(server.isEmpty(), "limits are set before the port opens");
     guard = ofPort;
+  }
+
+  /** Bounds the number and the memory of all connections. The caller sweeps the budget. */
+  public void limit(PortBudget ofPort) {
+    Check.that(server.isEmpty(), "limits are set before the port opens");
+    budget = Optional.of(ofPort);
   }
 
   /** Says by full name which services can be healthy here; by default all that are bound. */
@@ -224,7 +232,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
 
   private NettyServerBuilder builder() {
     InetSocketAddress address = new InetSocketAddress(host, port);
-    NettyServerBuilder builder = PortNegotiator.server(address, tls, guard);
+    NettyServerBuilder builder = PortNegotiator.server(address, tls, guard, budget);
     if (tls.isEnabled()) {
       builder.intercept(new NodeGuard(nodeMethods));
     }

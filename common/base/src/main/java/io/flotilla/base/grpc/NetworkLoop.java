@@ -6,6 +6,7 @@ import io.flotilla.base.tls.GrpcTls;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.DefaultSelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
@@ -36,6 +37,9 @@ import java.util.function.Consumer;
 public final class NetworkLoop implements EventLoop, AutoCloseable {
   /** How long tasks may keep the network waiting. */
   private static final long TASKS_MILLIS_MAX = 2;
+
+  /** Thousands of ready sockets must not keep heartbeats and other tasks waiting. */
+  private static final int SOCKETS_PER_TURN = 256;
 
   /**
    * How long the thread outlives its last task when it closes itself. A connection that was opening
@@ -77,7 +81,9 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
   }
 
   private static IoHandlerFactory io() {
-    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    return Epoll.isAvailable()
+        ? EpollIoHandler.newFactory(SOCKETS_PER_TURN, DefaultSelectStrategyFactory.INSTANCE)
+        : NioIoHandler.newFactory();
   }
 
   @Override

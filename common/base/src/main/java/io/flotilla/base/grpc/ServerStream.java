@@ -1,7 +1,9 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.port.ConnectionMemory;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
@@ -15,12 +17,14 @@ import java.util.Optional;
 final class ServerStream extends BoundedStream {
   private final ServerCall<ByteString, ByteString> call;
   private final Access access = LoginGuard.ACCESS.get();
+  private final ConnectionMemory memory;
   private volatile boolean isCancelled;
   private volatile Optional<RpcFailure> failure = Optional.empty();
 
   private ServerStream(ServerCall<ByteString, ByteString> call, RpcLimits limits) {
     super(limits);
     this.call = call;
+    this.memory = ConnectionMemory.of(call.getAttributes());
   }
 
   /**
@@ -46,6 +50,11 @@ final class ServerStream extends BoundedStream {
   }
 
   @Override
+  public CallerMemory memory() {
+    return memory.account();
+  }
+
+  @Override
   public void fail(RpcFailure reason) {
     failure = Optional.of(reason);
     close();
@@ -53,7 +62,7 @@ final class ServerStream extends BoundedStream {
 
   @Override
   boolean callIsReady() {
-    return call.isReady();
+    return !isCancelled && call.isReady();
   }
 
   @Override
@@ -63,7 +72,12 @@ final class ServerStream extends BoundedStream {
 
   @Override
   void write(ByteString frame) {
-    call.sendMessage(frame);
+    if (memory.reserve(frame.size())) {
+      call.sendMessage(frame);
+    } else {
+      // Without this frame, the call must not end with OK.
+      isCancelled = true;
+    }
   }
 
   /** A call that gRPC has cancelled, for example for an oversized frame, must not end with OK. */
@@ -99,7 +113,11 @@ final class ServerStream extends BoundedStream {
     @Override
     public void onMessage(ByteString frame) {
       hasAsked = true;
-      arrived(frame, listener);
+      if (memory().add(frame.size())) {
+        arrived(frame, listener);
+      } else {
+        isCancelled = true;
+      }
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.port.ConnectionMemory;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.rpc.RpcHandler;
@@ -40,7 +42,8 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
   @Override
   public ServerCall.Listener<ByteString> startCall(
       ServerCall<ByteString, ByteString> call, Metadata headers) {
-    call.request(2);
+    // Surplus messages are read and dropped. Unread, they would stay in gRPC's buffers.
+    call.request(Integer.MAX_VALUE);
     return new RequestListener(call);
   }
 
@@ -116,6 +119,10 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
     @Override
     public void answer(ByteString response) {
       Check.that(done.compareAndSet(false, true), "a call is answered once");
+      if (!ConnectionMemory.of(call.getAttributes()).reserve(response.size())) {
+        close(new RpcFailure(Code.UNKNOWN_OUTCOME, "this node has no memory for the answer"));
+        return;
+      }
       call.sendHeaders(new Metadata());
       call.sendMessage(response);
       call.close(Status.OK, new Metadata());
@@ -130,6 +137,11 @@ final class UnaryMethod implements ServerCallHandler<ByteString, ByteString> {
     @Override
     public void onCancelled(Runnable action) {
       var unused = cancelled.thenRun(action);
+    }
+
+    @Override
+    public CallerMemory memory() {
+      return ConnectionMemory.of(call.getAttributes()).account();
     }
 
     void cancelled() {

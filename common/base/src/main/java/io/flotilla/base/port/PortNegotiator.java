@@ -18,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -30,17 +31,22 @@ import javax.net.ssl.SSLSession;
 public final class PortNegotiator implements ProtocolNegotiator {
   private final Tls tls;
   private final PortGuard guard;
+  private final Optional<PortBudget> budget;
 
-  private PortNegotiator(Tls tls, PortGuard guard) {
+  private PortNegotiator(Tls tls, PortGuard guard, Optional<PortBudget> budget) {
     this.tls = tls;
     this.guard = guard;
+    this.budget = budget;
   }
 
   /** The builder of a node's port. Its calls carry {@link InboundConnection#KEY}. */
-  public static NettyServerBuilder server(InetSocketAddress address, Tls tls, PortGuard guard) {
-    PortNegotiator negotiator = new PortNegotiator(tls, guard);
-    return NettyServerBuilder.forAddress(address, InternalNettyServerCredentials.create(negotiator))
-        .addTransportFilter(negotiator.new Established());
+  public static NettyServerBuilder server(
+      InetSocketAddress address, Tls tls, PortGuard guard, Optional<PortBudget> budget) {
+    PortNegotiator negotiator = new PortNegotiator(tls, guard, budget);
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(address, InternalNettyServerCredentials.create(negotiator))
+            .addTransportFilter(negotiator.new Established());
+    return budget.isPresent() ? builder.addStreamTracerFactory(CallMemory.FACTORY) : builder;
   }
 
   @Override
@@ -74,9 +80,14 @@ public final class PortNegotiator implements ProtocolNegotiator {
     if (!context.channel().isOpen()) {
       return;
     }
+    Attributes.Builder attributes = Attributes.newBuilder().set(InboundConnection.KEY, connection);
+    budget.ifPresent(
+        shared ->
+            attributes.set(
+                ConnectionMemory.KEY,
+                ConnectionMemory.open(shared, context.channel(), connection)));
     ProtocolNegotiationEvent start =
-        InternalProtocolNegotiationEvent.withAttributes(
-            bare, Attributes.newBuilder().set(InboundConnection.KEY, connection).build());
+        InternalProtocolNegotiationEvent.withAttributes(bare, attributes.build());
     if (!tls.isEnabled()) {
       startPlaintext(context, grpc, start);
       return;

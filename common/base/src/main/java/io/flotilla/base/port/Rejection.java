@@ -3,7 +3,7 @@ package io.flotilla.base.port;
 import java.net.InetSocketAddress;
 
 /**
- * A connection that a port has closed before its login.
+ * A connection that a port has closed.
  *
  * @param detail one line, without any bytes of the connection
  */
@@ -14,6 +14,7 @@ public record Rejection(InetSocketAddress from, Reason reason, String detail) {
     BYTES,
     TIMEOUT,
     HANDSHAKE,
-    PROTOCOL
+    PROTOCOL,
+    MEMORY
   }
 }

@@ -1,13 +1,17 @@
 /**
- * What a port does with a connection until it has logged in.
+ * The limits of a port: on connections that have not logged in, and on the memory of all.
  *
  * <pre>
  * PortGuard             counts the connections of each address that have not logged in
  * ├ LoginLimits         its bounds
  * ├ InboundConnection   the bytes and the deadline of one connection
  * └ Rejection           why a connection was closed
+ * PortBudget            bounds the number and the memory of all connections
+ * ├ PortLimits          its bounds
+ * ├ ConnectionMemory    counts unsent responses
+ * └ CallMemory          counts open calls and their requests
  * ProtocolDetector      TLS or plaintext, by the first byte
- * PortNegotiator        puts both before gRPC's handlers
+ * PortNegotiator        puts these before gRPC's handlers
  * </pre>
  */
 package io.flotilla.base.port;

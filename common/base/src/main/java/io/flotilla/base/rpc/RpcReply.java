@@ -16,4 +16,9 @@ public interface RpcReply {
    * most once.
    */
   default void onCancelled(Runnable action) {}
+
+  /** On a server, the memory of the caller's connection. */
+  default CallerMemory memory() {
+    return CallerMemory.UNLIMITED;
+  }
 }

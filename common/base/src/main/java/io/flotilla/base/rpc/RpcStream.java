@@ -30,6 +30,11 @@ public interface RpcStream {
     return Access.FULL;
   }
 
+  /** On a server, the memory of the caller's connection. */
+  default CallerMemory memory() {
+    return CallerMemory.UNLIMITED;
+  }
+
   /** The callbacks of a stream. They run on a transport thread, one at a time. */
   interface Listener {
     /**

@@ -9,6 +9,7 @@
  * RpcServer                     binds methods to handlers
  * ├ RpcHandler, StreamHandler   serve unary calls and streams
  * ├ Call, RpcReply, RpcFailure  a request, its reply, its failure
+ * ├ CallerMemory                the memory held for a connection
  * └ LoopServer                  serves calls on a loop
  * Wire                          one-way frames between nodes
  * SenderCheck                   whether a message is from a given node

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
@@ -23,8 +24,8 @@ import java.util.TreeMap;
 
 /**
  * The batched stream of one client. Each incoming frame is one loop task, and all outcomes of a
- * turn go back in one frame. Frames are parsed on the transport's thread; everything else runs on
- * the loop.
+ * turn go back in one frame. Everything runs on the loop, so only one frame of all streams is being
+ * parsed at a time.
  *
  * <p>After a half-close, a malformed frame or the end of the login, the stream ends once every
  * earlier operation has its outcome.
@@ -39,7 +40,14 @@ final class BatchConnection implements RpcStream.Listener {
   /** Adds headroom for all small outcomes that may be outstanding. */
   private static final long UNSENT_BYTES_MAX = UNSENT_READ_BYTES_MAX + (16L << 20);
 
+  /** The objects around an operation or an outcome. */
+  private static final int OBJECT_BYTES = 256;
+
+  /** Smaller changes of the held bytes are reported once a frame. */
+  private static final int UNREPORTED_BYTES_MAX = 16 << 10;
+
   private final RpcStream stream;
+  private final CallerMemory memory;
   private final EventLoop loop;
   private final Forwarding forwarding;
   private final OperationStats stats;
@@ -52,12 +60,14 @@ final class BatchConnection implements RpcStream.Listener {
   private Optional<Runnable> end = Optional.empty();
 
   private long outboxBytes;
+  private long unreportedBytes;
   private int unanswered;
   private boolean isFlushQueued;
   private boolean isClosed;
 
   BatchConnection(RpcStream stream, EventLoop loop, Forwarding forwarding, OperationStats stats) {
     this.stream = stream;
+    this.memory = stream.memory();
     this.loop = loop;
     this.forwarding = forwarding;
     this.stats = stats;
@@ -65,18 +75,18 @@ final class BatchConnection implements RpcStream.Listener {
 
   @Override
   public void onFrame(ByteString frame, Runnable taken) {
-    try {
-      BatchRequest request = BatchRequest.parseFrom(frame);
-      loop.execute(
-          () -> {
-            take(request);
-            taken.run();
-          });
-    } catch (InvalidProtocolBufferException malformed) {
-      taken.run();
-      RpcFailure failure = new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
-      loop.execute(() -> drain(() -> stream.fail(failure)));
-    }
+    loop.execute(
+        () -> {
+          try {
+            take(BatchRequest.parseFrom(frame));
+          } catch (InvalidProtocolBufferException malformed) {
+            RpcFailure failure =
+                new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
+            drain(() -> stream.fail(failure));
+          }
+          taken.run();
+          report();
+        });
   }
 
   @Override
@@ -92,11 +102,30 @@ final class BatchConnection implements RpcStream.Listener {
 
   @Override
   public void onClosed(RpcFailure reason) {
-    loop.execute(
-        () -> {
-          isClosed = true;
-          outbox.clear();
-        });
+    loop.execute(this::discard);
+  }
+
+  private void discard() {
+    isClosed = true;
+    unreportedBytes -= outboxBytes + (long) OBJECT_BYTES * outbox.size();
+    outboxBytes = 0;
+    outbox.clear();
+    report();
+  }
+
+  private void hold(int bytes) {
+    unreportedBytes += bytes;
+    if (unreportedBytes > UNREPORTED_BYTES_MAX) {
+      report();
+    }
+  }
+
+  private void report() {
+    long bytes = unreportedBytes;
+    unreportedBytes = 0;
+    if (bytes != 0 && !memory.add(bytes)) {
+      discard();
+    }
   }
 
   private void drain(Runnable then) {
@@ -123,13 +152,16 @@ final class BatchConnection implements RpcStream.Listener {
       if (isChecked && !admit(operation, access)) {
         continue;
       }
-      if (unanswered >= UNANSWERED_MAX) {
+      int bytes = operation.getSerializedSize() + OBJECT_BYTES;
+      if (unanswered >= UNANSWERED_MAX || !memory.hasRoom(unreportedBytes + bytes)) {
         send(busy(operation.getCall()));
         continue;
       }
       unanswered++;
+      hold(bytes);
       long deadline = Intake.deadline(now, operation.getRemainingNanos());
-      forwarding.execute(new PendingOperation(operation, now, deadline, caller(operation), stats));
+      forwarding.execute(
+          new PendingOperation(operation, now, deadline, caller(operation, bytes), stats));
     }
     if (isChecked) {
       access
@@ -150,16 +182,17 @@ final class BatchConnection implements RpcStream.Listener {
   }
 
   /** Only scans are cancellable. Other operations are as cheap to finish as to cancel. */
-  private Caller caller(Operation operation) {
+  private Caller caller(Operation operation, int bytes) {
     if (!operation.hasScan()) {
-      return this::answered;
+      return outcome -> answered(outcome, bytes);
     }
-    ScanCaller scan = new ScanCaller();
+    ScanCaller scan = new ScanCaller(bytes);
     scans.put(operation.getCall(), scan);
     return scan;
   }
 
-  private void answered(Outcome outcome) {
+  private void answered(Outcome outcome, int requestBytes) {
+    unreportedBytes -= requestBytes;
     unanswered--;
     send(outcome);
   }
@@ -167,15 +200,16 @@ final class BatchConnection implements RpcStream.Listener {
   private void send(Outcome outcome) {
     if (isClosed) {
       stats.flush();
+      report();
       return;
     }
     Outcome kept = fits(outcome) ? outcome : busy(outcome.getCall());
     outbox.add(kept);
     outboxBytes += kept.getSerializedSize();
+    hold(kept.getSerializedSize() + OBJECT_BYTES);
     if (outboxBytes > UNSENT_BYTES_MAX) {
       // A client that does not read must not exhaust the node's memory.
-      isClosed = true;
-      outbox.clear();
+      discard();
       stream.fail(
           new RpcFailure(RpcFailure.Code.UNKNOWN_OUTCOME, "the caller does not read its outcomes"));
     } else if (!isFlushQueued) {
@@ -189,9 +223,9 @@ final class BatchConnection implements RpcStream.Listener {
    * write on it, and the reads would all come again at once.
    */
   private boolean fits(Outcome outcome) {
-    boolean isRead =
-        outcome.hasGet() || outcome.hasScan() || outcome.hasLook() || outcome.hasPrepare();
-    return !isRead || outboxBytes + outcome.getSerializedSize() <= UNSENT_READ_BYTES_MAX;
+    return !ReadResults.isRefusable(outcome)
+        || (outboxBytes + outcome.getSerializedSize() <= UNSENT_READ_BYTES_MAX
+            && ReadResults.fits(outcome, memory));
   }
 
   private Outcome busy(long call) {
@@ -211,8 +245,11 @@ final class BatchConnection implements RpcStream.Listener {
         frame.addOutcomes(outcome);
       }
       outboxBytes -= bytes;
+      unreportedBytes -= bytes + (long) OBJECT_BYTES * frame.getOutcomesCount();
+      report();
       stream.send(frame.build().toByteString());
     }
+    report();
     if (end.isPresent() && !isClosed && unanswered == 0 && outbox.isEmpty()) {
       isClosed = true;
       end.get().run();
@@ -220,12 +257,17 @@ final class BatchConnection implements RpcStream.Listener {
   }
 
   private final class ScanCaller implements Caller {
+    private final int requestBytes;
     private boolean isCancelled;
+
+    ScanCaller(int requestBytes) {
+      this.requestBytes = requestBytes;
+    }
 
     @Override
     public void answer(Outcome outcome) {
       scans.remove(outcome.getCall(), this);
-      answered(outcome);
+      answered(outcome, requestBytes);
     }
 
     @Override

@@ -38,12 +38,18 @@ public final class KvService {
   private static final String SERVICE = "flotilla.v1.Kv/";
   static final String EXECUTE = "flotilla.internal.v1.Kv/Execute";
 
+  /** Forwarded calls outlive their callers, and queue up while their leader does not answer. */
+  private static final long FORWARDED_BYTES_MAX = 64L << 20;
+
+  private static final int FORWARDED_CALL_BYTES = 2 << 10;
+
   private final EventLoop loop;
   private final Rpc rpc;
   private final Operations operations;
   private final FlotillaClient scans;
   private final Set<Operation.RequestCase> unaryCases = EnumSet.noneOf(Operation.RequestCase.class);
   private final Leaders leaders = new Leaders();
+  private long forwardedBytes;
 
   /**
    * @param scans merges plain scans over the cluster, and coordinates plain transactions
@@ -84,7 +90,11 @@ public final class KvService {
   }
 
   private void unary(Operation.RequestCase method, Call call, RpcReply reply) {
-    Caller caller = outcome -> reply(outcome, reply);
+    Caller caller = outcome -> reply(fitted(outcome, reply), reply);
+    if (!reply.memory().hasRoom(call.request().size())) {
+      refuse(Refusals.busy(), caller);
+      return;
+    }
     try {
       start(UnaryCalls.parse(method, call.request()), call.remainingNanos(), caller);
     } catch (InvalidProtocolBufferException malformed) {
@@ -180,6 +190,12 @@ public final class KvService {
       NodeAddress to,
       long remainingNanos,
       Caller caller) {
+    int bytes = operation.getSerializedSize() + FORWARDED_CALL_BYTES;
+    if (forwardedBytes + bytes > FORWARDED_BYTES_MAX) {
+      refuse(Refusals.busy(), caller);
+      return;
+    }
+    forwardedBytes += bytes;
     rpc.ask(
         to.client(),
         EXECUTE,
@@ -187,8 +203,12 @@ public final class KvService {
         remainingNanos,
         Replies.onLoop(
             loop,
-            response -> forwarded(members, to.node(), response, caller),
+            response -> {
+              forwardedBytes -= bytes;
+              forwarded(members, to.node(), response, caller);
+            },
             failure -> {
+              forwardedBytes -= bytes;
               // Names the node, so that late failures do not evict a newer leader.
               leaders.failed(members, to.node());
               notForwarded(operation, failure, caller);
@@ -222,7 +242,7 @@ public final class KvService {
           Intake.deadline(loop.nanoTime(), call.remainingNanos()),
           outcome -> {
             operations.stats().flush();
-            reply.answer(outcome.toByteString());
+            reply.answer(fitted(outcome, reply).toByteString());
           });
     } catch (InvalidProtocolBufferException malformed) {
       refuse(Refusals.invalid("malformed request"), outcome -> reply(outcome, reply));
@@ -238,6 +258,15 @@ public final class KvService {
   private void finish(Outcome outcome, Caller caller) {
     operations.stats().flush();
     caller.answer(outcome);
+  }
+
+  private Outcome fitted(Outcome outcome, RpcReply reply) {
+    if (ReadResults.fits(outcome, reply.memory())) {
+      return outcome;
+    }
+    operations.stats().refused(Refusal.Code.BUSY);
+    operations.stats().flush();
+    return Refusals.busy();
   }
 
   private static void reply(Outcome outcome, RpcReply reply) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
@@ -84,10 +85,12 @@ final class PlainScan {
     CompletableFuture<Void> answered =
         page.handle(
             (rows, failure) -> {
-              if (rows != null) {
+              if (rows == null) {
+                reply.fail(failureOf(failure));
+              } else if (reply.memory().hasRoom(rows.getSerializedSize())) {
                 reply.answer(rows.toByteString());
               } else {
-                reply.fail(failureOf(failure));
+                reply.fail(CallerMemory.FULL);
               }
               loop.execute(over);
               return null;

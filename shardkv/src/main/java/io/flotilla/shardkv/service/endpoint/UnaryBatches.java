@@ -3,6 +3,7 @@ package io.flotilla.shardkv.service.endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -33,6 +34,9 @@ final class UnaryBatches {
   /** Keeps the response below the 4 MiB that gRPC clients accept by default. */
   private static final int VALUE_BYTES_MAX = 3 << 20;
 
+  /** The objects of a parsed operation and its outcome. */
+  private static final int OPERATION_BYTES = 512;
+
   /** Executes an operation that lacks its routing fields. */
   interface Router {
     void start(Operation.Builder operation, long remainingNanos, Caller caller);
@@ -54,6 +58,7 @@ final class UnaryBatches {
 
   private void execute(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     List<Operation> operations = BatchRequest.parseFrom(call.request()).getOperationsList();
+    int bytes = call.request().size() + operations.size() * OPERATION_BYTES;
     if (operations.size() > OPERATIONS_MAX) {
       reply.fail(
           new RpcFailure(
@@ -61,13 +66,15 @@ final class UnaryBatches {
               "Execute takes at most " + OPERATIONS_MAX + " operations"));
     } else if (operations.isEmpty()) {
       reply.answer(BatchResponse.getDefaultInstance().toByteString());
+    } else if (!reply.memory().hasRoom(bytes)) {
+      reply.fail(CallerMemory.FULL);
     } else {
       new Run(
               operations,
               call.access(),
               Intake.deadline(loop.nanoTime(), call.remainingNanos()),
               reply)
-          .start();
+          .start(bytes);
     }
   }
 
@@ -79,6 +86,7 @@ final class UnaryBatches {
     private final BatchResponse.Builder response = BatchResponse.newBuilder();
     private int answered;
     private long valueBytes;
+    private long heldBytes;
     private boolean isCancelled;
 
     Run(List<Operation> operations, Access access, long deadlineNanos, RpcReply reply) {
@@ -88,7 +96,8 @@ final class UnaryBatches {
       this.reply = reply;
     }
 
-    void start() {
+    void start(int requestBytes) {
+      hold(requestBytes);
       reply.onCancelled(() -> loop.execute(() -> isCancelled = true));
       for (int i = 0; i < Math.min(RUNNING_MAX, operations.size()); i++) {
         startNext();
@@ -117,11 +126,21 @@ final class UnaryBatches {
       }
     }
 
+    private void hold(long bytes) {
+      heldBytes += bytes;
+      reply.memory().add(bytes);
+    }
+
     private void ended(int index, Outcome outcome) {
       valueBytes += outcome.getGet().getValue().size();
-      Outcome sent = outcome.hasGet() && valueBytes > VALUE_BYTES_MAX ? Refusals.busy() : outcome;
+      boolean fits =
+          !outcome.hasGet()
+              || (valueBytes <= VALUE_BYTES_MAX && ReadResults.fits(outcome, reply.memory()));
+      Outcome sent = fits ? outcome : Refusals.busy();
+      hold(sent.getGet().getValue().size());
       response.setOutcomes(index, sent.toBuilder().setCall(operations.get(index).getCall()));
       if (++answered == operations.size()) {
+        hold(-heldBytes);
         reply.answer(response.build().toByteString());
       } else {
         loop.execute(this::startNext);

@@ -7,6 +7,7 @@
  * ├ UnaryBatches                 many operations in one unary call
  * ├ PlainScan                    scans and counts of the whole cluster
  * └ PlainTransact                coordinates unary transactions
+ * ReadResults                    refuses results that have no room
  * </pre>
  */
 package io.flotilla.shardkv.service.endpoint;

@@ -1,0 +1,160 @@
+package io.flotilla.base.port;
+
+import io.flotilla.base.rpc.CallerMemory;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Shares the {@link PortLimits} among the connections of a port. Any thread.
+ *
+ * <p>Each connection has a small allowance, so small calls are always served. The bytes above the
+ * allowances meet three limits:
+ *
+ * <ul>
+ *   <li>Half of the budget may be held for a whole {@link #sweep} interval. A burst to a caller
+ *       that reads drains sooner.
+ *   <li>At three quarters, services refuse what they can.
+ *   <li>Above the budget, a connection that grows is closed.
+ * </ul>
+ */
+public final class PortBudget {
+  /** The time between two calls of {@link #sweep}. */
+  public static final long SWEEP_NANOS = 1_000_000_000L;
+
+  static final long ALLOWANCE_BYTES = 16 << 10;
+
+  /** A connection's share is at least the budget divided by this. */
+  private static final int SHARES_MAX = 64;
+
+  private final PortLimits limits;
+  private final Set<Account> open = new LinkedHashSet<>();
+
+  /** The connections that have made no call, oldest first. */
+  private final Set<Account> silent = new LinkedHashSet<>();
+
+  /** Includes connections that are being closed, until their buffers are free. */
+  private volatile long total;
+
+  /** Starts to close a connection. It runs under the budget's lock, and must not block. */
+  interface Closer {
+    void close(Rejection.Reason reason, String detail);
+  }
+
+  public PortBudget(PortLimits limits) {
+    this.limits = limits;
+  }
+
+  /** The open connections. */
+  public synchronized int connections() {
+    return open.size();
+  }
+
+  /** The bytes that connections hold above their allowances. */
+  public long heldBytes() {
+    return total;
+  }
+
+  /** Closes the connections that have held the most since the last sweep, until the rest fits. */
+  public synchronized void sweep() {
+    List<Account> holding =
+        open.stream()
+            .filter(account -> account.lowest > 0)
+            .sorted(Comparator.comparingLong(account -> -account.lowest))
+            .toList();
+    long bytes = holding.stream().mapToLong(account -> account.lowest).sum();
+    for (int i = 0; bytes > limits.bytes() / 2; i++) {
+      bytes -= holding.get(i).lowest;
+      holding.get(i).close(Rejection.Reason.MEMORY, "it holds too much memory for too long");
+    }
+    open.forEach(account -> account.lowest = account.excess());
+  }
+
+  /** A full port closes its oldest silent connection, which may be the new one. */
+  synchronized Account open(Closer closer) {
+    Account account = new Account(closer);
+    open.add(account);
+    silent.add(account);
+    if (open.size() > limits.connections()) {
+      silent
+          .iterator()
+          .next()
+          .close(Rejection.Reason.CONNECTIONS, "the port has too many connections");
+    }
+    return account;
+  }
+
+  /** The bytes of one connection. */
+  final class Account implements CallerMemory {
+    private final Closer closer;
+    private volatile long held;
+    private volatile boolean isClosed;
+    private boolean isSilent = true;
+
+    /** The lowest excess since the last sweep. */
+    private long lowest;
+
+    private Account(Closer closer) {
+      this.closer = closer;
+    }
+
+    /** The share shrinks as the port fills, so the first connections leave room for later ones. */
+    @Override
+    public boolean hasRoom(long bytes) {
+      long share = Math.max(limits.bytes() / 2 - total, limits.bytes() / SHARES_MAX);
+      return !isClosed
+          && (held + bytes <= ALLOWANCE_BYTES
+              || (held <= share && total + bytes <= limits.bytes() / 4 * 3));
+    }
+
+    @Override
+    public boolean add(long bytes) {
+      synchronized (PortBudget.this) {
+        if (isSilent) {
+          isSilent = false;
+          silent.remove(this);
+        }
+        if (bytes > 0 && held + bytes > ALLOWANCE_BYTES && total + bytes > limits.bytes()) {
+          close(Rejection.Reason.MEMORY, "the memory for connections is used up");
+        }
+        if (!isClosed) {
+          set(held + bytes);
+        }
+        return !isClosed;
+      }
+    }
+
+    /** The connection has ended, and its buffers are free. */
+    void ended() {
+      synchronized (PortBudget.this) {
+        leave();
+        set(0);
+      }
+    }
+
+    private void set(long bytes) {
+      long others = total - excess();
+      held = bytes;
+      total = others + excess();
+      lowest = Math.min(lowest, excess());
+    }
+
+    private long excess() {
+      return Math.max(0, held - ALLOWANCE_BYTES);
+    }
+
+    private void close(Rejection.Reason reason, String detail) {
+      if (!isClosed) {
+        leave();
+        closer.close(reason, detail);
+      }
+    }
+
+    private void leave() {
+      isClosed = true;
+      open.remove(this);
+      silent.remove(this);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.flotilla.base.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.rpc.CallerMemory;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PortBudgetTest {
+  private static final long MIB = 1 << 20;
+
+  private final PortBudget budget = new PortBudget(new PortLimits(100, 64 * MIB));
+  private final List<String> closed = new ArrayList<>();
+
+  @Test
+  void aGreedyConnectionLeavesRoomForOthers() {
+    fill(open("greedy"));
+
+    assertThat(budget.heldBytes()).isBetween(15 * MIB, 17 * MIB);
+    assertThat(open("other").hasRoom(4 * MIB)).isTrue();
+  }
+
+  @Test
+  void aCrowdIsRefusedBeforeItIsClosedAndSmallCallsStillFit() {
+    for (int i = 0; i < 99; i++) {
+      fill(open("greedy"));
+    }
+
+    assertThat(budget.heldBytes()).isBetween(47 * MIB, 48 * MIB);
+    assertThat(closed).isEmpty();
+    PortBudget.Account other = open("other");
+    assertThat(other.hasRoom(MIB)).isFalse();
+    assertThat(other.hasRoom(PortBudget.ALLOWANCE_BYTES)).isTrue();
+  }
+
+  @Test
+  void aSweepClosesTheLargestStalledConnectionButNotALargerOneThatDrains() {
+    open("small").add(16 * MIB);
+    open("large").add(20 * MIB);
+    PortBudget.Account reader = open("reader");
+    reader.add(25 * MIB);
+    budget.sweep();
+    assertThat(closed).isEmpty();
+
+    reader.add(-25 * MIB);
+    reader.add(25 * MIB);
+    budget.sweep();
+
+    assertThat(closed).containsExactly("large MEMORY");
+  }
+
+  @Test
+  void aClosedConnectionCountsUntilItsBuffersAreFree() {
+    PortBudget.Account first = open("first");
+    assertThat(first.add(64 * MIB)).isTrue();
+    assertThat(first.add(MIB)).isFalse();
+    assertThat(open("second").add(MIB)).isFalse();
+    assertThat(open("small").add(PortBudget.ALLOWANCE_BYTES)).isTrue();
+
+    first.ended();
+    first.add(-MIB);
+
+    assertThat(budget.heldBytes()).isZero();
+    assertThat(closed).containsExactly("first MEMORY", "second MEMORY");
+  }
+
+  @Test
+  void aFullPortClosesSilentConnectionsBeforeNewOnes() {
+    for (int i = 0; i < 99; i++) {
+      open("busy").add(1);
+    }
+    open("silent");
+    open("newer").add(1);
+    open("newest");
+
+    assertThat(closed).containsExactly("silent CONNECTIONS", "newest CONNECTIONS");
+    assertThat(budget.connections()).isEqualTo(100);
+  }
+
+  @Test
+  void theHeapAndTheOpenFilesBoundTheConnections() {
+    assertThat(PortLimits.of(1_024 * MIB, 65_536)).isEqualTo(new PortLimits(16_384, 256 * MIB));
+    assertThat(PortLimits.of(1_024 * MIB, 4_096).connections()).isEqualTo(3_072);
+  }
+
+  private PortBudget.Account open(String name) {
+    return budget.open((reason, detail) -> closed.add(name + " " + reason));
+  }
+
+  private static void fill(CallerMemory account) {
+    while (account.hasRoom(MIB)) {
+      account.add(MIB);
+    }
+  }
+}

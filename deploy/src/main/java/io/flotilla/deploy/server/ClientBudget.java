@@ -1,0 +1,42 @@
+package io.flotilla.deploy.server;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.port.PortLimits;
+import io.flotilla.base.runtime.EventLoop;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.lang.management.ManagementFactory;
+
+/** Sizes the client port's budget by this process, sweeps it, and reports it as metrics. */
+final class ClientBudget {
+  private ClientBudget() {}
+
+  static PortBudget start(EventLoop loop, PrometheusRegistry registry) {
+    PortBudget budget =
+        new PortBudget(PortLimits.of(Runtime.getRuntime().maxMemory(), openFilesMax()));
+    SystemMetrics.gauge(
+        registry,
+        "flotilla_port_client_connections",
+        "Open connections of the client port.",
+        budget::connections);
+    SystemMetrics.gauge(
+        registry,
+        "flotilla_port_client_bytes",
+        "Memory held for the calls of clients, above 16 KiB a connection.",
+        budget::heldBytes);
+    sweep(loop, budget);
+    return budget;
+  }
+
+  private static long openFilesMax() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
+  }
+
+  private static void sweep(EventLoop loop, PortBudget budget) {
+    budget.sweep();
+    loop.schedule(PortBudget.SWEEP_NANOS, () -> sweep(loop, budget));
+  }
+}
