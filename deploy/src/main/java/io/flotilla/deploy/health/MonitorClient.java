@@ -9,6 +9,7 @@ import io.flotilla.deploy.events.Timeline;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.HealthRequest;
 import io.flotilla.internal.v1.NodeHealth;
 import java.time.Duration;
 import java.util.Collection;
@@ -102,6 +103,7 @@ public final class MonitorClient {
     private final Map<String, NodeHealth> reports = new TreeMap<>();
     private final Set<String> outdated = new TreeSet<>();
     private String cluster = "";
+    private long mapVersion;
 
     CompletableFuture<Void> askAll(Collection<String> addresses) {
       return all(
@@ -109,8 +111,12 @@ public final class MonitorClient {
               .filter(asked::add)
               .map(
                   address ->
-                      ask(address, HEALTH, ByteString.EMPTY, NodeHealth.parser())
+                      ask(address, HEALTH, request(), NodeHealth.parser())
                           .thenCompose(answer -> askAll(take(address, answer)))));
+    }
+
+    private synchronized ByteString request() {
+      return HealthRequest.newBuilder().setKnownMapVersion(mapVersion).build().toByteString();
     }
 
     /** Returns the addresses that the answer names. */
@@ -132,6 +138,7 @@ public final class MonitorClient {
         return List.of();
       }
       reports.put(address, report);
+      mapVersion = Math.max(mapVersion, report.getTopology().getMapVersion());
       return report.getTopology().getNodesMap().values();
     }
 

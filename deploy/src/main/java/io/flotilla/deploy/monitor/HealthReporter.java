@@ -33,14 +33,14 @@ record HealthReporter(
     ControllerRole controller,
     Optional<DataNode> data,
     Map<Integer, HostPort> configured) {
-  NodeHealth.Builder report() {
+  NodeHealth.Builder report(long knownMapVersion) {
     RaftHost host = node.host();
     NodeHealth.Builder report =
         NodeHealth.newBuilder()
             .setCluster(node.identity().cluster())
             .addAllLinksDown(host.linksDown())
             .setDiskFull(host.isDiskFull())
-            .setTopology(topology());
+            .setTopology(topology(knownMapVersion));
     Set<GroupId> damaged = new TreeSet<>(host.suspects());
     for (GroupId group : host.groups()) {
       report.addReplicas(replica(group).setDamaged(damaged.contains(group)));
@@ -66,7 +66,7 @@ record HealthReporter(
         .addAllDiverged(data.map(running -> running.diverged(group)).orElse(List.of()));
   }
 
-  private Topology topology() {
+  private Topology topology(long knownMapVersion) {
     Topology.Builder topology = Topology.newBuilder();
     Optional<ControllerState> state = controller.state();
     Optional<GroupMembers> seats = state.flatMap(known -> known.group(0)).or(controller::members);
@@ -83,6 +83,8 @@ record HealthReporter(
             state.map(ControllerState::map).stream(),
             data.flatMap(running -> running.operations().map()).stream())
         .max(Comparator.comparingLong(ShardMap::version))
+        // With the map in every report, a check would grow with the square of the cluster.
+        .filter(map -> state.isPresent() || knownMapVersion == 0 || map.version() > knownMapVersion)
         .ifPresent(map -> add(topology, map));
     state.ifPresent(
         known ->

@@ -94,8 +94,8 @@ public final class NodeMonitor {
   }
 
   /** The node's health report, without its id and readiness. */
-  public NodeHealth.Builder report() {
-    return reporter.report().setDiskSlow(disk.isSlow());
+  public NodeHealth.Builder report(long knownMapVersion) {
+    return reporter.report(knownMapVersion).setDiskSlow(disk.isSlow());
   }
 
   private void caughtUp() {

@@ -15,11 +15,12 @@ import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
+import io.flotilla.internal.v1.HealthRequest;
 import io.flotilla.internal.v1.NodeHealth;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 
 /** Answers the Monitor service of the client port, also before the node belongs to a cluster. */
 final class MonitorService implements AutoCloseable {
@@ -32,16 +33,22 @@ final class MonitorService implements AutoCloseable {
   }
 
   /**
-   * @param health is called on {@code loop}
+   * @param health is called on {@code loop} with the caller's map version
    */
   void bind(
       RpcServer server,
       EventLoop loop,
-      Supplier<NodeHealth> health,
+      LongFunction<NodeHealth> health,
       EventLog events,
       BundleFiles files) {
     new LoopServer(loop, server)
-        .bind(MonitorClient.HEALTH, (call, reply) -> reply.answer(health.get().toByteString()));
+        .bind(
+            MonitorClient.HEALTH,
+            (call, reply) ->
+                reply.answer(
+                    health
+                        .apply(HealthRequest.parseFrom(call.request()).getKnownMapVersion())
+                        .toByteString()));
     server.bind(
         MonitorClient.EVENTS,
         offLoop(call -> EventsResponse.newBuilder().addAllLines(events.lines()).build()));

@@ -103,9 +103,9 @@ final class Monitoring implements AutoCloseable {
     eventFile.close();
   }
 
-  private NodeHealth report() {
+  private NodeHealth report(long knownMapVersion) {
     return monitor
-        .map(NodeMonitor::report)
+        .map(running -> running.report(knownMapVersion))
         .orElseGet(this::reportWithoutRoles)
         .setNode(config.node())
         .setNotReady(notReady())
