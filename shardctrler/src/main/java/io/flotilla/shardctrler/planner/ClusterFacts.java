@@ -1,7 +1,9 @@
 package io.flotilla.shardctrler.planner;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -39,13 +41,17 @@ public record ClusterFacts(
 
   /** The nodes that hold a replica and do not respond. */
   List<NodeFacts> silentHolders() {
+    Set<Integer> holders = holders();
     return nodes.values().stream()
-        .filter(node -> !node.responds() && holdsReplicas(node.id()))
+        .filter(node -> !node.responds() && holders.contains(node.id()))
         .toList();
   }
 
-  boolean holdsReplicas(int node) {
-    return groups.stream().anyMatch(group -> group.nodes().contains(node));
+  /** The nodes that hold a replica. */
+  Set<Integer> holders() {
+    Set<Integer> holders = new LinkedHashSet<>();
+    groups.forEach(group -> holders.addAll(group.nodes()));
+    return holders;
   }
 
   /** With half of the nodes silent, a network fault is likelier than that many dead machines. */

@@ -3,6 +3,7 @@ package io.flotilla.shardctrler.planner;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import io.flotilla.shardctrler.state.FailureDomain;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -19,8 +20,9 @@ final class Layout {
   private final TreeMap<Integer, Usage> usage = new TreeMap<>();
   private final List<PlacementStep> steps = new ArrayList<>();
 
-  /** What the data groups use of one node. */
+  /** The groups on one node, and what its data groups use. */
   private static final class Usage {
+    final TreeMap<Integer, GroupFacts> groups = new TreeMap<>();
     int replicas;
     long bytes;
     long addedBytes;
@@ -28,7 +30,10 @@ final class Layout {
 
   Layout(ClusterFacts facts) {
     this.facts = facts;
-    facts.groups().forEach(group -> members.put(group.gid(), new ArrayList<>(group.nodes())));
+    for (GroupFacts group : facts.groups()) {
+      members.put(group.gid(), new ArrayList<>(group.nodes()));
+      group.nodes().forEach(node -> usageOf(node).groups.put(group.gid(), group));
+    }
     for (GroupFacts group : facts.dataGroups()) {
       group.nodes().forEach(node -> count(group, node, 1));
       group.change().ifPresent(change -> copy(group, change.from(), change.to()));
@@ -45,6 +50,11 @@ final class Layout {
 
   List<Integer> nodesOf(GroupFacts group) {
     return Objects.requireNonNull(members.get(group.gid()));
+  }
+
+  /** The existing groups with a replica on {@code node}, by gid. */
+  Collection<GroupFacts> groupsOn(int node) {
+    return usageOf(node).groups.values();
   }
 
   int replicasOn(int node) {
@@ -100,6 +110,8 @@ final class Layout {
   void move(Cause cause, GroupFacts group, int from, int to) {
     nodesOf(group).removeIf(node -> node == from);
     nodesOf(group).add(to);
+    usageOf(from).groups.remove(group.gid());
+    usageOf(to).groups.put(group.gid(), group);
     if (!group.isController()) {
       count(group, from, -1);
       count(group, to, 1);

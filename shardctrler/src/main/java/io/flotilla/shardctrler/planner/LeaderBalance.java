@@ -4,7 +4,9 @@ import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -17,12 +19,12 @@ final class LeaderBalance {
   private static final int GAIN_DIVISOR = 5;
 
   private final Layout layout;
-  private final List<Integer> nodes;
+  private final Set<Integer> nodes;
   private final TreeMap<Integer, List<GroupFacts>> led = new TreeMap<>();
 
   LeaderBalance(ClusterFacts facts, Layout layout) {
     this.layout = layout;
-    this.nodes = facts.dataNodes();
+    this.nodes = new LinkedHashSet<>(facts.dataNodes());
     facts.dataGroups().stream()
         .filter(group -> layout.nodesOf(group).contains(group.leader()))
         .forEach(group -> ledBy(group.leader()).add(group));

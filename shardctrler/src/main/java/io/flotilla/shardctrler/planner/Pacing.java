@@ -4,6 +4,7 @@ import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -35,11 +36,12 @@ final class Pacing {
   /** What has to end before the placement is final. */
   static List<String> waiting(ClusterFacts facts) {
     List<String> lines = new ArrayList<>();
+    Set<Integer> holders = facts.holders();
     for (NodeFacts node : facts.nodes().values()) {
       String name = "node " + node.id();
       if (node.health() == Health.STARTING) {
         lines.add(name + " has only just begun to respond");
-      } else if (node.isDrained() && facts.holdsReplicas(node.id())) {
+      } else if (node.isDrained() && holders.contains(node.id())) {
         lines.add(name + " is being drained");
       } else if (node.responds() && !node.isDrained() && !node.backoff().isEmpty()) {
         lines.add(name + " will be tried again");

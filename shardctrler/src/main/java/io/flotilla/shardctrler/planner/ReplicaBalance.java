@@ -44,8 +44,12 @@ final class ReplicaBalance {
   private boolean moveOne() {
     List<Integer> targets =
         facts.dataNodes().stream().sorted(layout.preference(List.of(), 0)).toList();
+    int fewest = targets.stream().mapToInt(layout::replicasOn).min().orElse(0);
     for (int from : fullestFirst(facts.nodes().keySet())) {
       boolean isLow = layout.isLowOnDisk(from);
+      if (!isLow && layout.replicasOn(from) - fewest <= 1) {
+        continue;
+      }
       for (int to : targets) {
         // A difference of one would only change sides.
         boolean isUneven = layout.replicasOn(from) - layout.replicasOn(to) > 1;
@@ -61,8 +65,8 @@ final class ReplicaBalance {
 
   /** Prefers a group that has no other step, and a follower: clients do not notice its move. */
   private Optional<GroupFacts> choose(int from, int to) {
-    return movable.stream()
-        .filter(group -> !group.isController() && canMove(group, from, to))
+    return layout.groupsOn(from).stream()
+        .filter(group -> !group.isController() && !group.isManual() && canMove(group, from, to))
         .min(
             Comparator.<GroupFacts, Boolean>comparing(
                     group ->
@@ -72,8 +76,7 @@ final class ReplicaBalance {
 
   private boolean canMove(GroupFacts group, int from, int to) {
     List<Integer> members = layout.nodesOf(group);
-    return members.contains(from)
-        && !members.contains(to)
+    return !members.contains(to)
         && !(group.isLeaderManual() && group.leader() == from)
         && layout.fitsEasily(group, to)
         && layout.overlap(members, from, to) <= layout.overlap(members, from, from);

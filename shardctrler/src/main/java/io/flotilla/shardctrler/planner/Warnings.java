@@ -63,7 +63,7 @@ public final class Warnings {
 
   private void checkNode(NodeFacts node) {
     int id = node.id();
-    boolean isEmpty = !facts.holdsReplicas(id);
+    boolean isEmpty = layout.groupsOn(id).isEmpty();
     if ((node.isDrained() || !node.responds()) && isIrreplaceable(id)) {
       add(
           "node %d is %s, and no other node can take its replicas; start or add a node",
@@ -86,9 +86,8 @@ public final class Warnings {
   }
 
   private boolean isIrreplaceable(int node) {
-    return facts.groups().stream()
-        .anyMatch(
-            group -> group.nodes().contains(node) && layout.candidates(group).findAny().isEmpty());
+    return layout.groupsOn(node).stream()
+        .anyMatch(group -> layout.candidates(group).findAny().isEmpty());
   }
 
   private void checkGroups() {

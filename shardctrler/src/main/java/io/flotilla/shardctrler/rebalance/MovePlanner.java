@@ -38,8 +38,10 @@ public final class MovePlanner {
     for (int shard = 0; shard < map.shardCount(); shard++) {
       ShardEntry entry = map.shard(shard);
       int to = entry.target();
-      boolean isPossible = map.groups().containsKey(to) && !leaving.contains(to);
-      if (!isPossible || to == entry.owner() || busy.contains(shard)) {
+      if (to == entry.owner()
+          || !map.groups().containsKey(to)
+          || leaving.contains(to)
+          || busy.contains(shard)) {
         continue;
       }
       Route route = new Route(shard, entry.owner(), to, Awaited.NOTHING);

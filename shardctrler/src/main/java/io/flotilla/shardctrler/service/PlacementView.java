@@ -9,8 +9,11 @@ import io.flotilla.shardctrler.planner.Planner;
 import io.flotilla.shardctrler.planner.Warnings;
 import io.flotilla.shardctrler.state.Seats;
 import io.flotilla.v1.PlacementResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The placement and its plan as operators see them. Pure. */
 final class PlacementView {
@@ -38,11 +41,16 @@ final class PlacementView {
           .addAllTo(step.to())
           .setReason(step.reason());
     }
+    Map<Integer, List<GroupFacts>> byNode = new TreeMap<>();
+    for (GroupFacts group : facts.groups()) {
+      if (group.gid() != Seats.GID) {
+        group
+            .nodes()
+            .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(group));
+      }
+    }
     for (NodeFacts node : facts.nodes().values()) {
-      List<GroupFacts> held =
-          facts.groups().stream()
-              .filter(group -> group.gid() != Seats.GID && group.nodes().contains(node.id()))
-              .toList();
+      List<GroupFacts> held = byNode.getOrDefault(node.id(), List.of());
       List<GroupFacts> led = held.stream().filter(group -> group.leader() == node.id()).toList();
       response
           .addNodesBuilder()

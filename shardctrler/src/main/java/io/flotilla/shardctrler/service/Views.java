@@ -24,6 +24,7 @@ import io.flotilla.v1.ReplacementMessage;
 import io.flotilla.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,6 +63,7 @@ final class Views {
       ControllerState state, SortedMap<Integer, ByteString> hellos, DownLinks links) {
     NodesResponse.Builder response = NodesResponse.newBuilder();
     SortedMap<Integer, Integer> announced = featureLevels(hellos);
+    Map<Integer, List<Integer>> groups = groupsByNode(state.map());
     for (NodeAddress node : state.nodes().values()) {
       response.addNodes(
           NodeStatus.newBuilder()
@@ -72,7 +74,7 @@ final class Views {
               .setReachable(hellos.containsKey(node.node()))
               .setFeatureLevel(announced.getOrDefault(node.node(), 0))
               .addAllLinksDown(links.of(node.node()))
-              .addAllGroups(groupsOf(node, state.map())));
+              .addAllGroups(groups.getOrDefault(node.node(), List.of())));
     }
     return response.build();
   }
@@ -121,6 +123,8 @@ final class Views {
             .setFeatureLevel(state.featureLevel())
             .setLiveMoves(state.moves().size() + waiting(state).size());
     Loads loads = Loads.of(state.map(), replicas);
+    Map<Integer, Integer> owned = new TreeMap<>();
+    state.map().shards().forEach(shard -> owned.merge(shard.owner(), 1, Integer::sum));
     for (GroupMembers group : state.map().groups().values()) {
       ReplicaStatus best = furthest.getOrDefault(group.gid(), ReplicaStatus.getDefaultInstance());
       response.addGroups(
@@ -130,7 +134,7 @@ final class Views {
               .setTerm(best.getTerm())
               .setCommitIndex(best.getCommitIndex())
               .setAppliedIndex(best.getAppliedIndex())
-              .setShards(shardsOf(group.gid(), state.map()))
+              .setShards(owned.getOrDefault(group.gid(), 0))
               .addAllNodes(group.nodeIds())
               .addAllDiverged(diverged.getOrDefault(group.gid(), new TreeSet<>()))
               .setOperations(loads.ofGroup(group.gid()).operations())
@@ -214,18 +218,14 @@ final class Views {
         : one.getLeader() && one.getTerm() >= other.getTerm();
   }
 
-  private static List<Integer> groupsOf(NodeAddress node, ShardMap map) {
-    List<Integer> gids = new ArrayList<>();
+  private static Map<Integer, List<Integer>> groupsByNode(ShardMap map) {
+    Map<Integer, List<Integer>> gids = new TreeMap<>();
     for (GroupMembers group : map.groups().values()) {
-      if (group.nodes().stream().anyMatch(member -> member.node() == node.node())) {
-        gids.add(group.gid());
+      for (int node : group.nodeIds()) {
+        gids.computeIfAbsent(node, unused -> new ArrayList<>()).add(group.gid());
       }
     }
     return gids;
-  }
-
-  private static int shardsOf(int gid, ShardMap map) {
-    return (int) map.shards().stream().map(ShardEntry::owner).filter(owner -> owner == gid).count();
   }
 
   private static boolean holdsController(NodeAddress node, ControllerState state) {

@@ -45,7 +45,11 @@ public final class Traffic {
 
   /** Operations on {@code shard}. */
   public long operations(int shard) {
-    return Arrays.stream(windows).mapToLong(window -> window[shard]).sum();
+    long sum = 0;
+    for (int[] window : windows) {
+      sum += window[shard];
+    }
+    return sum;
   }
 
   /** Whether clients use this node now. */
