@@ -57,9 +57,12 @@ final class Calls {
 
   /** Switches to a newer map. */
   void take(ShardMap map) {
+    boolean hasSameGroups = router.map().filter(map::hasSameGroups).isPresent();
     router.update(map);
     sessions.learn(map);
-    streams.keepOnly(map);
+    if (!hasSameGroups) {
+      streams.keepOnly(map);
+    }
     resume();
   }
 
@@ -264,6 +267,7 @@ final class Calls {
       case UNAVAILABLE -> {
         // The node may have no map yet, while the other replicas can serve.
         router.unreachable(attempt.route.gid(), attempt.route.node().node());
+        watch.refresh();
         retryLater(call);
       }
       default -> retryLater(call);
@@ -385,6 +389,8 @@ final class Calls {
       attempt.call.over(attempt);
     }
     attempt.giveUp();
+    // The whole group may be gone, and then no refusal will say so.
+    watch.refresh();
     retryElsewhere(attempt);
   }
 

@@ -5,7 +5,9 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ final class Endpoints {
   private final List<String> configured;
   private List<String> all;
   private Consumer<FlotillaException> onDenied = denial -> {};
+  private Map<Integer, GroupMembers> groups = Collections.emptyMap();
   private int current;
   private int timeoutFactor = 1;
   private Optional<RpcFailure> failure = Optional.empty();
@@ -85,6 +88,10 @@ final class Endpoints {
 
   /** Learns the nodes of a map; the current one stays current. */
   void learn(ShardMap map) {
+    if (groups.equals(map.groups())) {
+      return;
+    }
+    groups = map.groups();
     String kept = current();
     TreeSet<String> known = new TreeSet<>();
     for (GroupMembers group : map.groups().values()) {

@@ -3,14 +3,22 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Keeps the map current by long-polling one node at a time. Owned by the loop. */
+/**
+ * Keeps the map current by long-polling one node at a time. Owned by the loop.
+ *
+ * <p>A node always polls. A client does so only after its start or a routing failure, and while it
+ * has watches. Otherwise it polls about once a minute: groups refuse misrouted calls, so a stale
+ * map costs one retry.
+ */
 public final class MapWatch {
   private static final String QUERY = "flotilla.v1.Controller/Query";
   private static final String WATCH = "flotilla.v1.Controller/WatchAfter";
@@ -26,6 +34,17 @@ public final class MapWatch {
   /** Minimum interval between refreshes, so that a burst of refusals causes one request. */
   private static final long PAUSE_NANOS = 10_000_000;
 
+  /** How long a client keeps polling after its start or a routing failure. */
+  private static final long ALERT_NANOS = 10_000_000_000L;
+
+  /** Meanwhile it pauses this long after each change, so that it skips most versions. */
+  private static final long ALERT_PAUSE_NANOS = 1_000_000_000L;
+
+  /**
+   * The mean pause at other times. An idle client must learn new nodes before all old ones leave.
+   */
+  private static final long REST_NANOS = 60_000_000_000L;
+
   private final ClientSeams seams;
   private final Endpoints endpoints;
   private final Backoff backoff;
@@ -33,7 +52,11 @@ public final class MapWatch {
   private Consumer<ShardMap> onMap = map -> {};
   private Runnable onClusterChanged = () -> {};
   private String cluster;
-  private Optional<ShardMap> newest = Optional.empty();
+  private BooleanSupplier isFollowing = () -> false;
+  private Optional<KnownMap> newest = Optional.empty();
+  private Optional<Timeout> rest = Optional.empty();
+  private long wokenNanos;
+  private boolean needsWholeMap;
   private int failures;
   private boolean isQuerying;
   private boolean isClosed;
@@ -65,22 +88,38 @@ public final class MapWatch {
     onClusterChanged = listener;
   }
 
+  /** Follows every change of the map while {@code condition} holds, from the next {@link #wake}. */
+  public void followWhile(BooleanSupplier condition) {
+    isFollowing = condition;
+  }
+
   /** Begins to watch. */
   public void start() {
+    wokenNanos = seams.loop().nanoTime();
     poll();
+  }
+
+  /** Resumes the long poll of a client that has paused it. */
+  public void wake() {
+    wokenNanos = seams.loop().nanoTime();
+    if (rest.isPresent()) {
+      rest.get().cancel();
+      poll();
+    }
   }
 
   /** Ends the watch. */
   public void close() {
     isClosed = true;
+    rest.ifPresent(Timeout::cancel);
   }
 
   /** Requests the latest map now, in addition to the long poll. */
   public void refresh() {
     if (!isQuerying && !isClosed) {
       isQuerying = true;
-      ByteString latest = QueryRequest.newBuilder().setVersion(-1).build().toByteString();
-      ask(QUERY, latest, QUERY_NANOS, this::queried);
+      ask(QUERY, latest(), QUERY_NANOS, this::queried);
+      wake();
     }
   }
 
@@ -100,14 +139,14 @@ public final class MapWatch {
   }
 
   private void poll() {
+    rest = Optional.empty();
     if (isClosed) {
       return;
     }
     if (newest.isPresent()) {
-      ask(WATCH, after(newest.get().version()), POLL_NANOS, this::polled);
+      ask(WATCH, after(version()), POLL_NANOS, this::polled);
     } else if (failures == 0 || isBound) {
-      ByteString latest = QueryRequest.newBuilder().setVersion(-1).build().toByteString();
-      ask(QUERY, latest, endpoints.timeoutNanos(QUERY_NANOS), this::polled);
+      ask(QUERY, latest(), endpoints.timeoutNanos(QUERY_NANOS), this::polled);
     } else {
       // Only the controller's leader knows the latest map. Without a leader any node's map will do:
       // groups still serve data, and their refusals correct stale entries.
@@ -115,49 +154,94 @@ public final class MapWatch {
     }
   }
 
-  private static ByteString after(long version) {
-    return WatchRequest.newBuilder().setAfterVersion(version).build().toByteString();
+  private long version() {
+    return newest.map(known -> known.map().version()).orElse(0L);
+  }
+
+  /** Naming the cluster asks for changes instead of the whole map. */
+  private String knownCluster() {
+    return newest.isEmpty() || needsWholeMap ? "" : cluster;
+  }
+
+  /** Clients take the copy of the node that they ask, or all of them would reach the controller. */
+  private ByteString latest() {
+    return QueryRequest.newBuilder()
+        .setVersion(-1)
+        .setKnownCluster(knownCluster())
+        .setKnownVersion(version())
+        .setCached(!isBound)
+        .build()
+        .toByteString();
+  }
+
+  private ByteString after(long version) {
+    return WatchRequest.newBuilder()
+        .setAfterVersion(version)
+        .setKnownCluster(knownCluster())
+        .build()
+        .toByteString();
   }
 
   private void polled(Optional<ByteString> answer) {
     if (answer.isPresent()) {
       failures = 0;
-      take(answer.get());
-      seams.loop().schedule(backoff.nanosAfter(0), this::poll);
+      boolean hadMap = version() > 0;
+      boolean hasNews = take(answer.get());
+      pollLater(hadMap && hasNews);
     } else {
       endpoints.next();
       seams.loop().schedule(backoff.nanosAfter(failures++ / endpoints.count()), this::poll);
     }
   }
 
-  private void take(ByteString answer) {
+  private void pollLater(boolean hasChanged) {
+    long pause = backoff.nanosAfter(0);
+    if (isBound || isFollowing.getAsBoolean() || knownCluster().isEmpty()) {
+      long extra = hasChanged ? newest.map(KnownMap::pauseNanos).orElse(0L) : 0;
+      seams.loop().schedule(pause + extra, this::poll);
+    } else if (seams.loop().nanoTime() - wokenNanos < ALERT_NANOS) {
+      seams.loop().schedule(hasChanged ? ALERT_PAUSE_NANOS : pause, this::poll);
+    } else if (!isClosed) {
+      long jittered = REST_NANOS / 2 + seams.random().nextLong(REST_NANOS);
+      rest = Optional.of(seams.loop().schedule(jittered, this::poll));
+    }
+  }
+
+  /** Returns whether the response has a map or changes; a poll that timed out has neither. */
+  private boolean take(ByteString answer) {
     if (isClosed) {
-      return;
+      return false;
     }
     try {
       QueryResponse response = QueryResponse.parseFrom(answer);
       Optional<ShardMap> map =
-          response.hasMap()
-              ? Optional.of(ShardMaps.decode(response.getMap()))
-              : Optional.empty(); // the poll timed out
+          response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
       if (!isOfOurCluster(response.getCluster())) {
         endpoints.next();
-        return;
+        return false;
       }
-      map.filter(this::isNewer).ifPresent(this::adopt);
+      map.filter(whole -> isNewer(whole.version())).map(KnownMap::of).ifPresent(this::adopt);
+      if (response.hasChanges() && isNewer(response.getChanges().getVersion())) {
+        newest
+            .flatMap(known -> known.apply(response.getChanges()))
+            .ifPresentOrElse(this::adopt, () -> needsWholeMap = true);
+      }
+      return response.hasMap() || response.hasChanges();
     } catch (InvalidProtocolBufferException malformed) {
       endpoints.next();
+      return false;
     }
   }
 
-  private boolean isNewer(ShardMap map) {
-    return newest.isEmpty() || map.version() > newest.get().version();
+  private boolean isNewer(long version) {
+    return newest.isEmpty() || version > version();
   }
 
-  private void adopt(ShardMap map) {
-    newest = Optional.of(map);
-    endpoints.learn(map);
-    onMap.accept(map);
+  private void adopt(KnownMap known) {
+    newest = Optional.of(known);
+    needsWholeMap = false;
+    endpoints.learn(known.map());
+    onMap.accept(known.map());
   }
 
   /** A client goes on with whatever cluster it finds at its endpoints; a node never does. */

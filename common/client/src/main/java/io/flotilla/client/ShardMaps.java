@@ -10,7 +10,10 @@ import io.flotilla.v1.GroupMessage;
 import io.flotilla.v1.NodeMessage;
 import io.flotilla.v1.ShardEntryMessage;
 import io.flotilla.v1.ShardMapMessage;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts shard maps to and from protobuf messages. Pure and thread-safe. */
@@ -38,15 +41,30 @@ public final class ShardMaps {
     if (!KeySlot.isValidShardCount(message.getShardsCount())) {
       throw new InvalidProtocolBufferException("shard count " + message.getShardsCount());
     }
-    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
-    for (GroupMessage group : message.getGroupsList()) {
-      groups.put(group.getGid(), decode(group));
-    }
+
     List<ShardEntry> shards =
         message.getShardsList().stream()
             .map(each -> new ShardEntry(each.getTarget(), each.getOwner(), each.getEpoch()))
             .toList();
-    return new ShardMap(message.getVersion(), shards, groups);
+    return new ShardMap(message.getVersion(), shards, decode(message.getGroupsList()));
+  }
+
+  /**
+   * Decodes groups by gid. They share one address for each node, which saves most of their memory.
+   */
+  static SortedMap<Integer, GroupMembers> decode(List<GroupMessage> messages)
+      throws InvalidProtocolBufferException {
+    Map<NodeAddress, NodeAddress> addresses = new LinkedHashMap<>();
+    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
+    for (GroupMessage message : messages) {
+      GroupMembers group = decode(message);
+      List<NodeAddress> shared =
+          group.nodes().stream()
+              .map(node -> addresses.computeIfAbsent(node, first -> first))
+              .toList();
+      groups.put(group.gid(), group.with(shared, group.replicas()));
+    }
+    return groups;
   }
 
   /** Encodes a group. */

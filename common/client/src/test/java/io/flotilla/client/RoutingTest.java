@@ -120,6 +120,24 @@ final class RoutingTest {
     assertThat(cluster.simulation.now() - published).isLessThan(2 * SECOND);
   }
 
+  @Test // no refusal and no poll tells it
+  void aLongIdleClientFindsTheSuccessorOfASilentGroup() {
+    put();
+    cluster.simulation.runFor(15 * SECOND);
+    cluster.publish();
+    cluster.simulation.runFor(SECOND);
+    cluster.script =
+        (node, operation) ->
+            operation.getGroup() == owner ? Optional.empty() : cluster.serve(node, operation);
+    cluster.move(SHARD, other);
+    cluster.publish();
+    cluster.simulation.runFor(SECOND);
+    cluster.received.clear();
+    put();
+    assertThat(cluster.received.get(0).operation().getGroup()).isEqualTo(owner);
+    assertThat(lastNode()).isEqualTo(nodeOf(other, 0));
+  }
+
   @Test
   void manyCallsRefusedAtOnceKeepTheHint() {
     put();

@@ -40,6 +40,8 @@ final class ControllerFront {
       backend.serve(call, reply);
     } else if (call.method().equals(Methods.WATCH_AFTER)) {
       relay.take(call, backend.leaderAddress(), reply);
+    } else if (call.method().equals(Methods.QUERY)) {
+      relay.query(call, backend.leaderAddress(), reply);
     } else {
       forwarder.forward(call, backend.leaderAddress(), reply);
     }

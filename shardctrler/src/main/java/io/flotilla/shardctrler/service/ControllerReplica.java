@@ -97,7 +97,7 @@ final class ControllerReplica {
   /** Called after entries were applied. */
   void onApplied() {
     learnNodes();
-    service.watchers().onApplied();
+    service.watchers().offer(state().map());
     driver.onApplied();
     replacements.onApplied();
     seats.onApplied();

@@ -84,9 +84,7 @@ final class ControllerService implements Backend {
     this.rebalancing = new Rebalancing(loop, log, machine, survey);
     this.placement = placement;
     this.users = new UserService(loop, cluster, machine::state, log, survey);
-    this.watchers =
-        new Watchers(
-            loop, () -> state().map().version(), () -> answer(state().map()), () -> cluster);
+    this.watchers = new Watchers(loop, new MapFeed(cluster, state().map()));
   }
 
   /** The long polls for a newer map. The replica notifies them of applied entries. */
@@ -120,10 +118,10 @@ final class ControllerService implements Backend {
   private void dispatch(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     ByteString bytes = call.request();
     switch (call.method()) {
-      case Methods.QUERY -> query(QueryRequest.parseFrom(bytes).getVersion(), reply);
+      case Methods.QUERY -> query(QueryRequest.parseFrom(bytes), reply);
       case Methods.WATCH_AFTER -> {
-        long after = WatchRequest.parseFrom(bytes).getAfterVersion();
-        log.read(reply, () -> watchers.await(after, call.remainingNanos(), reply));
+        WatchRequest request = WatchRequest.parseFrom(bytes);
+        log.read(reply, () -> watchers.await(request, call.remainingNanos(), reply));
       }
       case Methods.MOVES -> {
         boolean isFinishedToo = MovesRequest.parseFrom(bytes).getFinished();
@@ -158,7 +156,8 @@ final class ControllerService implements Backend {
     }
   }
 
-  private void query(long version, RpcReply reply) {
+  private void query(QueryRequest request, RpcReply reply) {
+    long version = request.getVersion();
     if (version < -1) {
       reply.fail(Failures.invalid("there is no version " + version));
       return;
@@ -166,8 +165,13 @@ final class ControllerService implements Backend {
     log.read(
         reply,
         () -> {
-          boolean isLatest = version == -1 || version > state().map().version();
-          Optional<ShardMap> map = isLatest ? Optional.of(state().map()) : state().map(version);
+          if (version == -1 || version > state().map().version()) {
+            watchers.offer(state().map());
+            reply.answer(
+                watchers.feed().since(request.getKnownCluster(), request.getKnownVersion()));
+            return;
+          }
+          Optional<ShardMap> map = state().map(version);
           if (map.isPresent()) {
             reply.answer(answer(map.get()));
           } else {

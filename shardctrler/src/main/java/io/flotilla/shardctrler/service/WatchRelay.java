@@ -6,13 +6,17 @@ import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ShardMaps;
+import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
+import java.util.Optional;
 
 /**
- * Serves the long polls on a node that does not lead the controller, from one shared poll at the
- * leader. Forwarding the polls of a thousand clients would fill the single connection and delay
- * leases and registrations.
+ * Serves the long polls and cached queries on a node that does not lead the controller, from one
+ * shared poll at the leader. Forwarding the polls of a thousand clients would fill the single
+ * connection and delay leases and registrations.
  *
  * <p>The shared poll runs even without waiting clients, so that this node can give new clients a
  * map while the controller has no leader. Owned by the loop.
@@ -21,18 +25,25 @@ final class WatchRelay {
   private static final String CALLER = "watch relay";
   private static final long RETRY_NANOS = 1_000_000_000L;
 
+  /** Cached queries make this node ask the leader at most this often. */
+  private static final long CHECK_NANOS = 1_000_000_000L;
+
   private final EventLoop loop;
   private final ControllerForwarder forwarder;
-  private final Watchers watchers;
-  private ByteString newest = ByteString.EMPTY;
-  private String cluster = "";
-  private long version = -1;
+
+  /** Present from the first map on. */
+  private Optional<Watchers> watchers = Optional.empty();
+
+  private boolean needsWholeMap;
   private boolean isPolling;
+  private boolean isChecking;
+
+  /** Whether the leader answered the last request. */
+  private boolean isConnected;
 
   WatchRelay(EventLoop loop, ControllerForwarder forwarder) {
     this.loop = loop;
     this.forwarder = forwarder;
-    this.watchers = new Watchers(loop, () -> version, () -> newest, () -> cluster);
   }
 
   /** Follows the map from now on. */
@@ -46,13 +57,12 @@ final class WatchRelay {
    * @param hint client address of the leader; empty if not known
    */
   void take(Call call, String hint, RpcReply reply) {
-    if (newest.isEmpty()) {
+    if (watchers.isEmpty()) {
       // Without a map this node cannot tell that nothing has changed.
       forwarder.forward(call, hint, reply);
     } else {
       try {
-        long after = WatchRequest.parseFrom(call.request()).getAfterVersion();
-        watchers.await(after, call.remainingNanos(), reply);
+        watchers.get().await(WatchRequest.parseFrom(call.request()), call.remainingNanos(), reply);
       } catch (InvalidProtocolBufferException malformed) {
         reply.fail(Failures.invalid("malformed request"));
         return;
@@ -61,39 +71,128 @@ final class WatchRelay {
     poll(hint);
   }
 
+  /** Answers a query from this node's map if the caller allows it, and forwards it otherwise. */
+  void query(Call call, String hint, RpcReply reply) {
+    try {
+      QueryRequest request = QueryRequest.parseFrom(call.request());
+      if (!request.getCached() || request.getVersion() != -1 || watchers.isEmpty()) {
+        forwarder.forward(call, hint, reply);
+        return;
+      }
+      if (isConnected) {
+        reply.answer(
+            watchers.get().feed().since(request.getKnownCluster(), request.getKnownVersion()));
+      } else {
+        // The caller tries another node. Forwarding would send every client to a struggling leader.
+        reply.fail(Failures.unavailable("no node leads the controller at the moment"));
+      }
+      check(hint);
+    } catch (InvalidProtocolBufferException malformed) {
+      reply.fail(Failures.invalid("malformed request"));
+    }
+  }
+
+  /** A client may be misrouted because the response to the shared poll was lost. */
+  private void check(String hint) {
+    if (isChecking) {
+      return;
+    }
+    isChecking = true;
+    loop.schedule(CHECK_NANOS, () -> isChecking = false);
+    QueryRequest request =
+        QueryRequest.newBuilder()
+            .setVersion(-1)
+            .setKnownCluster(knownCluster())
+            .setKnownVersion(version())
+            .build();
+    forwarder.forward(
+        new Call(Methods.QUERY, request.toByteString(), CHECK_NANOS, CALLER),
+        hint,
+        Replies.onLoop(
+            loop, response -> isConnected = adopt(response), failure -> isConnected = false));
+  }
+
   private void poll(String hint) {
     if (isPolling) {
       return;
     }
     isPolling = true;
-    ByteString request =
-        WatchRequest.newBuilder().setAfterVersion(Math.max(0, version)).build().toByteString();
+    WatchRequest request =
+        WatchRequest.newBuilder()
+            .setAfterVersion(version())
+            .setKnownCluster(knownCluster())
+            .build();
     forwarder.forward(
-        new Call(Methods.WATCH_AFTER, request, 2 * Watchers.HOLD_NANOS_MAX, CALLER),
+        new Call(Methods.WATCH_AFTER, request.toByteString(), 2 * Watchers.HOLD_NANOS_MAX, CALLER),
         hint,
         Replies.onLoop(loop, this::answered, failure -> failed()));
   }
 
   private void answered(ByteString response) {
-    isPolling = false;
-    try {
-      QueryResponse answer = QueryResponse.parseFrom(response);
-      if (answer.hasMap() && answer.getMap().getVersion() > version) {
-        version = answer.getMap().getVersion();
-        cluster = answer.getCluster();
-        newest = response;
-        watchers.onApplied();
-      }
-      poll("");
-    } catch (InvalidProtocolBufferException malformed) {
+    long before = version();
+    isConnected = adopt(response);
+    if (!isConnected) {
       failed();
+      return;
+    }
+    long pause = version() == before ? 0 : feed().orElseThrow().newest().pauseNanos();
+    loop.schedule(
+        pause,
+        () -> {
+          isPolling = false;
+          poll("");
+        });
+  }
+
+  /** Returns false for a malformed response. */
+  private boolean adopt(ByteString bytes) {
+    try {
+      QueryResponse response = QueryResponse.parseFrom(bytes);
+      if (response.getMap().getVersion() > version()) {
+        offer(response.getCluster(), ShardMaps.decode(response.getMap()));
+      } else if (response.getChanges().getVersion() > version()) {
+        feed()
+            .flatMap(feed -> feed.newest().apply(response.getChanges()))
+            .ifPresentOrElse(
+                next -> offer(response.getCluster(), next.map()), () -> needsWholeMap = true);
+      }
+      return true;
+    } catch (InvalidProtocolBufferException malformed) {
+      return false;
+    }
+  }
+
+  private void offer(String cluster, ShardMap map) {
+    needsWholeMap = false;
+    if (knownCluster().equals(cluster)
+        && feed()
+            .filter(feed -> feed.newest().map().shardCount() == map.shardCount())
+            .isPresent()) {
+      watchers.orElseThrow().offer(map);
+    } else {
+      watchers.ifPresent(Watchers::dismiss);
+      watchers = Optional.of(new Watchers(loop, new MapFeed(cluster, map)));
     }
   }
 
   /** No leader responds. Fail the waiting polls, so that their callers can try another node. */
   private void failed() {
     isPolling = false;
-    watchers.dismiss();
+    isConnected = false;
+    watchers.ifPresent(Watchers::dismiss);
     loop.schedule(RETRY_NANOS, () -> poll(""));
+  }
+
+  private Optional<MapFeed> feed() {
+    return watchers.map(Watchers::feed);
+  }
+
+  private long version() {
+    return feed().map(MapFeed::version).orElse(0L);
+  }
+
+  /** Naming the cluster asks for changes instead of the whole map. */
+  private String knownCluster() {
+    return needsWholeMap ? "" : feed().map(MapFeed::cluster).orElse("");
   }
 }

@@ -1,15 +1,13 @@
 package io.flotilla.shardctrler.service;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
-import io.flotilla.v1.QueryResponse;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.v1.WatchRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Long polls that wait for a newer map. Owned by the loop. */
 final class Watchers {
@@ -23,37 +21,25 @@ final class Watchers {
   private static final int RELEASED_MAX = 256;
 
   private final EventLoop loop;
-  private final LongSupplier version;
-  private final Supplier<ByteString> map;
-  private final Supplier<String> cluster;
+  private final MapFeed feed;
   private final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
-  private ByteString encoded = ByteString.EMPTY;
-  private long encodedVersion = -1;
-  private long appliedVersion = -1;
 
-  /**
-   * @param version supplies the latest map version
-   * @param map supplies the latest map as a response
-   * @param cluster supplies the cluster id
-   */
-  Watchers(
-      EventLoop loop, LongSupplier version, Supplier<ByteString> map, Supplier<String> cluster) {
+  Watchers(EventLoop loop, MapFeed feed) {
     this.loop = loop;
-    this.version = version;
-    this.map = map;
-    this.cluster = cluster;
+    this.feed = feed;
   }
 
-  /** Responds when there is a map newer than {@code after}, or without a map on timeout. */
-  void await(long after, long remainingNanos, RpcReply reply) {
+  /** Responds when there is a newer map, or without a map on timeout. */
+  void await(WatchRequest request, long remainingNanos, RpcReply reply) {
+    long after = request.getAfterVersion();
     if (after < 0) {
       reply.fail(Failures.invalid("after_version must be below 2^63"));
-    } else if (version.getAsLong() > after) {
-      reply.answer(latest());
+    } else if (feed.version() > after) {
+      reply.answer(feed.since(request.getKnownCluster(), after));
     } else if (waiting.size() >= WAITING_MAX) {
       reply.fail(Failures.busy("too many watchers"));
     } else {
-      Waiting one = new Waiting(after, reply);
+      Waiting one = new Waiting(request.getKnownCluster().equals(feed.cluster()), after, reply);
       waiting.add(one);
       // Leave time for the response to reach the caller.
       long hold = Math.min(HOLD_NANOS_MAX, remainingNanos / 4 * 3);
@@ -61,31 +47,25 @@ final class Watchers {
     }
   }
 
-  /** Called after entries were applied. */
-  void onApplied() {
-    if (version.getAsLong() != appliedVersion) {
-      appliedVersion = version.getAsLong();
+  /** Releases the polls that wait for {@code map}, if it is new. */
+  void offer(ShardMap map) {
+    if (map.version() > feed.version()) {
+      feed.offer(map);
       releaseOverdue();
     }
   }
 
+  MapFeed feed() {
+    return feed;
+  }
+
   private void releaseOverdue() {
     List<Waiting> overdue =
-        waiting.stream().filter(one -> one.after < appliedVersion).limit(RELEASED_MAX).toList();
+        waiting.stream().filter(one -> one.after < feed.version()).limit(RELEASED_MAX).toList();
     overdue.forEach(Waiting::release);
     if (overdue.size() == RELEASED_MAX) {
       loop.execute(this::releaseOverdue);
     }
-  }
-
-  /** Encodes each version once for all waiting polls. */
-  private ByteString latest() {
-    long now = version.getAsLong();
-    if (now != encodedVersion) {
-      encodedVersion = now;
-      encoded = map.get();
-    }
-    return encoded;
   }
 
   /** Fails all polls, because this node lost leadership or knows no leader. */
@@ -99,11 +79,13 @@ final class Watchers {
   }
 
   private final class Waiting {
+    private final boolean takesChanges;
     private final long after;
     private final RpcReply reply;
     private Optional<Timeout> timeout = Optional.empty();
 
-    Waiting(long after, RpcReply reply) {
+    Waiting(boolean takesChanges, long after, RpcReply reply) {
+      this.takesChanges = takesChanges;
       this.after = after;
       this.reply = reply;
     }
@@ -111,7 +93,7 @@ final class Watchers {
     void release() {
       if (waiting.remove(this)) {
         timeout.ifPresent(Timeout::cancel);
-        reply.answer(latest());
+        reply.answer(feed.since(takesChanges ? feed.cluster() : "", after));
       }
     }
 
@@ -120,7 +102,7 @@ final class Watchers {
      */
     void giveUp() {
       if (waiting.remove(this)) {
-        reply.answer(QueryResponse.newBuilder().setCluster(cluster.get()).build().toByteString());
+        reply.answer(feed.nothingNew());
       }
     }
   }

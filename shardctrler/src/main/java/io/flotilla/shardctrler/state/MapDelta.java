@@ -22,6 +22,10 @@ record MapDelta(
 
   ShardMap applyTo(ShardMap map) {
     List<ShardEntry> entries = new ArrayList<>(map.shards());
+    if (groups.isEmpty() && removed.isEmpty()) {
+      shards.forEach(entries::set);
+      return new ShardMap(map.version() + 1, entries, map.groups());
+    }
     TreeMap<Integer, GroupMembers> members = new TreeMap<>(map.groups());
     applyTo(entries, members);
     return new ShardMap(map.version() + 1, entries, members);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
@@ -14,6 +15,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.internal.v1.ControllerAnswer;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import java.util.ArrayList;
@@ -90,6 +92,16 @@ final class WatchRelayTest {
     simulation.runFor(SECOND / 10);
   }
 
+  private void query(boolean isCached, int times) {
+    ByteString request =
+        QueryRequest.newBuilder().setVersion(-1).setCached(isCached).build().toByteString();
+    RpcReply reply = Replies.of(answers::add, failure -> failures.add(failure.code()));
+    for (int i = 0; i < times; i++) {
+      loop.execute(() -> relay.query(new Call(Methods.QUERY, request, SECOND, "test"), "", reply));
+    }
+    simulation.runFor(SECOND / 10);
+  }
+
   private void known(long version) {
     poll(0, 1);
     leader.answer(version);
@@ -109,6 +121,38 @@ final class WatchRelayTest {
     poll(1, 1);
     assertThat(answers).hasSize(101);
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void cachedQueriesAreAnsweredHereAndRepairALostPoll() {
+    known(1);
+    leader.asked.clear();
+    query(true, 100);
+    assertThat(answers).hasSize(100).containsOnly(map(1));
+    assertThat(leader.asked).hasSize(1);
+    leader.answer(2);
+    simulation.runFor(SECOND / 10);
+    query(true, 1);
+    assertThat(answers).endsWith(map(2));
+  }
+
+  @Test
+  void otherQueriesGoToTheLeader() {
+    known(1);
+    query(false, 1);
+    assertThat(answers).isEmpty();
+    leader.answer(2);
+    simulation.runFor(SECOND / 10);
+    assertThat(answers).containsExactly(map(2));
+  }
+
+  @Test
+  void cachedQueriesFailWhenTheLeaderIsGone() {
+    known(1);
+    leader.asked.get(0).fail(new RpcFailure(Code.NO_ANSWER, "gone"));
+    simulation.runFor(SECOND / 10);
+    query(true, 1);
+    assertThat(failures).containsExactly(Code.UNAVAILABLE);
   }
 
   @Test

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The cost of a new map with many waiting polls. */
@@ -18,19 +21,16 @@ final class WatchersTest {
   private final Simulation simulation = new Simulation(4);
   private final SimEventLoop loop = simulation.node("n").loop("main");
   private final List<ByteString> answers = new ArrayList<>();
-  private long version = 1;
-  private int encodings;
-  private final Watchers watchers = new Watchers(loop, () -> version, this::encode, () -> "c");
+  private final Watchers watchers = new Watchers(loop, new MapFeed("c", map(1)));
 
-  private ByteString encode() {
-    encodings++;
-    return ByteString.copyFromUtf8("map " + version);
+  private static ShardMap map(long version) {
+    return new ShardMap(version, ShardMap.empty(8).shards(), new TreeMap<>());
   }
 
   private void await(long after, int times) {
     for (int i = 0; i < times; i++) {
       watchers.await(
-          after,
+          WatchRequest.newBuilder().setAfterVersion(after).build(),
           10 * SECOND,
           new RpcReply() {
             @Override
@@ -50,31 +50,29 @@ final class WatchersTest {
   void aNewMapIsEncodedOnceAndSentInBoundedTurns() {
     loop.execute(() -> await(1, 1_000));
     simulation.runFor(SECOND);
-    version = 2;
+
     loop.execute(
         () -> {
-          watchers.onApplied();
+          watchers.offer(map(2));
           assertThat(answers).hasSizeLessThan(500);
         });
     simulation.runFor(SECOND);
-    assertThat(answers).hasSize(1_000).containsOnly(ByteString.copyFromUtf8("map 2"));
+    assertThat(answers).hasSize(1_000).map(SimControllers::decode).containsOnly(map(2));
     loop.execute(() -> await(1, 1_000));
     simulation.runFor(SECOND);
     assertThat(answers).hasSize(2_000);
-    assertThat(encodings).isEqualTo(1);
+    assertThat(answers).allSatisfy(answer -> assertThat(answer).isSameAs(answers.get(0)));
   }
 
   @Test
   void pollForAFutureVersionIgnoresEarlierMaps() {
     loop.execute(() -> await(2, 1));
     simulation.runFor(SECOND);
-    version = 2;
-    loop.execute(watchers::onApplied);
+    loop.execute(() -> watchers.offer(map(2)));
     simulation.runFor(SECOND);
     assertThat(answers).isEmpty();
-    version = 3;
-    loop.execute(watchers::onApplied);
+    loop.execute(() -> watchers.offer(map(3)));
     simulation.runFor(SECOND);
-    assertThat(answers).containsExactly(ByteString.copyFromUtf8("map 3"));
+    assertThat(answers).map(SimControllers::decode).containsExactly(map(3));
   }
 }

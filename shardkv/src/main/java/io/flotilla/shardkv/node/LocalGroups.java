@@ -99,10 +99,14 @@ final class LocalGroups {
    * older map would remove replicas, or bring them back without their votes.
    */
   void reconcile(ShardMap map) {
+    boolean hasSameGroups = newest.filter(map::hasSameGroups).isPresent();
     newest = Optional.of(map);
-    if (!isRead) {
-      return;
+    if (isRead && !hasSameGroups) {
+      match(map);
     }
+  }
+
+  private void match(ShardMap map) {
     TreeSet<GroupId> wanted = new TreeSet<>();
     for (GroupMembers group : map.groups().values()) {
       group.nodes().forEach(node::learn);
@@ -132,7 +136,7 @@ final class LocalGroups {
     unreadable.addAll(found.unreadable());
     left.forEach(this::remove);
     found.groups().forEach(this::open);
-    newest.ifPresent(this::reconcile);
+    newest.ifPresent(this::match);
   }
 
   /**
@@ -325,7 +329,7 @@ final class LocalGroups {
               id,
               () -> {
                 removing.remove(id);
-                newest.ifPresent(this::reconcile);
+                newest.ifPresent(this::match);
               });
     }
   }

@@ -1,5 +1,6 @@
 package io.flotilla.base.shard;
 
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import java.util.Collections;
@@ -19,12 +20,18 @@ public record ShardMap(
   public ShardMap {
     Check.that(KeySlot.isValidShardCount(shards.size()), "shard count %d", shards.size());
     shards = List.copyOf(shards);
-    groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    // An immutable map is not copied, so versions share their groups.
+    groups = ImmutableSortedMap.copyOfSorted(groups);
   }
 
   /** The map of a new cluster: no groups and no owners. */
   public static ShardMap empty(int shardCount) {
     return new ShardMap(0, Collections.nCopies(shardCount, ShardEntry.NONE), new TreeMap<>());
+  }
+
+  /** Whether only shards differ. This is cheap for successive versions. */
+  public boolean hasSameGroups(ShardMap other) {
+    return groups.equals(other.groups);
   }
 
   /** How many shards the cluster has. */

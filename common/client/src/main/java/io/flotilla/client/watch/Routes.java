@@ -36,8 +36,12 @@ final class Routes {
   }
 
   void update(ShardMap newer) {
+    boolean hasSameGroups = map.filter(newer::hasSameGroups).isPresent();
     map = Optional.of(newer);
     hints.values().removeIf(hint -> hint.getOwnerEpoch() <= newer.shard(hint.getShard()).epoch());
+    if (hasSameGroups) {
+      return;
+    }
     leaders.keepOnly(newer.groups().keySet());
     forgetDeparted();
     present.forEach(address -> departedAt.put(address, loop.nanoTime()));

@@ -38,6 +38,8 @@ public final class Watchers {
     this.seams = seams;
     this.routes = new Routes(seams.loop(), maps);
     this.links = new PollLinks(seams, endpoints);
+    // A watch must know every node that may hold history.
+    maps.followWhile(() -> !open.isEmpty());
   }
 
   /** Starts a watch for an application. Any thread. */
@@ -108,6 +110,7 @@ public final class Watchers {
     if (watcher == null) {
       return;
     }
+    routes.maps().wake();
     if (open.size() >= WATCHES_MAX) {
       watcher.refuse(FlotillaException.Code.BUSY, WATCHES_MAX + " watches are open already");
     } else if (watcher.findStart()) {
