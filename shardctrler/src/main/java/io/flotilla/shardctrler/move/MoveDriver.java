@@ -36,6 +36,12 @@ public final class MoveDriver {
   /** A move without progress for this long is stalled and no longer blocks other moves. */
   private static final long STALL_NANOS = 5_000_000_000L;
 
+  /** Up to this many moves, a pass follows an event at once. Only first ownerships exceed it. */
+  private static final int PROMPT_MOVES_MAX = 256;
+
+  /** Each further move delays a pass by about ten times its cost in it. */
+  private static final long DELAY_NANOS_PER_MOVE = 10_000;
+
   private static final long WAKE_NANOS_MAX = 1_000_000_000L;
   private static final long RETRY_NANOS = 100_000_000L;
   private static final Backoff BACKOFF = new Backoff(20_000_000L, 1_000_000_000L);
@@ -123,12 +129,21 @@ public final class MoveDriver {
   private void pumpSoon() {
     if (!isPumpComing) {
       isPumpComing = true;
-      loop.execute(
+      Runnable pass =
           () -> {
             isPumpComing = false;
             pump();
-          });
+          };
+      if (passDelayNanos() == 0) {
+        loop.execute(pass);
+      } else {
+        loop.schedule(passDelayNanos(), pass);
+      }
     }
+  }
+
+  private long passDelayNanos() {
+    return Math.max(0, tracks.size() - PROMPT_MOVES_MAX) * DELAY_NANOS_PER_MOVE;
   }
 
   private void pump() {
@@ -314,6 +329,6 @@ public final class MoveDriver {
     if (now - proposeNanos < 0) {
       delay = Math.min(delay, proposeNanos - now);
     }
-    wake = Optional.of(loop.schedule(delay, this::pump));
+    wake = Optional.of(loop.schedule(Math.max(delay, passDelayNanos()), this::pump));
   }
 }
