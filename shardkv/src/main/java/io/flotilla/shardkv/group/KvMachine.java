@@ -320,6 +320,11 @@ public final class KvMachine implements StateMachine<KvResult> {
     return states.bound();
   }
 
+  /** The shards that this group serves, ascending. */
+  public int[] servedShards() {
+    return states.served();
+  }
+
   /** The state of a shard, as reported to other nodes. */
   public ShardStatus status(int shard) {
     return ShardStatus.of(group, shard, states.get(shard), ShardStatus.Verdict.ACCEPTED);

@@ -11,7 +11,6 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.group.KvMachine;
-import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Traffic;
@@ -50,10 +49,10 @@ final class ReplicaService {
     Traffic traffic = operations.traffic();
     long[] bytes = new long[traffic.shards()];
     for (OpenGroup group : operations.groups()) {
-      int served = group.isLedHere() ? Math.min(bytes.length, group.machine().shardBound()) : 0;
-      for (int shard = 0; shard < served; shard++) {
-        ShardState state = group.machine().shard(shard);
-        bytes[shard] += state.phase().serves() ? state.tally().bytes() : 0;
+      for (int shard : group.machine().servedShards()) {
+        if (group.isLedHere() && shard < bytes.length) {
+          bytes[shard] += group.machine().shard(shard).tally().bytes();
+        }
       }
     }
     for (int shard = 0; shard < bytes.length; shard++) {
@@ -88,10 +87,8 @@ final class ReplicaService {
             .setLiveBytes(machine.stats().liveBytes())
             .setRows(machine.stats().rows())
             .addAllDiverged(chains.diverged(group.raft().id()));
-    for (int shard = 0; shard < machine.shardBound(); shard++) {
-      if (machine.shard(shard).phase().serves()) {
-        status.addServing(shard);
-      }
+    for (int shard : machine.servedShards()) {
+      status.addServing(shard);
     }
     return status;
   }

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules;
 
 import io.flotilla.raft.GroupId;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The states of all shards in one group, and the group-wide counters. Mutable, on the group's loop;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 public final class ShardStates {
   private final GroupId group;
   private final ShardListener listener;
+  private final BitSet served = new BitSet();
   private ShardState[] byShard = new ShardState[0];
   private long expireBefore;
   private long sessionRows;
@@ -25,6 +27,7 @@ public final class ShardStates {
   public ShardStates copy() {
     ShardStates copy = new ShardStates(group, (shard, before, after) -> {});
     copy.byShard = byShard.clone();
+    copy.served.or(served);
     copy.expireBefore = expireBefore;
     copy.sessionRows = sessionRows;
     copy.withDeadlines = withDeadlines;
@@ -41,6 +44,11 @@ public final class ShardStates {
     return byShard.length;
   }
 
+  /** The shards that the group serves, ascending. A group has a few of many thousands. */
+  public int[] served() {
+    return served.stream().toArray();
+  }
+
   /** The state of {@code shard}. */
   public ShardState get(int shard) {
     return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
@@ -55,6 +63,9 @@ public final class ShardStates {
     }
     ShardState before = byShard[shard];
     byShard[shard] = state;
+    if (before.phase() != state.phase()) {
+      served.set(shard, state.phase().serves());
+    }
     sessionRows += state.tally().sessions() - before.tally().sessions();
     withDeadlines +=
         Boolean.compare(state.tally().time().hasDeadlines(), before.tally().time().hasDeadlines());
