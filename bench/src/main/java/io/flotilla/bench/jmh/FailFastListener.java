@@ -3,7 +3,7 @@ package io.flotilla.bench.jmh;
 import io.flotilla.raft.host.NodeListener;
 
 /** Aborts on any node failure, because the results would be meaningless. */
-class FailFastListener implements NodeListener {
+public class FailFastListener implements NodeListener {
   @Override
   public void waiting() {}
 

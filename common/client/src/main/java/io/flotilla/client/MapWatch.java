@@ -35,7 +35,7 @@ public final class MapWatch {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /** How long a client keeps polling after its start or a routing failure. */
-  private static final long ALERT_NANOS = 10_000_000_000L;
+  private static final long ALERT_NANOS = 5_000_000_000L;
 
   /** Meanwhile it pauses this long after each change, so that it skips most versions. */
   private static final long ALERT_PAUSE_NANOS = 1_000_000_000L;

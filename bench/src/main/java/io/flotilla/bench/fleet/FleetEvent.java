@@ -1,0 +1,54 @@
+package io.flotilla.bench.fleet;
+
+/** What happens to a fleet, in this order. */
+enum FleetEvent {
+  /** Only the clients work. */
+  STEADY,
+  /** The calls of {@code ctl status}, {@code ctl nodes} and {@code ctl placement}. */
+  STATUS,
+  /** A sixteenth of the shards is assigned to other groups at once. */
+  MOVES,
+  /** Five nodes restart gracefully, one a second. */
+  RESTARTS,
+  /** A fifth of the nodes loses power. It ends before the first replacement. */
+  ZONE,
+  /** The first replicas of the lost zone are rebuilt. */
+  REPAIR;
+
+  private static final int RESTARTED = 5;
+  private static final int REPAIRED = 4;
+
+  void play(Fleet fleet) {
+    switch (this) {
+      case STEADY -> fleet.simulation.runFor(5 * Fleet.SECOND);
+      case STATUS -> {
+        fleet.await(fleet.admin.status());
+        fleet.await(fleet.admin.nodes());
+        fleet.await(fleet.admin.placement());
+        fleet.simulation.runFor(Fleet.SECOND);
+      }
+      case MOVES -> {
+        fleet.await(fleet.admin.rebalance(false));
+        fleet.settle();
+      }
+      case RESTARTS -> {
+        for (int i = 1; i <= RESTARTED; i++) {
+          fleet.nodes.get(fleet.nodes.size() - i).restart();
+          fleet.simulation.runFor(Fleet.SECOND);
+        }
+      }
+      case ZONE -> {
+        fleet.nodes.stream().filter(node -> node.zone() == 0).forEach(FleetNode::powerOff);
+        fleet.simulation.runFor(FleetNode.REPLACE_AFTER_NANOS);
+      }
+      case REPAIR ->
+          fleet.until(
+              "replicas are rebuilt",
+              () ->
+                  fleet.state().replacements().ended().stream()
+                          .filter(each -> !each.isGivenUp())
+                          .count()
+                      >= REPAIRED);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.flotilla.bench.fleet;
+
+/** What one process has used. Calls are unary, and count for both ends; streams are not counted. */
+final class Usage {
+  long calls;
+
+  /** Of requests and responses, without headers. */
+  long callBytes;
+
+  /** Raft frames sent. */
+  long frames;
+
+  long cpuNanos;
+  long longestTaskNanos;
+
+  void call(int requestBytes) {
+    calls++;
+    callBytes += requestBytes;
+  }
+
+  void task(long nanos) {
+    cpuNanos += nanos;
+    longestTaskNanos = Math.max(longestTaskNanos, nanos);
+  }
+}

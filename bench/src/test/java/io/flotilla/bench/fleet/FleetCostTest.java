@@ -1,0 +1,46 @@
+package io.flotilla.bench.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.client.ShardMaps;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Counts what a small fleet spends on its map. No cost may grow with the size of the map. */
+final class FleetCostTest {
+  private static final int NODES = 15;
+
+  private final Fleet fleet = new Fleet(NODES, 1_024);
+  private final long mapBytes = ShardMaps.encode(fleet.state().map()).getSerializedSize();
+
+  @Test
+  void onlyChangesTravelAndWellRoutedClientsDoNotAsk() {
+    play(FleetEvent.STEADY);
+    assertThat(usage(fleet.idleClients)).allMatch(client -> client.calls <= 1);
+    assertThat(usage(fleet.busyClients)).allMatch(client -> client.calls <= 1);
+    assertThat(fleet.accounts.of(fleet.leader().name()).calls).isLessThan(10 * NODES);
+
+    long version = fleet.state().map().version();
+    play(FleetEvent.MOVES);
+    assertThat(fleet.state().map().version() - version).isGreaterThan(30);
+    assertThat(fleet.accounts.of(fleet.plainNode().name()).callBytes).isLessThan(3 * mapBytes);
+    assertThat(usage(fleet.idleClients)).allMatch(client -> client.calls <= 1);
+
+    for (FleetEvent event : List.of(FleetEvent.RESTARTS, FleetEvent.ZONE, FleetEvent.REPAIR)) {
+      play(event);
+      assertThat(usage(fleet.busyClients))
+          .as("%s", event)
+          .allMatch(client -> client.callBytes < mapBytes);
+    }
+    assertThat(fleet.failedPuts()).isZero();
+  }
+
+  private void play(FleetEvent event) {
+    fleet.accounts.reset();
+    event.play(fleet);
+  }
+
+  private List<Usage> usage(List<FleetClient> clients) {
+    return clients.stream().map(client -> fleet.accounts.of(client.name())).toList();
+  }
+}
