@@ -16,7 +16,6 @@ import io.flotilla.raft.host.RaftHost;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.node.DataNode;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -128,8 +127,7 @@ public final class NodeMonitor {
     if (host.isLatched()) {
       return;
     }
-    Map<GroupId, GroupStatus> groups = new LinkedHashMap<>();
-    host.groups().forEach(group -> groups.put(group, host.status(group).orElseThrow()));
+    Map<GroupId, GroupStatus> groups = host.statuses();
     groupEvents.retain(groups.keySet());
     quorums.sample(now, groups, host.linksDown());
     disk.sample(host.isDiskFull(), host.writeDelayMillis());

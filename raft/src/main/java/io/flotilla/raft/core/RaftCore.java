@@ -290,6 +290,11 @@ public final class RaftCore {
     return new SnapshotHeader(log.applied(), log.memberships().asOf(log.applied().index()));
   }
 
+  /** The current term; cheaper than {@link #status}. */
+  public long term() {
+    return replica.term();
+  }
+
   /** Role, term, leader and positions now. */
   public GroupStatus status() {
     return new GroupStatus(

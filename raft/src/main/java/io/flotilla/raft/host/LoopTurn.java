@@ -33,11 +33,7 @@ final class LoopTurn {
   private final TurnBudget budget;
 
   /** A replica in this turn, and what its core wants done. */
-  private record Part(GroupRunner<?> runner, Ready ready) {
-    int backlog() {
-      return runner.backlog() + ready.committed().size();
-    }
-  }
+  private record Part(GroupRunner<?> runner, Ready ready, int backlog) {}
 
   LoopTurn(EventLoop loop, long heartbeatNanos, PeerLinks links, Promises promises, LogReader log) {
     this.links = links;
@@ -53,7 +49,7 @@ final class LoopTurn {
     promises.sendDue();
     for (GroupRunner<?> runner : runners) {
       Ready ready = runner.takeReady(records);
-      parts.add(new Part(runner, ready));
+      parts.add(new Part(runner, ready, runner.backlog() + ready.committed().size()));
       for (Outbound out : ready.sendNow()) {
         links.send(runner.id(), runner.replica(), out.to(), out.message());
       }

@@ -1,9 +1,12 @@
 package io.flotilla.raft.host;
 
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.transport.PeerLinks;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -26,8 +29,8 @@ final class QuiescentReplicas {
 
   private final PeerLinks links;
   private final int ticksOfSilence;
-  private final TreeMap<GroupId, GroupRunner<?>> active = new TreeMap<>();
-  private final TreeMap<GroupId, Watched> quiescent = new TreeMap<>();
+  private final Map<GroupId, GroupRunner<?>> active = new LinkedHashMap<>();
+  private final Map<GroupId, Watched> quiescent = new LinkedHashMap<>();
   private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
   private int ticks;
 
@@ -39,7 +42,7 @@ final class QuiescentReplicas {
   /**
    * @param nodes for a leader, its followers' nodes; for a follower, its leader's node
    */
-  private record Watched(GroupRunner<?> runner, boolean leads, List<Neighbour> nodes) {}
+  private record Watched(GroupRunner<?> runner, GroupStatus status, List<Neighbour> nodes) {}
 
   /** A node that shares quiescent groups with this one. */
   private static final class Neighbour {
@@ -70,6 +73,15 @@ final class QuiescentReplicas {
     return quiescent.size() - (int) active.keySet().stream().filter(quiescent::containsKey).count();
   }
 
+  /** The status of every replica. That of one without ticks dates from its last turn. */
+  Map<GroupId, GroupStatus> statuses() {
+    Map<GroupId, GroupStatus> statuses =
+        new LinkedHashMap<>(2 * (quiescent.size() + active.size()));
+    quiescent.forEach((id, watched) -> statuses.put(id, watched.status()));
+    active.forEach((id, runner) -> statuses.put(id, runner.status()));
+    return statuses;
+  }
+
   /** Reclassifies {@code runner} after a turn; its state does not change until the next. */
   void turned(GroupRunner<?> runner) {
     hasActivity = true;
@@ -80,7 +92,7 @@ final class QuiescentReplicas {
     if (runner.needsNoTicks()) {
       active.remove(runner.id());
     } else {
-      active.put(runner.id(), runner);
+      active.putIfAbsent(runner.id(), runner);
     }
   }
 
@@ -93,7 +105,7 @@ final class QuiescentReplicas {
     boolean leads = runner.status().isLeader();
     List<Integer> ids = leads ? runner.followers() : List.of(runner.status().leader());
     List<Neighbour> nodes = ids.stream().map(this::neighbour).toList();
-    quiescent.put(runner.id(), new Watched(runner, leads, nodes));
+    quiescent.put(runner.id(), new Watched(runner, runner.status(), nodes));
     for (Neighbour node : nodes) {
       if (leads) {
         node.followed++;
@@ -109,7 +121,7 @@ final class QuiescentReplicas {
       return;
     }
     for (Neighbour node : watched.nodes()) {
-      if (watched.leads()) {
+      if (watched.status().isLeader()) {
         node.followed--;
       } else {
         node.localFollowers.remove(id);

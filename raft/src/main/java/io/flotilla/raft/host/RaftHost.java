@@ -6,7 +6,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
-import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
@@ -31,7 +30,9 @@ import io.flotilla.raft.wal.WalRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -53,6 +54,13 @@ public final class RaftHost {
   private final WriteDelay delay = new WriteDelay();
   private final LogBudget budget;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
+
+  /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
+  private final Map<GroupId, GroupRunner<?>> byId = new LinkedHashMap<>();
+
+  /** Empty after a replica has opened, closed or changed its status. */
+  private Optional<SortedSet<Integer>> peers = Optional.empty();
+
   private final ClosedReplicas closed;
   private final QuiescentReplicas quiescent;
   private MissingReplica missing = (group, replica) -> {};
@@ -118,12 +126,15 @@ public final class RaftHost {
             config,
             portsOf(spec));
     runners.put(spec.id(), runner);
+    byId.put(spec.id(), runner);
+    peers = Optional.empty();
     quiescent.turned(runner);
     runner.repair(recovery);
     return runner.group();
   }
 
   private void statusChanged(GroupId id, GroupStatus status, GroupListener listener) {
+    peers = Optional.empty();
     if (runners.containsKey(id)) {
       observer.statusChanged(id, status);
     }
@@ -195,6 +206,7 @@ public final class RaftHost {
   private Optional<GroupRunner<?>> take(GroupId id) {
     GroupRunner<?> runner = runners.remove(id);
     if (runner != null) {
+      byId.remove(id);
       quiescent.closed(id);
       links.replicaClosed();
     }
@@ -268,16 +280,15 @@ public final class RaftHost {
 
   /** The other nodes that share a group with this one. */
   SortedSet<Integer> peers() {
-    TreeSet<Integer> peers = new TreeSet<>();
-    for (GroupRunner<?> runner : runners.values()) {
-      Membership members = runner.status().membership();
-      for (List<Integer> replicas :
-          List.of(members.voters(), members.outgoing(), members.learners())) {
-        replicas.forEach(replica -> peers.add(ReplicaNumber.node(replica)));
+    if (peers.isEmpty()) {
+      TreeSet<Integer> nodes = new TreeSet<>();
+      for (GroupRunner<?> runner : runners.values()) {
+        nodes.addAll(runner.followers());
       }
+      nodes.remove(node);
+      peers = Optional.of(Collections.unmodifiableSortedSet(nodes));
     }
-    peers.remove(node);
-    return peers;
+    return peers.get();
   }
 
   /** Replicas that may still lack entries they have acknowledged. */
@@ -291,17 +302,22 @@ public final class RaftHost {
 
   /** A read-only view of one replica, if it is open. */
   public Optional<GroupProbe> probe(GroupId id) {
-    return Optional.ofNullable(runners.get(id)).map(GroupRunner::probe);
+    return Optional.ofNullable(byId.get(id)).map(GroupRunner::probe);
   }
 
   /** The status of a replica, if it is open; cheaper than {@link #probe}. */
   public Optional<GroupStatus> status(GroupId id) {
-    return Optional.ofNullable(runners.get(id)).map(GroupRunner::status);
+    return Optional.ofNullable(byId.get(id)).map(GroupRunner::status);
+  }
+
+  /** The status of all open replicas. It does not touch the cores of quiescent ones. */
+  public Map<GroupId, GroupStatus> statuses() {
+    return quiescent.statuses();
   }
 
   /** The number of one replica in its group; 0 if it is not open. */
   public int replica(GroupId id) {
-    GroupRunner<?> runner = runners.get(id);
+    GroupRunner<?> runner = byId.get(id);
     return runner == null ? 0 : runner.replica();
   }
 
@@ -328,7 +344,7 @@ public final class RaftHost {
 
   /** See {@link RaftGroup#readAnywhere}; the replica must be open. */
   void readAnywhere(GroupId id, RaftGroup.ReadCallback callback) {
-    Optional.ofNullable(runners.get(id)).orElseThrow().group().readAnywhere(callback);
+    Optional.ofNullable(byId.get(id)).orElseThrow().group().readAnywhere(callback);
   }
 
   /** Runs the {@link GracefulShutdown}, then calls {@code then}. */
@@ -348,6 +364,7 @@ public final class RaftHost {
   private void closeAll() {
     List<GroupRunner<?>> open = new ArrayList<>(runners.values());
     runners.clear();
+    byId.clear();
     open.forEach(GroupRunner::close);
   }
 
@@ -370,7 +387,7 @@ public final class RaftHost {
       if (isLatched) {
         return;
       }
-      GroupRunner<?> runner = runners.get(group);
+      GroupRunner<?> runner = byId.get(group);
       // A message for an earlier replica on this node must not reach the current one.
       if (runner == null || runner.replica() != to) {
         missing.calledFor(group, to);

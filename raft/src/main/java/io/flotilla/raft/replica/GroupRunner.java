@@ -94,7 +94,7 @@ public final class GroupRunner<R>
   }
 
   public long term() {
-    return core.status().term();
+    return core.term();
   }
 
   public GroupProbe probe() {

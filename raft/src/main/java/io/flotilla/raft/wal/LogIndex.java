@@ -3,13 +3,15 @@ package io.flotilla.raft.wal;
 import io.flotilla.raft.GroupId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The indices of all groups that have something in the log. Log loop only. */
 final class LogIndex {
-  private final TreeMap<GroupId, GroupIndex> groups = new TreeMap<>();
+  private final Map<GroupId, GroupIndex> groups = new LinkedHashMap<>();
 
   /** The group's index, created if this is its first record. */
   GroupIndex of(GroupId group) {
@@ -21,7 +23,9 @@ final class LogIndex {
   }
 
   List<GroupIndex> all() {
-    return new ArrayList<>(groups.values());
+    List<GroupIndex> all = new ArrayList<>(groups.values());
+    all.sort(Comparator.comparing(GroupIndex::group));
+    return all;
   }
 
   void forget(GroupIndex group) {
