@@ -147,11 +147,12 @@ final class PlacementTest {
   void changesByHandAreNotUndone() {
     PlacedCluster cluster = PlacedCluster.initialized(1, 4);
     Scene scene = cluster.scene;
+    // First, because the next changes make placement take an unpinned replica off node 4.
+    scene.await(cluster.admin.transferLeader(GID + 1, 4));
     scene.await(cluster.admin.leave(LeaveRequest.newBuilder().addGids(GID + 3).build()));
     scene.await(cluster.admin.replace(GID, 3, 4));
     scene.settle();
     scene.await(cluster.admin.transferLeader(GID, 4));
-    scene.await(cluster.admin.transferLeader(GID + 1, 4));
     scene.pass(60 * SECOND);
 
     assertThat(cluster.placement().getManualGroupsList()).containsExactly(GID);
