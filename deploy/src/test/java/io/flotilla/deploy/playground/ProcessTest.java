@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,7 +53,8 @@ final class ProcessTest {
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void acknowledgedWritesSurviveKillsAndAddressChanges() throws Exception {
     Path dir = temp.resolve("cluster");
-    Process playground = start(dir, Ports.base(3));
+    int base = Ports.base(3);
+    Process playground = start(dir, base);
     JsonNode cluster = served(playground, dir);
     List<ByteString> acknowledged = new ArrayList<>();
     String[] endpoints = texts(cluster.get("endpoints"));
@@ -72,7 +74,13 @@ final class ProcessTest {
     }
 
     // Restart on other ports: a node's identity is in its directory, not its address.
-    Process again = start(dir, Ports.base(3));
+    Process again =
+        start(
+            dir,
+            IntStream.generate(() -> Ports.base(3))
+                .filter(other -> other != base)
+                .findFirst()
+                .orElseThrow());
     JsonNode revived = served(again, dir);
     assertThat(texts(revived.get("endpoints"))).doesNotContain(endpoints);
     try (FlotillaClient client = connect(texts(revived.get("endpoints")))) {
