@@ -20,7 +20,7 @@ final class JavaApi {
           "io.flotilla.raft",
           "io.flotilla.raft.host");
 
-  /** What else the example of docs/raft.md needs for its state machine and its node. */
+  /** The types of watches, and what else the example of docs/raft.md needs. */
   private static final List<String> TYPES =
       List.of(
           "io.flotilla.base.Meter",
@@ -28,6 +28,10 @@ final class JavaApi {
           "io.flotilla.base.runtime.DiskException",
           "io.flotilla.base.runtime.DiskFile",
           "io.flotilla.base.runtime.EventLoop",
+          "io.flotilla.client.watch.KeyChange",
+          "io.flotilla.client.watch.Watch",
+          "io.flotilla.client.watch.WatchSpec",
+          "io.flotilla.client.watch.WatchToken",
           "io.flotilla.raft.snapshot.BlobStateMachine",
           "io.flotilla.raft.snapshot.SnapshotLoops",
           "io.flotilla.raft.wal.WalConfig");

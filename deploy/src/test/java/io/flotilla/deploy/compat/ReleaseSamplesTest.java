@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.v1.TransactionOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("samples")
 final class ReleaseSamplesTest {
+  private static final Pattern DEADLINE = Pattern.compile("\"expires_at_ms\":(\\d+)");
+
   private final Path sample;
 
   @TempDir Path temp;
@@ -56,7 +63,8 @@ final class ReleaseSamplesTest {
       assertRetriesGetTheirRecordedAnswers(node);
       assertHoldsTheRecords(node);
       assertThat(node.run("ctl", "moves", "--all").out()).hasLineCount(lines("moves.txt").size());
-      if (Files.exists(temp.resolve("users.json"))) {
+      if (hasFormatAtLeast(3)) {
+        assertAbandonedTransactionWasAborted(node);
         assertThat(node.run("ctl", "user", "list", "-o", "json").succeeded().out().lines())
             .containsExactlyElementsOf(lines("users.json"));
       }
@@ -68,6 +76,12 @@ final class ReleaseSamplesTest {
       node.run("delete", "later").succeeded();
       assertRetriesGetTheirRecordedAnswers(node);
       assertHoldsTheRecords(node);
+      if (hasFormatAtLeast(3)) {
+        assertLifetimesHold(node);
+      }
+    }
+    if (hasFormatAtLeast(3)) {
+      assertUsersLogIn();
     }
   }
 
@@ -115,12 +129,87 @@ final class ReleaseSamplesTest {
       assertThat(SampleTool.append(node.endpoint(), parts[0], Long.parseLong(parts[1])))
           .isEqualTo(recorded);
     }
+    if (hasFormatAtLeast(3)) {
+      for (String[] parts : fields("increments.txt")) {
+        try (SampleSession calls = new SampleSession(node.endpoint(), Long.parseLong(parts[1]))) {
+          assertThat(SampleTransactions.increment(calls, parts[0]))
+              .isEqualTo(Long.parseLong(parts[2]));
+        }
+      }
+    }
+  }
+
+  /** Only the timeout of the stored lock makes home refuse the late decide. */
+  private void assertAbandonedTransactionWasAborted(SingleNode node) throws IOException {
+    String[] parts = fields("abandoned.txt").get(0);
+    try (SampleSession calls = new SampleSession(node.endpoint(), Long.parseLong(parts[1]))) {
+      assertThat(calls.client.get(parts[0]).join()).isEmpty();
+      var lock = SampleTransactions.lock(calls, parts[0], Long.parseLong(parts[2]));
+      assertThat(SampleTransactions.decide(calls, List.of(lock)))
+          .isEqualTo(TransactionOutcome.ABORTED);
+    }
+  }
+
+  private void assertLifetimesHold(SingleNode node) throws IOException {
+    for (String[] parts : fields("leases.txt")) {
+      String run = parts[0];
+      assertThat(node.run("get", run + "/timed", "-o", "json").succeeded().out())
+          .containsPattern("\"ttl_ms\": ?\\d{15}");
+      assertThat(node.run("get", run + "/expired").exit()).isOne();
+      assertThat(node.run("lease", "keep-alive", parts[2]).exit()).as("a revoked lease").isOne();
+      boolean isAlive = records().stream().anyMatch(line -> line.contains(run + "/leased"));
+      assertThat(node.run("lease", "revoke", parts[1]).exit()).isEqualTo(isAlive ? 0 : 1);
+      assertThat(node.run("get", run + "/leased").exit()).isOne();
+    }
+  }
+
+  private void assertUsersLogIn() throws IOException {
+    try (SingleNode node = new SingleNode(temp, true)) {
+      for (String[] parts : fields("tokens.txt")) {
+        String run = parts[0];
+        assertWritesOnly(
+            run + "/", node, Map.of("FLOTILLA_USER", run + "-app", "FLOTILLA_PASSWORD", "sample"));
+        if (Instant.now().getEpochSecond() < Long.parseLong(parts[2])) {
+          assertWritesOnly(run + "/", node, Map.of("FLOTILLA_TOKEN", parts[1]));
+        }
+      }
+    }
+  }
+
+  private void assertWritesOnly(String prefix, SingleNode node, Map<String, String> login) {
+    Map<String, String> env = new TreeMap<>(login);
+    env.put("FLOTILLA_ENDPOINTS", node.endpoint());
+    env.put("FLOTILLA_CA", path("certs/ca.crt"));
+    CommandResult.run(env, new byte[0], "put", prefix + "own", "v").succeeded();
+    CommandResult.run(env, new byte[0], "put", "foreign", "v").refused("role write");
   }
 
   private void assertHoldsTheRecords(SingleNode node) throws IOException {
     assertThat(node.run("export").succeeded().out().lines())
         .isNotEmpty()
-        .containsExactlyElementsOf(lines("export.jsonl"));
+        .containsExactlyElementsOf(records());
+  }
+
+  /** The exported records that have not expired since. */
+  private List<String> records() throws IOException {
+    return lines("export.jsonl").stream()
+        .filter(
+            line ->
+                DEADLINE
+                    .matcher(line)
+                    .results()
+                    .allMatch(
+                        deadline -> Long.parseLong(deadline.group(1)) > System.currentTimeMillis()))
+        .toList();
+  }
+
+  private boolean hasFormatAtLeast(int version) {
+    return Integer.parseInt(sample.getFileName().toString()) >= version;
+  }
+
+  private List<String[]> fields(String name) throws IOException {
+    assertThat(lines(name)).as(name).isNotEmpty();
+    return lines(name).stream().map(line -> line.split(" ")).toList();
   }
 
   private String path(String name) {

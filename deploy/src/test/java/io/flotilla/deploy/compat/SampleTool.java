@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.v1.AppendRequest;
-import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -54,11 +53,15 @@ final class SampleTool {
         "metrics.txt", AdminApi.metrics(checkout));
   }
 
-  /** What an export leaves out: the version of each key, and its shard's owner and epoch. */
+  /**
+   * What an export leaves out: the version of each key, and its shard's owner and epoch. Leased
+   * keys are omitted, because they end after nine years.
+   */
   static List<String> state(String endpoint) {
     try (FlotillaClient client = FlotillaClient.connect(endpoint)) {
       ShardMap map = client.admin().query(-1).join();
       return client.scan(ByteString.EMPTY, 10_000, Optional.empty()).join().rows().stream()
+          .filter(row -> !row.key().toStringUtf8().endsWith("/leased"))
           .map(
               row -> {
                 var shard = map.shards().get(map.shardOf(row.key()));
@@ -77,31 +80,17 @@ final class SampleTool {
 
   /** Sends a session's first operation, an append. Returns the key, the session and the version. */
   static String append(String endpoint, String key, long session) throws IOException {
-    try (FlotillaClient client = FlotillaClient.connect(endpoint);
-        RawClient node = new RawClient(endpoint)) {
+    try (SampleSession calls = new SampleSession(endpoint, session)) {
       ByteString bytes = ByteString.copyFromUtf8(key);
-      ShardMap map = client.admin().query(-1).join();
-      int shard = map.shardOf(bytes);
-      Operation operation =
-          Operation.newBuilder()
-              .setGroup(map.shards().get(shard).owner())
-              .setEpoch(map.shards().get(shard).epoch())
-              .setShard(shard)
-              .setShardCount(map.shardCount())
-              .setRemainingNanos(RawClient.TIMEOUT_NANOS)
-              .setOp(OpId.newBuilder().setSession(session).setSeq(1).setFirstIncomplete(1))
-              .setAppend(AppendRequest.newBuilder().setKey(bytes).setValue(bytes))
-              .build();
+      AppendRequest.Builder append = AppendRequest.newBuilder().setKey(bytes).setValue(bytes);
       Outcome outcome =
-          Outcome.parseFrom(node.ask("flotilla.internal.v1.Kv/Execute", operation.toByteString()));
-      if (!outcome.hasAppend()) {
-        throw new IllegalStateException(outcome.toString());
-      }
+          calls.execute(
+              calls.shardOf(key), Operation.newBuilder().setOp(calls.id()).setAppend(append));
       return key + " " + session + " " + outcome.getAppend().getVersion();
     }
   }
 
-  private static long openSession(String endpoint) throws IOException {
+  static long openSession(String endpoint) throws IOException {
     try (RawClient node = new RawClient(endpoint)) {
       return OpenSessionResponse.parseFrom(node.ask("flotilla.v1.Kv/OpenSession", ByteString.EMPTY))
           .getSession();

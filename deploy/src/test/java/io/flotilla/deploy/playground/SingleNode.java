@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.shell.Shell;
@@ -15,7 +16,12 @@ public final class SingleNode implements AutoCloseable {
 
   /** Bootstraps a cluster or opens the one that is there, and returns when it serves. */
   public SingleNode(Path directory) throws IOException {
-    Layout layout = new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1));
+    this(directory, false);
+  }
+
+  /** A secure node requires TLS. Its certificates are in {@code certs} of its directory. */
+  public SingleNode(Path directory, boolean isSecure) throws IOException {
+    Layout layout = new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure);
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     try {
       playground.start(line -> {});
@@ -28,7 +34,8 @@ public final class SingleNode implements AutoCloseable {
 
   /** A reopened node has new ports, and it serves clients before the map names them. */
   private void awaitAddress() {
-    try (FlotillaClient client = FlotillaClient.connect(endpoint())) {
+    try (FlotillaClient client =
+        FlotillaClient.connect(ClientConfig.of(List.of(endpoint())).withTls(playground.tls()))) {
       new StartWait(playground.servers(), List.of(1), line -> {})
           .until(
               "the map has the node's address", () -> hasAddress(client.admin().query(-1).join()));
