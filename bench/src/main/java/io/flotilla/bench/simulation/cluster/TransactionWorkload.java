@@ -138,6 +138,8 @@ final class TransactionWorkload {
       }
       awaitCalls();
     }
+    // A call that begins at the very end of another counts as concurrent with it.
+    simulation.runFor(MILLI);
     List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
     last.record(calls.snapshot(last.store()::transact, all), TransactionWorkload::requireAnswer);
     awaitCalls();

@@ -1,10 +1,13 @@
 package io.flotilla.sim.history.serial;
 
+import io.flotilla.base.check.Check;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -15,6 +18,7 @@ final class ListOrder {
   private final Consumer<String> anomalies;
   private final List<String> longest = new ArrayList<>();
   private final Map<String, Integer> positions = new LinkedHashMap<>();
+  private final Set<String> appended = new LinkedHashSet<>();
   private final Map<Integer, Committed> writers = new TreeMap<>();
 
   /** Writers whose element no read shows. They follow every read. */
@@ -53,6 +57,8 @@ final class ListOrder {
   }
 
   void written(Committed writer, String element) {
+    // A second writer would replace the first, and hide that one of the writes was lost.
+    Check.that(appended.add(element), "two transactions append %s to %s", element, key);
     Integer position = positions.get(element);
     if (position == null) {
       unseen.add(writer);

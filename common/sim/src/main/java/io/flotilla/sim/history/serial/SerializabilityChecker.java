@@ -1,5 +1,6 @@
 package io.flotilla.sim.history.serial;
 
+import io.flotilla.base.check.Check;
 import io.flotilla.sim.history.OpStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +29,31 @@ public final class SerializabilityChecker {
 
   /** Describes the first anomaly of {@code history}; empty if it is strictly serializable. */
   public static Optional<String> anomaly(List<ListTransaction> history) {
-    return new SerializabilityChecker().check(history);
+    Optional<String> anomaly = new SerializabilityChecker().check(history);
+    if (anomaly.isEmpty()) {
+      requireFinalRead(history);
+    }
+    return anomaly;
+  }
+
+  /** Without it, a lost or partial write would pass. */
+  private static void requireFinalRead(List<ListTransaction> history) {
+    Set<String> unread = new TreeSet<>();
+    long lastEnd = Long.MIN_VALUE;
+    for (ListTransaction each : history) {
+      for (Effect branch : each.branches()) {
+        for (Effect.Append append : branch.appends()) {
+          unread.add(append.key());
+          lastEnd = Math.max(lastEnd, each.end());
+        }
+      }
+    }
+    for (ListTransaction each : history) {
+      if (each.status() == OpStatus.OK && each.call() > lastEnd) {
+        each.branches().get(0).reads().forEach(read -> unread.remove(read.key()));
+      }
+    }
+    Check.that(unread.isEmpty(), "incomplete history: %s not read after the last write", unread);
   }
 
   private Optional<String> check(List<ListTransaction> history) {

@@ -1,6 +1,7 @@
 package io.flotilla.sim.history.serial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.sim.history.OpStatus;
 import java.util.ArrayList;
@@ -50,6 +51,18 @@ final class SerializabilityCheckerTest {
     assertThat(SerializabilityChecker.anomaly(parse(history)).orElse("none")).startsWith(kind);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "0 1 OK x+a y+a; 8 9 OK x=a, [y] not read",
+    "0 1 OK x+a; 1 2 OK x=, [x] not read",
+    "0 1 OK x+a; 8 9 FAIL x=a, [x] not read",
+    "0 1 OK x+a; 2 3 OK x+a; 8 9 OK x=a, two transactions"
+  })
+  void refusesAHistoryThatCouldHideALostWrite(String history, String message) {
+    assertThatThrownBy(() -> SerializabilityChecker.anomaly(parse(history)))
+        .hasMessageContaining(message);
+  }
+
   @Test
   void explainsACycleWithoutBystanders() {
     assertThat(
@@ -72,14 +85,18 @@ final class SerializabilityCheckerTest {
     assertThat(legal).isBetween(histories / 5, histories * 4 / 5);
   }
 
-  /** Runs five transactions in order, with some old reads, lost writes and wrong times. */
+  /**
+   * Runs five transactions in order, with some old reads, lost writes, failed calls and wrong
+   * times.
+   */
   private static String randomHistory(SplittableRandom random) {
     Map<String, String> state = new TreeMap<>(Map.of("x", "", "y", ""));
     StringBuilder text = new StringBuilder();
     for (int at = 0; at < 5; at++) {
       int call = at - random.nextInt(4);
-      text.append(
-          call + " " + (call + random.nextInt(5)) + (random.nextInt(4) == 0 ? " UNKNOWN" : " OK"));
+      boolean isFailed = random.nextInt(12) == 0;
+      String status = isFailed ? " FAIL" : random.nextInt(4) == 0 ? " UNKNOWN" : " OK";
+      text.append(call + " " + (call + random.nextInt(5)) + status);
       for (String key : state.keySet()) {
         String list = state.get(key);
         if (random.nextInt(3) == 0) {
@@ -90,7 +107,7 @@ final class SerializabilityCheckerTest {
         }
         if (random.nextBoolean()) {
           text.append(" " + key + "+" + at);
-          state.put(key, random.nextInt(20) == 0 ? list : list + at);
+          state.put(key, random.nextInt(isFailed ? 2 : 20) == 0 ? list : list + at);
         }
       }
       text.append("; ");
@@ -115,7 +132,8 @@ final class SerializabilityCheckerTest {
       effect
           .appends()
           .forEach(append -> after.merge(append.key(), append.element(), String::concat));
-      if (next.call() <= firstEnd.getAsLong()
+      if (next.status() != OpStatus.FAIL
+          && next.call() <= firstEnd.getAsLong()
           && effect.reads().stream().allMatch(holds)
           && (effect.outdated().isEmpty() || !effect.outdated().stream().allMatch(holds))
           && hasOrder(rest.stream().filter(each -> each != next).toList(), after)) {
