@@ -43,7 +43,7 @@ final class Banks {
   }
 
   /** Moves a random amount between two accounts of {@code bank}. Accounts may be overdrawn. */
-  void transfer(KeyValueStore store, int bank, RandomGenerator random) {
+  OpStatus transfer(KeyValueStore store, int bank, RandomGenerator random) {
     List<String> pair =
         random.ints(0, ACCOUNTS_EACH).distinct().limit(2).mapToObj(accounts(bank)::get).toList();
     Ledger.Transfer transfer =
@@ -52,8 +52,7 @@ final class Banks {
             pair.get(0),
             pair.get(1),
             1 + random.nextInt(AMOUNT_MAX));
-    ledger.add(
-        transfer,
+    OpStatus status =
         await(
             store.atomically(
                 tx -> {
@@ -61,15 +60,18 @@ final class Banks {
                   return CompletableFuture.allOf(
                       add(tx, transfer.from(), -transfer.amount()),
                       add(tx, transfer.to(), transfer.amount()));
-                })));
+                }));
+    ledger.add(transfer, status);
+    return status;
   }
 
   /** Reads all accounts of {@code bank} at one moment, and checks their total. */
-  void audit(KeyValueStore store, int bank) {
+  OpStatus audit(KeyValueStore store, int bank) {
     Transaction read =
         Transaction.always().read(accounts(bank).stream().map(ByteString::copyFromUtf8).toList());
     CompletableFuture<TransactionResult> snapshot = store.transact(read);
-    if (await(snapshot) == OpStatus.OK) {
+    OpStatus status = await(snapshot);
+    if (status == OpStatus.OK) {
       audits.incrementAndGet();
       long total =
           snapshot.join().rows().stream()
@@ -80,6 +82,12 @@ final class Banks {
             bank, "an audit of bank " + bank + " found " + total + " instead of " + TOTAL_EACH);
       }
     }
+    return status;
+  }
+
+  /** Makes a transfer and an audit in {@code bank}, and returns whether both were answered. */
+  boolean serves(KeyValueStore store, int bank, RandomGenerator random) {
+    return transfer(store, bank, random) == OpStatus.OK && audit(store, bank) == OpStatus.OK;
   }
 
   /**
@@ -88,10 +96,13 @@ final class Banks {
   List<String> problems(Map<String, String> stored) {
     List<String> problems = new ArrayList<>(wrongTotals.values());
     problems.addAll(ledger.problems(accounts(), stored));
-    if (ledger.count(OpStatus.OK) == 0 || audits.get() == 0) {
-      problems.add("no transfer or no audit was answered");
-    }
+
     return problems;
+  }
+
+  /** Whether any transfer and any audit were answered. */
+  boolean hasAnswers() {
+    return ledger.count(OpStatus.OK) > 0 && audits.get() > 0;
   }
 
   String summary(Map<String, String> stored) {

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Transfers money while shards move, and servers are killed and cut off in turns. */
 final class Transfers {
@@ -96,6 +97,18 @@ final class Transfers {
   }
 
   private void judge() {
+    if (!banks.hasAnswers()) {
+      stage.problem("no transfer or no audit was answered during the faults");
+    }
+    // Balances also add up if all transactions have failed since the first fault.
+    IntStream.range(0, Banks.COUNT)
+        .forEach(
+            bank ->
+                stage.until(
+                    "bank " + bank + " serves",
+                    () ->
+                        !stage.problems().isEmpty() || banks.serves(client, bank, stage.random())));
+
     // A write waits for every lock. Its new version also stops transfers that are still under way.
     forEachAccount(account -> client.append(account, ByteString.EMPTY));
     Map<String, String> stored = new FinalChecks(stage, client).export(Banks.PREFIX);
