@@ -50,6 +50,33 @@ final class WatchCommandTest {
   }
 
   @Test
+  void aRestoredClusterRefusesOldTokensAndReportsItsRecordsAsChanges() throws IOException {
+    Path oldToken = temp.resolve("old-token");
+    Path newToken = temp.resolve("new-token");
+    String backup = temp.resolve("backup").toString();
+    try (SingleNode old = new SingleNode(temp.resolve("old"))) {
+      old.run("put", "k", "saved").succeeded();
+      old.run("scan", "--watch-token", oldToken.toString()).succeeded();
+      old.run("ctl", "backup", backup).succeeded();
+    }
+
+    try (SingleNode restored = new SingleNode(temp.resolve("restored"))) {
+      restored.run("scan", "--watch-token", newToken.toString()).succeeded();
+      restored.run("ctl", "restore", backup).succeeded();
+      restored.run("put", "k", "later").succeeded();
+
+      restored
+          .run("watch", "--prefix=", "--from", Files.readString(oldToken), "--limit=1")
+          .refused("another cluster");
+      assertThat(
+              restored
+                  .run("watch", "--prefix=", "--from", Files.readString(newToken), "--limit=2")
+                  .out())
+          .containsSubsequence("saved", "later");
+    }
+  }
+
+  @Test
   void badInputGetsOneLine() {
     node.run("watch").refused("KEY or --prefix");
     node.run("watch", "k", "--prefix=k").refused("KEY or --prefix");

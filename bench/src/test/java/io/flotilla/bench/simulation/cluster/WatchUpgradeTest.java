@@ -1,0 +1,53 @@
+package io.flotilla.bench.simulation.cluster;
+
+import static io.flotilla.bench.simulation.cluster.Outage.SECOND;
+import static io.flotilla.bench.simulation.cluster.Outage.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.sim.Simulation;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Watches write nothing to the log, so they need no feature level. */
+final class WatchUpgradeTest {
+  private static final ByteString KEY = bytes("k");
+
+  private final Scene scene = new Scene(new Simulation(1), 4);
+
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.FIRST, FeatureLevel.THIRD - 1})
+  void aWatchWorksAtAnOldLevelAndOutlivesTheUpgrade(int level) {
+    restartAt(level);
+    scene.begin();
+    FlotillaClient client = scene.operator();
+    int shard = KeySlot.shard(KEY, scene.shards());
+    WatchReader reader = new WatchReader(scene.await(client.watch(WatchSpec.prefix(KEY))));
+
+    for (int gid : List.of(1, 2)) {
+      scene.moveTo(shard, gid);
+      scene.await(client.append(KEY, bytes("1")));
+    }
+    scene.pass(SECOND);
+    assertThat(reader.lines()).containsExactly("k=1", "k=11");
+    assertThat(scene.cluster().nodes().get(0).operations().orElseThrow().level()).isEqualTo(level);
+
+    restartAt(FeatureLevel.LATEST);
+    scene.cluster().awaitLatestLevel();
+    scene.settle();
+    scene.await(client.increment("k", 1));
+    scene.pass(5 * SECOND);
+    assertThat(reader.lines()).containsExactly("k=1", "k=11", "k=12");
+  }
+
+  private void restartAt(int level) {
+    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
+    scene.node(3).crash(true);
+    scene.restart(3);
+  }
+}
