@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;

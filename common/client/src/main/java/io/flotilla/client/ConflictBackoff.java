@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.LinkedHashSet;
 import java.util.List;

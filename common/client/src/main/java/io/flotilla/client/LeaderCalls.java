@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.GroupMembers;

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;

@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.v1.OpenSessionRequest;

@@ -19,7 +19,7 @@
  * │ └ TransactionScope, ConflictBackoff   its reads and writes; delays after conflicts
  * ├ Calls                                 sends and retries until the deadline
  * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way
- * │ ├ DueHeap, Backoff                    timeouts; delays between tries
+ * │ ├ DueHeap                             timeouts
  * │ ├ Lane                                tells queued attempts from lost ones
  * │ ├ Sessions, Session, Sequence         give each write its operation id
  * │ ├ ShardRouter                         the group and node for a shard

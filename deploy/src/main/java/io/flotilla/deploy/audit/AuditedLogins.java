@@ -1,11 +1,12 @@
 package io.flotilla.deploy.audit;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.Origin;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.tls.CertificateNames;
-import io.flotilla.deploy.http.BasicHeader;
+import io.flotilla.shardctrler.users.BasicHeader;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -37,6 +38,7 @@ public record AuditedLogins(Logins logins, Predicate<String> isUser, AuditLog lo
       return origin.certificate().isEmpty() ? "" : "certificate of " + origin.certificate();
     }
     return BasicHeader.pairOf(origin.authorization())
+        .map(ByteString::toStringUtf8)
         .map(pair -> pair.split(":", 2)[0])
         .map(
             name ->

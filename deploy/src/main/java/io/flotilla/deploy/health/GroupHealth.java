@@ -3,6 +3,7 @@ package io.flotilla.deploy.health;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.internal.v1.ReplicaStatus;
 import io.flotilla.internal.v1.Topology;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.ReplicaNumber;
 import java.util.Comparator;
 import java.util.List;
@@ -60,8 +61,7 @@ final class GroupHealth {
   }
 
   boolean hasMajority() {
-    return isMajority(voters())
-        && (newest.getOutgoingCount() == 0 || isMajority(newest.getOutgoingList()));
+    return new Membership(voters(), newest.getOutgoingList(), List.of()).hasQuorum(this::works);
   }
 
   boolean isAvailable() {
@@ -93,10 +93,6 @@ final class GroupHealth {
   private boolean isLeading(int node) {
     ReplicaStatus replica = replicas.get(node);
     return replica == null ? outdated.contains(node) : replica.getLeader();
-  }
-
-  private boolean isMajority(List<Integer> voters) {
-    return voters.stream().filter(this::works).count() > voters.size() / 2;
   }
 
   private boolean works(int voter) {

@@ -12,9 +12,9 @@ import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.Secrets;
-import io.flotilla.deploy.http.BasicHeader;
 import io.flotilla.deploy.http.Exchange;
 import io.flotilla.deploy.page.Responses;
+import io.flotilla.shardctrler.users.BasicHeader;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -134,6 +134,7 @@ final class AdminLogin {
   /** A browser's dialog has only a name and a password. With an empty name, that is a token. */
   private static String withBrowserToken(String header) {
     return BasicHeader.pairOf(header)
+        .map(ByteString::toStringUtf8)
         .filter(pair -> pair.startsWith(":"))
         .map(pair -> "Bearer " + pair.substring(1))
         .orElse(header);

@@ -14,7 +14,6 @@ import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -62,15 +61,6 @@ public final class Authenticator implements Logins {
     }
   }
 
-  /** Empty if {@code text} is not Base64. */
-  private static ByteString decode(String text) {
-    try {
-      return ByteString.copyFrom(Base64.getDecoder().decode(text));
-    } catch (IllegalArgumentException malformed) {
-      return ByteString.EMPTY;
-    }
-  }
-
   private final class Attempt {
     private final Origin origin;
     private final Consumer<Access> accepted;
@@ -95,9 +85,10 @@ public final class Authenticator implements Logins {
     }
 
     private void byHeader() {
-      String[] words = origin.authorization().strip().split(" ", 2);
+      String header = origin.authorization().strip();
+      String[] words = header.split(" ", 2);
       switch (words.length == 2 ? words[0].toLowerCase(Locale.ROOT) : "") {
-        case "basic" -> byPassword(decode(words[1].strip()));
+        case "basic" -> byPassword(BasicHeader.pairOf(header).orElse(ByteString.EMPTY));
         case "bearer" -> byToken(Secrets.digest(words[1].strip()));
         default -> refuse(MALFORMED);
       }

@@ -2,26 +2,23 @@ package io.flotilla.shardctrler.users;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.UserBuckets;
 import io.flotilla.base.runtime.EventLoop;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** A token bucket for each user that holds one second of requests. Owned by the loop. */
 public final class RequestRates {
-  private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final EventLoop loop;
   private final Meter meter;
   private final int perSecond;
-
-  /** By user number, the time at which the bucket is full again. */
-  private final long[] fullNanos = new long[UserRules.USERS_MAX + 1];
+  private final UserBuckets buckets;
 
   public RequestRates(EventLoop loop, Meter meter, UsersConfig config) {
     this.loop = loop;
     this.meter = meter;
     this.perSecond = config.requestsPerSecond();
-    Arrays.fill(fullNanos, loop.nanoTime());
+    this.buckets = new UserBuckets(perSecond, perSecond);
   }
 
   /** A call may overdraw the bucket, so that one with many keys is not refused forever. */
@@ -30,9 +27,7 @@ public final class RequestRates {
       return Optional.empty();
     }
     long now = loop.nanoTime();
-    long usedNanos = Math.max(0, fullNanos[user] - now);
-    long costNanos = SECOND_NANOS / perSecond;
-    if (usedNanos + costNanos > SECOND_NANOS) {
+    if (!buckets.allows(user, now)) {
       meter.count("flotilla_users_requests_limited_total", 1);
       return Optional.of(
           new RpcFailure(
@@ -41,7 +36,7 @@ public final class RequestRates {
                   + perSecond
                   + " requests a second (limits.user-requests)"));
     }
-    fullNanos[user] = now + usedNanos + requests * costNanos;
+    buckets.charge(user, requests, now);
     return Optional.empty();
   }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.UserBuckets;
 import io.flotilla.internal.v1.LeaseBlockRequest;
 import io.flotilla.internal.v1.LeaseBlockResponse;
 import io.flotilla.raft.host.NodeAccess;
@@ -23,6 +24,15 @@ import java.util.Optional;
  * block's sessions.
  */
 final class SessionIssuer {
+  /** Lets a large fleet of one user's clients start at once. */
+  static final int BURST = 32_768;
+
+  /**
+   * Every 1,024 sessions of a user take one of the controller's 100,000 live blocks for 75 minutes.
+   * At this rate, a user holds at most about 600 through one node.
+   */
+  static final int PER_SECOND = 128;
+
   private static final String LEASE = "flotilla.internal.v1.Node/LeaseBlock";
   private static final String OPEN = "flotilla.v1.Kv/OpenSession";
   private static final long RETRY_NANOS = 250_000_000;
@@ -35,7 +45,7 @@ final class SessionIssuer {
   private final NodeAccess node;
   private final ControllerCalls controller;
   private final List<Request> waiting = new ArrayList<>();
-  private final SessionRates rates = new SessionRates();
+  private final UserBuckets rates = new UserBuckets(BURST, PER_SECOND);
   private Optional<Block> block = Optional.empty();
   private SessionOffsets offsets = new SessionOffsets();
   private boolean isLeasing;
@@ -99,7 +109,7 @@ final class SessionIssuer {
 
   private void issue(Block from, long now, Request request) {
     // Only issued ids count, so retries during a controller outage do not empty the bucket.
-    rates.charge(request.user(), now);
+    rates.charge(request.user(), 1, now);
     long session = (from.number() << OpId.OFFSET_BITS) | offsets.next(request.user());
     long remaining = from.askedNanos() + from.lifeNanos() - now;
     request

@@ -14,6 +14,7 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
+import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.WatchKeysRequest;
 import io.flotilla.v1.WatchKeysResponse;
@@ -104,16 +105,7 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
 
   @Override
   public void failed(FlotillaException failure) {
-    RpcFailure.Code code =
-        switch (failure.code()) {
-          case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
-          case BUSY -> RpcFailure.Code.BUSY;
-          case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
-          case TOO_OLD -> RpcFailure.Code.TOO_OLD;
-          case FUTURE_VERSION -> RpcFailure.Code.FUTURE_VERSION;
-          default -> RpcFailure.Code.UNAVAILABLE;
-        };
-    fail(new RpcFailure(code, String.valueOf(failure.getMessage())));
+    fail(ClientFailures.ofRead(failure));
   }
 
   private void begin(ByteString frame) {

@@ -98,7 +98,7 @@ class SessionIssuerTest {
     }
     assertThat(refused).containsOnly(RpcFailure.Code.BUSY);
     assertThat(issued.size())
-        .isBetween(SessionRates.BURST, SessionRates.BURST + 10 * SessionRates.PER_SECOND);
+        .isBetween(SessionIssuer.BURST, SessionIssuer.BURST + 10 * SessionIssuer.PER_SECOND);
     assertThat(blocks).isLessThan(40);
 
     issued.clear();

@@ -5,11 +5,13 @@
  * <pre>
  * Rpc, RpcStream                call another process; a stream of frames
  * ├ Replies                     a caller's callbacks and futures
+ * ├ Backoff                     delays between attempts
  * └ GroupCalls, Leaders         find and call the leader of a group
  * RpcServer                     binds methods to handlers
  * ├ RpcHandler, StreamHandler   serve unary calls and streams
  * ├ Call, RpcReply, RpcFailure  a request, its reply, its failure
  * ├ CallerMemory                the memory held for a connection
+ * ├ UserBuckets                 limits a rate for each user
  * └ LoopServer                  serves calls on a loop
  * Wire                          one-way frames between nodes
  * SenderCheck                   whether a message is from a given node

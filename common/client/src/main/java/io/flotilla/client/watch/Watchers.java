@@ -1,5 +1,6 @@
 package io.flotilla.client.watch;
 
+import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
@@ -15,8 +16,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** The watches of one client or node, and what they share. Not for applications. */
 public final class Watchers {
   private static final int WATCHES_MAX = 65_536;
-  private static final long FIRST_RETRY_NANOS = 1_000_000;
-  private static final int DOUBLINGS_MAX = 8;
 
   private final ClientSeams seams;
   private final Routes routes;
@@ -81,8 +80,7 @@ public final class Watchers {
 
   /** Runs {@code retry} after a jittered pause that grows with {@code attempts}. */
   void later(int attempts, Runnable retry) {
-    long half = (FIRST_RETRY_NANOS << Math.min(attempts, DOUBLINGS_MAX)) / 2;
-    loop().schedule(half + seams.random().nextLong(half), retry);
+    loop().schedule(new Backoff(seams.random()).nanosAfter(attempts), retry);
   }
 
   /** Starts or refuses a watcher, even if the loop ends meanwhile. Any thread. */

@@ -10,16 +10,15 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Serves unary scans and counts over the whole cluster, using this node's own client. */
 final class PlainScan {
@@ -86,7 +85,7 @@ final class PlainScan {
         page.handle(
             (rows, failure) -> {
               if (rows == null) {
-                reply.fail(failureOf(failure));
+                reply.fail(ClientFailures.ofRead(failure));
               } else if (reply.memory().hasRoom(rows.getSerializedSize())) {
                 reply.answer(rows.toByteString());
               } else {
@@ -100,23 +99,5 @@ final class PlainScan {
 
   private static void fail(RpcReply reply, RpcFailure.Code code, String why) {
     reply.fail(new RpcFailure(code, why));
-  }
-
-  private static RpcFailure failureOf(Throwable thrown) {
-    Throwable failure =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
-    RpcFailure.Code code = RpcFailure.Code.UNAVAILABLE;
-    if (failure instanceof FlotillaException refused) {
-      code =
-          switch (refused.code()) {
-            case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
-            case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
-            case BUSY -> RpcFailure.Code.BUSY;
-            default -> RpcFailure.Code.UNAVAILABLE;
-          };
-    }
-    return new RpcFailure(code, String.valueOf(failure.getMessage()));
   }
 }

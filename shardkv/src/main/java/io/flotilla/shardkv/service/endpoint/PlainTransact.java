@@ -9,10 +9,10 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
@@ -68,7 +68,7 @@ final class PlainTransact {
             (result, failure) -> {
               loop.execute(() -> running--);
               if (result == null) {
-                reply.fail(failureOf(failure));
+                reply.fail(ClientFailures.ofWrite(failure));
               } else {
                 reply.answer(
                     TransactResponse.newBuilder()
@@ -78,21 +78,5 @@ final class PlainTransact {
                         .toByteString());
               }
             });
-  }
-
-  private static RpcFailure failureOf(Throwable failure) {
-    RpcFailure.Code code = RpcFailure.Code.UNKNOWN_OUTCOME;
-    if (failure instanceof FlotillaException refused) {
-      code =
-          switch (refused.code()) {
-            case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
-            case LEASE_EXPIRED -> RpcFailure.Code.LEASE_EXPIRED;
-            case BUSY -> RpcFailure.Code.BUSY;
-            case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
-            case UNAVAILABLE, SESSION_EXPIRED -> RpcFailure.Code.UNAVAILABLE;
-            default -> RpcFailure.Code.UNKNOWN_OUTCOME;
-          };
-    }
-    return new RpcFailure(code, String.valueOf(failure.getMessage()));
   }
 }

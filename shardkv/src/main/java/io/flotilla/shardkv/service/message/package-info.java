@@ -9,6 +9,7 @@
  * OperationRights       the rights that an operation needs
  * Answers, Refusals     build outcomes
  * └ TransactionAnswers  for transactions
+ * ClientFailures        converts failures of the node's own client
  * </pre>
  */
 package io.flotilla.shardkv.service.message;

@@ -1,6 +1,6 @@
-package io.flotilla.deploy.http;
+package io.flotilla.shardctrler.users;
 
-import java.nio.charset.StandardCharsets;
+import com.google.protobuf.ByteString;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -11,13 +11,13 @@ public final class BasicHeader {
   private BasicHeader() {}
 
   /** {@code NAME:PASSWORD}, which is a secret; empty for any other header. */
-  public static Optional<String> pairOf(String header) {
+  public static Optional<ByteString> pairOf(String header) {
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return Optional.empty();
     }
     try {
       byte[] pair = Base64.getDecoder().decode(header.substring(SCHEME.length()).strip());
-      return Optional.of(new String(pair, StandardCharsets.UTF_8));
+      return Optional.of(ByteString.copyFrom(pair));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }

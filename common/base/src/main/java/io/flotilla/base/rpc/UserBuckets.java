@@ -1,0 +1,38 @@
+package io.flotilla.base.rpc;
+
+import java.util.TreeMap;
+
+/** A token bucket for each user, by {@link Access#number}. Not thread-safe. */
+public final class UserBuckets {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  private final int burst;
+  private final long tokenNanos;
+
+  /** The time at which each bucket is full again. */
+  private final TreeMap<Integer, Long> fullNanos = new TreeMap<>();
+
+  /** Buckets of {@code burst} tokens. A rate of 0 is no limit. */
+  public UserBuckets(int burst, int perSecond) {
+    this.burst = burst;
+    this.tokenNanos = perSecond == 0 ? 0 : SECOND_NANOS / perSecond;
+  }
+
+  /** Whether a token is left. */
+  public boolean allows(int user, long nowNanos) {
+    return usedNanos(user, nowNanos) + tokenNanos <= burst * tokenNanos;
+  }
+
+  /**
+   * Takes tokens, even more than are left. A caller that is not a user has number 0 and no limit.
+   */
+  public void charge(int user, int tokens, long nowNanos) {
+    if (user != 0) {
+      fullNanos.put(user, nowNanos + usedNanos(user, nowNanos) + tokens * tokenNanos);
+    }
+  }
+
+  private long usedNanos(int user, long nowNanos) {
+    return Math.max(0, fullNanos.getOrDefault(user, nowNanos) - nowNanos);
+  }
+}

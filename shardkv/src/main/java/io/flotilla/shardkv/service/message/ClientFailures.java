@@ -1,0 +1,42 @@
+package io.flotilla.shardkv.service.message;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.FlotillaException;
+import java.util.concurrent.CompletionException;
+
+/** Converts a failure of the node's own client for the plain gRPC caller that it worked for. */
+public final class ClientFailures {
+  private ClientFailures() {}
+
+  /** A failed read had no effect, whatever its cause. */
+  public static RpcFailure ofRead(Throwable thrown) {
+    return of(thrown, RpcFailure.Code.UNAVAILABLE);
+  }
+
+  /** A failed write may have had an effect, unless its code rules that out. */
+  public static RpcFailure ofWrite(Throwable thrown) {
+    return of(thrown, RpcFailure.Code.UNKNOWN_OUTCOME);
+  }
+
+  private static RpcFailure of(Throwable thrown, RpcFailure.Code otherwise) {
+    Throwable failure =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
+    RpcFailure.Code code = otherwise;
+    if (failure instanceof FlotillaException refused) {
+      code =
+          switch (refused.code()) {
+            case INVALID_ARGUMENT -> RpcFailure.Code.INVALID_ARGUMENT;
+            case LEASE_EXPIRED -> RpcFailure.Code.LEASE_EXPIRED;
+            case BUSY -> RpcFailure.Code.BUSY;
+            case TOO_OLD -> RpcFailure.Code.TOO_OLD;
+            case FUTURE_VERSION -> RpcFailure.Code.FUTURE_VERSION;
+            case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
+            case UNAVAILABLE, SESSION_EXPIRED -> RpcFailure.Code.UNAVAILABLE;
+            default -> otherwise;
+          };
+    }
+    return new RpcFailure(code, String.valueOf(failure.getMessage()));
+  }
+}
