@@ -20,7 +20,8 @@ record Mark(String rule, String module, Path file, int line) {
   static final String SOURCES = "src/main/java";
 
   private static final Pattern COMMENT = Pattern.compile("\\s*// SAFETY ([a-z0-9-]+): .*");
-  private static final List<String> MODULES = List.of("raft", "shardkv", "shardctrler");
+  private static final List<String> MODULES =
+      List.of("raft", "shardkv", "shardctrler", "common/client");
   private static final Pattern CONDITION =
       Pattern.compile(
           "(?s).*?\\bif \\((?<if>.*)\\) \\{|\\s*(return|boolean \\w+ =)\\s(?<value>.*);");

@@ -25,8 +25,8 @@ import javax.tools.ToolProvider;
  *
  * <p>The mutated file is compiled into its own directory, which comes first on the class path of a
  * test process. That process stops at the first failure. It runs the last known killer, the tests
- * of the statement's class and package, a few cluster seeds, the other tests of the module, and
- * more seeds. A new killer must then pass on the unchanged code.
+ * of the statement's class and package, a few cluster seeds, the tests of transactions, the other
+ * tests of the module, and more seeds. A new killer must then pass on the unchanged code.
  */
 final class Marks {
   private static final String SEEDS_FIRST = "1-8";
@@ -69,7 +69,7 @@ final class Marks {
     this.seconds = seconds;
     this.table = new KillerTable(page);
     this.marks = Mark.all(root);
-    for (String module : List.of("raft", "shardkv", "shardctrler", "bench")) {
+    for (String module : List.of("raft", "shardkv", "shardctrler", "common/client", "bench")) {
       Path classes = root.resolve(module).resolve("target/test-classes");
       try (Stream<Path> found = Files.walk(classes)) {
         found
@@ -193,6 +193,7 @@ final class Marks {
     testsOf(mark.module()).filter(isNear).forEach(killers::add);
     testsOf("bench").filter(isNear).forEach(killers::add);
     killers.add(SEEDS_FIRST);
+    testsOf("bench").filter(test -> test.contains(".Transaction")).forEach(killers::add);
     testsOf(mark.module()).forEach(killers::add);
     killers.add(SEEDS);
     return List.copyOf(killers);

@@ -147,22 +147,25 @@ final class CommitTry {
   }
 
   private boolean mayWaitAt(int shard) {
+    // SAFETY waits-only-ascend: two tries could wait for each other
     return asked == 0 || shard >= toPrepare.get(asked - 1);
   }
 
   private void voted(List<Integer> shards, List<Outcome> outcomes) {
     for (int i = 0; i < shards.size(); i++) {
       PrepareResponse response = outcomes.get(i).getPrepare();
-      // A shard without a lock would miss its writes.
+      // SAFETY every-shard-votes: a shard without a lock would miss its writes
       if (!response.hasVote()) {
         abort();
         run.start();
         return;
       }
+      // SAFETY one-false-vote-decides: home sees only its own compares
       if (!response.getVote().getSucceeded()) {
         decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
       }
       rows.addAll(response.getVote().getRowsList());
+      // SAFETY decide-names-every-lock: an unnamed lock is released without its writes
       decide.addParticipants(
           DecideRequest.Participant.newBuilder()
               .setShard(shards.get(i))

@@ -87,12 +87,12 @@ final class TransactionRun {
         parts,
         groups,
         first -> {
-          // Only unchanged keys were all current at one moment.
-          if (groups.size() == 1) {
-            confirm(first, first);
-          } else {
+          // SAFETY groups-are-read-twice: each answers at its own moment
+          if (groups.size() > 1) {
             look(parts, groups, second -> confirm(first, second));
+            return;
           }
+          confirm(first, first);
         });
   }
 
@@ -103,6 +103,7 @@ final class TransactionRun {
         groups.stream().map(shards -> lookAt(shards.get(0), parts.in(shards))).toList(),
         outcomes -> {
           List<LookResponse> looks = outcomes.stream().map(Outcome::getLook).toList();
+          // SAFETY every-look-has-a-vote: a locked or moved key would count as absent
           if (looks.stream().allMatch(LookResponse::hasVote)) {
             then.accept(looks);
           } else {
@@ -119,9 +120,12 @@ final class TransactionRun {
   private void confirm(List<LookResponse> first, List<LookResponse> second) {
     List<TransactResponse> votes = second.stream().map(LookResponse::getVote).toList();
     List<KeyValue> rows = votes.stream().flatMap(vote -> vote.getRowsList().stream()).toList();
+    // SAFETY both-looks-agree: only unchanged keys were all current at one moment
     if (!marks(first).equals(marks(second))) {
       start();
-    } else if (admits(rows)) {
+      return;
+    }
+    if (admits(rows)) {
       succeed(votes.stream().allMatch(TransactResponse::getSucceeded), rows);
     }
   }
@@ -234,9 +238,11 @@ final class TransactionRun {
    * Fails the transaction, unless a call that may have decided it is still waiting for its answer.
    */
   void interrupt(FlotillaException failure) {
-    if (sent.stream().noneMatch(call -> !call.isDone() && call.mayHaveHappened())) {
-      fail(failure);
+    // SAFETY sent-decides-may-commit: this failure says that nothing was changed
+    if (sent.stream().anyMatch(call -> !call.isDone() && call.mayHaveHappened())) {
+      return;
     }
+    fail(failure);
   }
 
   /** Fails a transaction that was never started. Any thread. */

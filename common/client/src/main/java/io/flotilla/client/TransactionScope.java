@@ -104,6 +104,7 @@ public final class TransactionScope {
     reads.forEach(
         (key, read) -> {
           if (read.isDone() && !read.isCompletedExceptionally()) {
+            // SAFETY reads-become-compares: the writes may depend on any of them
             compares.add(
                 Transaction.version(key, read.join().map(VersionedValue::version).orElse(0L)));
           }

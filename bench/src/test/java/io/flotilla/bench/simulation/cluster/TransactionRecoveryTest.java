@@ -13,10 +13,13 @@ import static io.flotilla.client.Transaction.always;
 import static io.flotilla.client.Transaction.put;
 import static io.flotilla.client.Transaction.when;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.ScanPage;
@@ -62,6 +65,22 @@ final class TransactionRecoveryTest {
     world.awaitLock();
     call.cancel(false);
     assertThat(scene.await(SECOND / 2, world.client.get(A))).isEmpty();
+  }
+
+  @Test
+  void aClientThatClosesAfterItsDecideReportsAnUnknownOutcome() {
+    FlotillaClient closing = world.client("closing");
+    CompletableFuture<TransactionResult> call = closing.transact(appendTo("x", A, B));
+    world.awaitLock();
+    scene.nodes(4, 6).forEach(node -> node.pause(SECOND / 10));
+    scene.pass(SECOND / 20);
+
+    closing.close();
+
+    assertThatThrownBy(() -> scene.await(call))
+        .cause()
+        .hasFieldOrPropertyWithValue("code", FlotillaException.Code.UNKNOWN_OUTCOME);
+    assertThat(world.text(A) + world.text(B)).isIn("", "xx");
   }
 
   @Test
