@@ -164,7 +164,7 @@ final class LayerWriter {
   private long count(ByteString key, Slot slot) {
     int last = namespaces.size() - 1;
     NamespaceEntry entry = namespaces.get(last);
-    long bytes = slot.row().map(row -> (long) key.size() + row.value().size()).orElse(0L);
+    long bytes = slot.row().isPresent() ? key.size() + slot.row().get().value().size() : 0;
     int rows = slot.row().isPresent() ? 1 : 0;
     namespaces.set(
         last,

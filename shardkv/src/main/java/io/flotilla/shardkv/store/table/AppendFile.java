@@ -1,29 +1,34 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
-/**
- * A new file that is written sequentially. Space is preallocated in growing steps, so that a full
- * disk fails at a safe point. The excess is truncated at the end. On the file loop.
- */
+/** A new file that is written sequentially. On the file loop. */
 public final class AppendFile implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final long CLAIM_BYTES_MAX = 16 << 20;
 
+  /** Syncs come in steps: one large sync would delay all others, including the log's. */
+  private static final long UNSYNCED_BYTES_MAX = 2 << 20;
+
+  private final Disk disk;
+  private final String path;
   private final DiskFile file;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private long flushed;
-  private long claimed;
+  private long synced;
 
-  private AppendFile(DiskFile file) {
+  private AppendFile(Disk disk, String path, DiskFile file) {
+    this.disk = disk;
+    this.path = path;
     this.file = file;
   }
 
   public static AppendFile create(Disk disk, String path) throws DiskException {
-    return new AppendFile(disk.create(path));
+    return new AppendFile(disk, path, disk.create(path));
   }
 
   /** Bytes appended so far. */
@@ -43,18 +48,33 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
+  /** Appends a value without another copy, and feeds it to {@code checksums}. */
+  void append(ByteString value, CRC32C... checksums) throws DiskException {
+    int done = 0;
+    while (done < value.size()) {
+      if (!buffer.hasRemaining()) {
+        flush();
+      }
+      int from = buffer.position();
+      int step = Math.min(buffer.remaining(), value.size() - done);
+      value.substring(done, done + step).copyTo(buffer);
+      for (CRC32C checksum : checksums) {
+        checksum.update(buffer.array(), from, step);
+      }
+      done += step;
+    }
+  }
+
   /** Overwrites the start of the file. */
   void rewriteHead(ByteBuffer head) throws DiskException {
     flush();
     file.write(0, head);
   }
 
-  /** Truncates the file to its content and syncs it. The directory is not synced. */
+  /** Syncs the file. The directory is not synced. */
   public void finish() throws DiskException {
     flush();
-    if (claimed != flushed) {
-      file.truncate(flushed);
-    }
+
     file.datasync();
   }
 
@@ -70,14 +90,12 @@ public final class AppendFile implements AutoCloseable {
 
   private void flush() throws DiskException {
     long end = length();
-    if (end > claimed) {
-      if (claimed > 0) {
-        // Sync in steps: one large sync would delay all others, including the log's.
-        file.datasync();
-      }
-      long more = Math.min(Math.max(claimed / 8, BUFFER_BYTES), CLAIM_BYTES_MAX);
-      claimed = Math.max(end, claimed + more);
-      file.preallocate(claimed);
+    if (flushed - synced >= UNSYNCED_BYTES_MAX) {
+      file.datasync();
+      synced = flushed;
+    }
+    if (disk.freeSpace() < end - flushed) {
+      throw new DiskException.Full("no space for " + (end - flushed) + " more bytes of " + path);
     }
     file.write(flushed, buffer.flip());
     buffer.clear();

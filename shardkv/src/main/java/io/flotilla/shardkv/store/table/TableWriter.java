@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.MappedReads;
@@ -46,14 +47,14 @@ public final class TableWriter implements AutoCloseable {
 
   /** Bytes of the longer of the two files so far. */
   public long bytes() {
-    return Math.max(table.length(), values.map(AppendFile::length).orElse(0L));
+    return Math.max(table.length(), values.isPresent() ? values.get().length() : 0);
   }
 
   /** Adds the entry of the next key. */
   public void put(byte[] key, Slot slot) throws DiskException {
     TableRecord record = new TableRecord(slot, Optional.empty());
     if (slot.row().isPresent() && slot.row().get().value().size() > TableRecord.INLINE_BYTES_MAX) {
-      LargeValue value = append(slot.row().get().value().toByteArray());
+      LargeValue value = append(slot.row().get().value());
       record = new TableRecord(slot, Optional.of(value));
     }
     keys.add(key);
@@ -101,18 +102,16 @@ public final class TableWriter implements AutoCloseable {
     values.ifPresent(AppendFile::close);
   }
 
-  private LargeValue append(byte[] value) throws DiskException {
+  private LargeValue append(ByteString value) throws DiskException {
     if (values.isEmpty()) {
       values =
           Optional.of(AppendFile.create(disk, directory + "/" + TableEntry.valuesName(number)));
     }
     AppendFile file = values.get();
     long offset = file.length();
-    file.append(value, 0, value.length);
-    valuesCrc.update(value, 0, value.length);
     CRC32C crc = new CRC32C();
-    crc.update(value, 0, value.length);
-    return new LargeValue(offset, value.length, (int) crc.getValue());
+    file.append(value, crc, valuesCrc);
+    return new LargeValue(offset, value.size(), (int) crc.getValue());
   }
 
   /** MapDB lets only unchecked exceptions through; {@link TableVolume} wraps ours and no others. */
