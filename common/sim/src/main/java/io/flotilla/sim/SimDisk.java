@@ -26,6 +26,7 @@ public final class SimDisk implements Disk {
   private final Map<String, ProcessRun> locks = new TreeMap<>();
   private long capacity = 1L << 40;
   private long used;
+  private long written;
   private boolean isCopyOnWrite;
 
   SimDisk(Simulation simulation, SimNode node) {
@@ -188,6 +189,15 @@ public final class SimDisk implements Disk {
   /** Bytes in use, in whole pages. */
   public long used() {
     return used;
+  }
+
+  /** Bytes of all successful writes, including the zeros of preallocations. */
+  public long written() {
+    return written;
+  }
+
+  void wrote(long bytes) {
+    written += bytes;
   }
 
   /** Lets the {@code n}-th call of {@code kind} from now on fail, 1 being the next. */

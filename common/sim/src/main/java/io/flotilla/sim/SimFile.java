@@ -36,6 +36,7 @@ final class SimFile implements DiskFile {
     if (!disk.resize(inode, length)) {
       throw new DiskException.Full("no space for " + length + " bytes of " + name);
     }
+    disk.wrote(length - inode.size());
     inode.extend(length);
   }
 
@@ -64,6 +65,7 @@ final class SimFile implements DiskFile {
     if (!disk.resize(inode, Math.max(inode.size(), position + bytes))) {
       throw disk.full("write " + name);
     }
+    disk.wrote(bytes);
     inode.write(position, source);
   }
 

@@ -29,6 +29,9 @@ final class Prefetch {
   private final Runnable then;
   private final List<RowKey> rows = new ArrayList<>();
 
+  /** The rows that plain puts replace. Their values are not needed. */
+  private final List<RowKey> replaced = new ArrayList<>();
+
   /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
 
@@ -48,9 +51,10 @@ final class Prefetch {
     for (Entry command : commands) {
       queue.add(command).ifPresent(this::need);
     }
-    if (!store.fetch(rows, this::arrived)) {
+    if (!store.fetch(rows, replaced, this::arrived)) {
       missing--;
     }
+
     return missing > 0;
   }
 
@@ -83,7 +87,8 @@ final class Prefetch {
     ShardState state = states.get(operation.shard());
     if (state.phase().serves()) {
       Namespace namespace = state.namespace(operation.shard());
-      rows.add(new RowKey(namespace, RowKind.DATA, operation.key()));
+      (operation.change() instanceof Change.Put ? replaced : rows)
+          .add(new RowKey(namespace, RowKind.DATA, operation.key()));
       if (operation.change() instanceof Change.Timed timed && timed.action().term().lease() != 0) {
         rows.add(
             new RowKey(

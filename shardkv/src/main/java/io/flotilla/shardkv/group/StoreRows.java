@@ -7,6 +7,7 @@ import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
@@ -32,6 +33,11 @@ final class StoreRows implements ShardRows {
   @Override
   public Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
     return store.get(namespace, kind, key);
+  }
+
+  @Override
+  public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
+    return store.head(namespace, key);
   }
 
   @Override

@@ -26,11 +26,14 @@ final class ChangeRules {
     if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return Answer.of(Kind.KEY_LIMIT);
     }
+    if (change instanceof Change.Put put) {
+      return put.value().size() > KeyLimits.VALUE_BYTES_MAX
+          ? Answer.of(Kind.VALUE_LIMIT)
+          : new Answer(Kind.WRITTEN, keys.put(shard, key, put.value()));
+    }
     Optional<Row> row = keys.get(shard, key);
     Place place = new Place(shard, key, row);
-    if (change instanceof Change.Put put) {
-      return write(place, put.value(), Lifetime.FOREVER, Kind.WRITTEN);
-    } else if (change instanceof Change.Append append) {
+    if (change instanceof Change.Append append) {
       return append(place, append.value());
     } else if (change instanceof Change.Delete) {
       return delete(place);

@@ -5,6 +5,7 @@ import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -74,11 +75,11 @@ public final class ExpiryIndex {
     if (!row.lifetime().isLimited()) {
       return tally;
     }
-    rows.put(namespace, RowKind.EXPIRY, entry(row), Row.of(key, 0));
+    rows.put(namespace, RowKind.EXPIRY, entry(row.head()), Row.of(key, 0));
     return row.lifetime().lease() == 0 ? dueBy(tally, row.lifetime().expiresAt()) : tally;
   }
 
-  void remove(Namespace namespace, Row row) {
+  void remove(Namespace namespace, RowHead row) {
     if (row.lifetime().isLimited()) {
       rows.remove(namespace, RowKind.EXPIRY, entry(row));
     }
@@ -98,7 +99,7 @@ public final class ExpiryIndex {
     return time < tally.time().nextDue() ? tally.with(tally.time().dueAt(time)) : tally;
   }
 
-  private static ByteString entry(Row row) {
+  private static ByteString entry(RowHead row) {
     Lifetime lifetime = row.lifetime();
     return lifetime.lease() == 0
         ? entry(BY_TIME, lifetime.expiresAt(), row.counter())

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
@@ -43,10 +44,22 @@ final class KeyRules {
    */
   long put(int shard, ByteString key, Optional<Row> before, ByteString value, Lifetime lifetime)
       throws StoreDamage {
+    return replace(shard, key, RowHead.of(before), value, lifetime);
+  }
+
+  /** Writes a key without reading its old value, and returns its new version. */
+  long put(int shard, ByteString key, ByteString value) throws StoreDamage {
+    return replace(
+        shard, key, rows.head(states.get(shard).namespace(shard), key), value, Lifetime.FOREVER);
+  }
+
+  private long replace(
+      int shard, ByteString key, Optional<RowHead> before, ByteString value, Lifetime lifetime)
+      throws StoreDamage {
     ShardState state = states.get(shard);
     ShardState.Tally tally =
         before.isPresent()
-            ? state.tally().changed(0, value.size() - before.get().value().size())
+            ? state.tally().changed(0, value.size() - before.get().valueBytes())
             : state.tally().changed(1, key.size() + value.size());
     Row row = Row.of(value, tally.counter(), lifetime);
     Namespace namespace = state.namespace(shard);
@@ -54,7 +67,7 @@ final class KeyRules {
     if (before.isPresent()) {
       unlink(namespace, before.get());
     }
-    leases.count(shard, row, 1);
+    leases.count(shard, lifetime, 1);
     commit(shard, key, state.with(index.add(namespace, tally, key, row)));
     listener.changed(
         shard,
@@ -81,15 +94,15 @@ final class KeyRules {
     ShardState.Tally tally =
         state.tally().changed(-1, -((long) key.size() + before.value().size()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
-    unlink(state.namespace(shard), before);
+    unlink(state.namespace(shard), before.head());
     commit(shard, key, state.with(tally));
     listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), isExpired);
   }
 
-  private void unlink(Namespace namespace, Row old) throws StoreDamage {
+  private void unlink(Namespace namespace, RowHead old) throws StoreDamage {
     // SAFETY old-lifetime-is-forgotten: it would end the key's next value
     index.remove(namespace, old);
-    leases.count(namespace.shard(), old, -1);
+    leases.count(namespace.shard(), old.lifetime(), -1);
   }
 
   private void commit(int shard, ByteString key, ShardState after) {

@@ -75,9 +75,9 @@ public final class LeaseRows {
   }
 
   /** Counts a row that joins or leaves its lease, if it has one. */
-  void count(int shard, Row row, int more) throws StoreDamage {
-    if (row.lifetime().lease() != 0) {
-      get(shard, row.lifetime().lease())
+  void count(int shard, Lifetime lifetime, int more) throws StoreDamage {
+    if (lifetime.lease() != 0) {
+      get(shard, lifetime.lease())
           .ifPresent(
               old ->
                   write(

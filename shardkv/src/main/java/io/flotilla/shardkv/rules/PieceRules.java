@@ -90,7 +90,7 @@ final class PieceRules {
     long oldBytes = before.map(old -> (long) row.key().size() + old.value().size()).orElse(0L);
     int oldRows = before.isPresent() ? 1 : 0;
     // SAFETY copied-lifetime-is-forgotten: the key has changed during the copy
-    before.ifPresent(old -> index.remove(namespace, old));
+    before.ifPresent(old -> index.remove(namespace, old.head()));
     if (row.kind() == Kind.DELETED) {
       if (before.isPresent()) {
         rows.remove(namespace, RowKind.DATA, row.key());

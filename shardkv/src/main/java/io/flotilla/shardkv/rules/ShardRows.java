@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -16,6 +17,11 @@ import java.util.Optional;
 public interface ShardRows extends RowSource {
   /** The row of a key. */
   Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage;
+
+  /** The {@link RowHead#of head} of a data row. */
+  default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
+    return RowHead.of(get(namespace, RowKind.DATA, key));
+  }
 
   /** Sets the row of a key. */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);

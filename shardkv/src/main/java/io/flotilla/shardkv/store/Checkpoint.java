@@ -6,6 +6,8 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
+import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.KeyFilter;
@@ -13,12 +15,13 @@ import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
-import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.WalkCursor;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 
 /**
  * An immutable checkpoint: layers of memory-mapped sorted tables. The newest layer with a key wins.
@@ -32,7 +35,7 @@ final class Checkpoint {
   private final List<Layer> layers;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
-  private final TreeSet<Namespace> namespaces = new TreeSet<>();
+  private final Set<Namespace> namespaces = new LinkedHashSet<>();
 
   /** {@code layers} are ordered newest first. */
   Checkpoint(SnapshotHeader header, ByteString meta, List<Layer> layers) {
@@ -57,15 +60,30 @@ final class Checkpoint {
   }
 
   Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
+    Optional<StoredRow> row = find(namespace, kind, key);
+    return row.isPresent() ? Optional.of(row.get().whole()) : Optional.empty();
+  }
+
+  Optional<RowHead> head(RowKey row) throws StoreDamage {
+    return find(row.namespace(), row.kind(), row.key()).flatMap(StoredRow::head);
+  }
+
+  private Optional<StoredRow> find(Namespace namespace, RowKind kind, ByteString key)
+      throws StoreDamage {
     if (!namespaces.contains(namespace)) {
       return Optional.empty();
     }
     byte[] tableKey = TableKey.of(namespace, kind, key);
     long fingerprint = KeyFilter.fingerprint(tableKey);
     for (Layer layer : layers) {
-      Slot slot = layer.get(tableKey, fingerprint);
-      if (slot.isKnown() || layer.hidesBelow(namespace)) {
-        return slot.row();
+      Optional<TableFile> table = layer.tableFor(tableKey);
+      Optional<byte[]> record =
+          table.isPresent() ? table.get().find(tableKey, fingerprint) : Optional.empty();
+      if (record.isPresent()) {
+        return table.get().row(tableKey, record.get());
+      }
+      if (layer.hidesBelow(namespace)) {
+        break;
       }
     }
     return Optional.empty();

@@ -10,12 +10,16 @@ import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.Overlay;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,6 +38,9 @@ final class FiledRows {
   private Checkpoint newest;
   private Consumer<StoreDamage> onDamage = damage -> {};
   private long restores;
+
+  /** The heads that the last {@link #read} of heads found in {@link #newest}. */
+  private Map<RowKey, Optional<RowHead>> heads = Collections.emptyMap();
 
   /** The number of oldest layers that a running merge has reserved. */
   private int merging;
@@ -66,6 +73,17 @@ final class FiledRows {
     return newest.get(namespace, kind, key);
   }
 
+  Optional<RowHead> head(RowKey row) throws StoreDamage {
+    // The put that asks replaces the row, so a head is needed only once.
+    Optional<RowHead> known = heads.remove(row);
+    return known != null ? known : newest.head(row);
+  }
+
+  /** Whether {@link #head} may have to read a file. */
+  boolean lacksHead(RowKey row) {
+    return !heads.containsKey(row) && mayContain(row);
+  }
+
   /** Whether the files may have the key, according to their filters. */
   boolean mayContain(RowKey row) {
     return newest.mayContain(row.namespace(), row.kind(), row.key());
@@ -86,15 +104,21 @@ final class FiledRows {
   /**
    * Reads rows on the read loop in one batch, because waking that loop costs more than a row.
    * Returns false if too many reads are pending.
+   *
+   * @param headKeys further rows, of which only the {@link #head} is needed
    */
-  boolean read(List<RowKey> keys, Found found) {
+  boolean read(List<RowKey> keys, List<RowKey> headKeys, Found found) {
     if (reads.isFull()) {
       return false;
     }
     Checkpoint view = newest;
+    Map<RowKey, Optional<RowHead>> foundHeads = new LinkedHashMap<>(2 * headKeys.size());
     reads.read(
-        keys.size(),
+        keys.size() + headKeys.size(),
         () -> {
+          for (RowKey key : headKeys) {
+            foundHeads.put(key, view.head(key));
+          }
           List<Optional<Row>> rows = new ArrayList<>(keys.size());
           for (RowKey key : keys) {
             rows.add(view.get(key.namespace(), key.kind(), key.key()));
@@ -106,6 +130,9 @@ final class FiledRows {
           public void found(List<Optional<Row>> rows) {
             // SAFETY only-newest-rows-are-cached: an older one would hide the newer checkpoint
             boolean areNewest = view == newest;
+            if (areNewest && !headKeys.isEmpty()) {
+              heads = foundHeads;
+            }
             found.rows(rows, areNewest);
           }
 
@@ -284,6 +311,7 @@ final class FiledRows {
   private void takeOver(Checkpoint checkpoint) {
     Checkpoint before = newest;
     newest = checkpoint;
+    heads = Collections.emptyMap();
     release(before);
   }
 

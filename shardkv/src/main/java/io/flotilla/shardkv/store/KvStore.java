@@ -10,6 +10,7 @@ import io.flotilla.raft.StateMachine;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
@@ -17,6 +18,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The rows of one group on one node. A put is readable immediately and durable from the next
@@ -84,6 +86,18 @@ public interface KvStore {
    *     {@code then} is called later, once, on the loop; the store may be closed by then
    */
   boolean fetch(List<RowKey> rows, Runnable then);
+
+  /**
+   * Also prepares one {@link #head} for each of {@code heads}, instead of those prepared earlier.
+   */
+  default boolean fetch(List<RowKey> rows, List<RowKey> heads, Runnable then) {
+    return fetch(Stream.concat(rows.stream(), heads.stream()).toList(), then);
+  }
+
+  /** The {@link RowHead#of head} of a data row. Reads no large value. */
+  default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
+    return RowHead.of(get(namespace, RowKind.DATA, key));
+  }
 
   /**
    * Sets the row of a key. A large value is not copied, so it should not be a slice of a much

@@ -6,11 +6,9 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.KeyFilter;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.walk.LayerWalk;
-import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -49,10 +47,10 @@ final class Layer {
     return !hidden.isEmpty() && hidden.contains(namespace);
   }
 
-  /** The entry for a key with this {@link KeyFilter#fingerprint}. */
-  Slot get(byte[] tableKey, long fingerprint) throws StoreDamage {
+  /** The only table that can have a key. */
+  Optional<TableFile> tableFor(byte[] tableKey) {
     int table = tableOf(tableKey);
-    return table < 0 ? Slot.UNKNOWN : tables.get(table).get(tableKey, fingerprint);
+    return table < 0 ? Optional.empty() : Optional.of(tables.get(table));
   }
 
   /** Whether the layer may have the key. Reads no files. */

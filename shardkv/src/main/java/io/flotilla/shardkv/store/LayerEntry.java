@@ -32,6 +32,11 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
     return tables.stream().mapToLong(TableEntry::bytes).sum();
   }
 
+  /** Bytes of the keys and values of its rows. */
+  long rowBytes() {
+    return namespaces.stream().mapToLong(NamespaceEntry::bytes).sum();
+  }
+
   /** The same with other tables. */
   LayerEntry withTables(List<TableEntry> others) {
     return new LayerEntry(others, namespaces);

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.table.TableFile;
 import java.util.List;
 
 /** Decides when layers are merged, balancing read, space and write amplification. Pure. */
@@ -12,6 +13,12 @@ final class MergeRules {
    * A checkpoint absorbs layers of up to this multiple of its own size; more would take too long.
    */
   private static final int TIMES_LARGER = 5;
+
+  /** The same for the oldest layer, if absorbing it saves a merge. */
+  private static final int OLDEST_TIMES_LARGER = 7;
+
+  /** A smaller delta wastes much of its file, which consists of whole pages. */
+  private static final int DELTA_BYTES_MIN = 16 * TableFile.PAGE_BYTES;
 
   /** All layers are merged when one in this many rows of the oldest may be stale. */
   private static final int STALE_SHARE = 4;
@@ -25,13 +32,30 @@ final class MergeRules {
    * @param merging the number of oldest layers reserved by a running merge
    */
   static int absorbed(List<LayerEntry> layers, long freshBytes, int merging) {
+    if (layers.isEmpty()) {
+      return 0;
+    }
+    LayerEntry oldest = layers.get(layers.size() - 1);
+    long deltaBytes = layers.stream().mapToLong(LayerEntry::rowBytes).sum() - oldest.rowBytes();
+    if (merging == 0
+        && oldest.fileBytes() <= OLDEST_TIMES_LARGER * freshBytes
+        && isMuch(deltaBytes + freshBytes, oldest.rowBytes())) {
+      // A new delta would be merged at once.
+      return layers.size();
+    }
+    // Each checkpoint rewrites what it absorbs, but more layers cause more merges of all deltas.
+    // The sum of both costs is least near the geometric mean of their sizes.
+    double rowBytesMax = Math.max(DELTA_BYTES_MIN, Math.sqrt((double) freshBytes * deltaBytes));
     // One layer is reserved for checkpoints written during a merge.
     int placesMax = merging > 0 ? DELTAS_MAX + 1 : DELTAS_MAX;
     long bytes = 0;
+    long rowBytes = 0;
     int count = 0;
     while (count < layers.size() - merging) {
       bytes += layers.get(count).fileBytes();
-      if (bytes > TIMES_LARGER * freshBytes && layers.size() - count < placesMax) {
+      rowBytes += layers.get(count).rowBytes();
+      boolean isTooLarge = bytes > TIMES_LARGER * freshBytes || rowBytes > rowBytesMax;
+      if (isTooLarge && layers.size() - count < placesMax) {
         break;
       }
       count++;

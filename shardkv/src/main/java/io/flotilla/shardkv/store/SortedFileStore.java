@@ -16,6 +16,7 @@ import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -144,6 +145,7 @@ public final class SortedFileStore implements KvStore {
     }
     return files.read(
         List.of(row),
+        List.of(),
         new FiledRows.Found() {
           @Override
           public void rows(List<Optional<Row>> found, boolean areNewest) {
@@ -162,6 +164,11 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public boolean fetch(List<RowKey> rows, Runnable then) {
+    return fetch(rows, List.of(), then);
+  }
+
+  @Override
+  public boolean fetch(List<RowKey> rows, List<RowKey> heads, Runnable then) {
     // Many operations of one session need the same row.
     LinkedHashSet<RowKey> filed = new LinkedHashSet<>();
     for (RowKey row : recent.unknown(rows)) {
@@ -169,12 +176,33 @@ public final class SortedFileStore implements KvStore {
         filed.add(row);
       }
     }
-    return !filed.isEmpty() && fetchFiled(List.copyOf(filed), then);
+    List<RowKey> filedHeads = filedHeads(heads);
+    return filed.size() + filedHeads.size() > 0 && fetchFiled(List.copyOf(filed), filedHeads, then);
   }
 
-  private boolean fetchFiled(List<RowKey> rows, Runnable then) {
+  @Override
+  public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
+    Slot slot = recent.get(namespace, RowKind.DATA, key);
+    return slot.isKnown()
+        ? RowHead.of(slot.row())
+        : files.head(new RowKey(namespace, RowKind.DATA, key));
+  }
+
+  /** The read loop asks the filters again, so one hit is enough to pass on all unknown rows. */
+  private List<RowKey> filedHeads(List<RowKey> rows) {
+    List<RowKey> unknown = recent.unknown(rows);
+    for (RowKey row : unknown) {
+      if (files.lacksHead(row)) {
+        return unknown;
+      }
+    }
+    return List.of();
+  }
+
+  private boolean fetchFiled(List<RowKey> rows, List<RowKey> heads, Runnable then) {
     return files.read(
         rows,
+        heads,
         new FiledRows.Found() {
           @Override
           public void rows(List<Optional<Row>> found, boolean areNewest) {

@@ -123,7 +123,7 @@ class DamagedMachineTest {
             KvStore.class.getClassLoader(),
             new Class<?>[] {KvStore.class},
             (proxy, method, arguments) -> {
-              if (isCorrupt && method.getName().equals("get")) {
+              if (isCorrupt && List.of("get", "head").contains(method.getName())) {
                 throw new StoreDamage("7.sdb", "checksum of a row");
               }
               try {

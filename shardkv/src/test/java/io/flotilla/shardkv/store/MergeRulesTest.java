@@ -31,7 +31,9 @@ final class MergeRulesTest {
     List<LayerEntry> layers = List.of(layer(2), layer(10), layer(1_000));
     assertThat(MergeRules.absorbed(layers, MEGA / 10, 0)).isZero();
     assertThat(MergeRules.absorbed(layers, MEGA, 0)).isEqualTo(1);
-    assertThat(MergeRules.absorbed(layers, 3 * MEGA, 0)).isEqualTo(2);
+    assertThat(MergeRules.absorbed(layers, 3 * MEGA, 0)).isEqualTo(1);
+    assertThat(MergeRules.absorbed(layers, 12 * MEGA, 0)).isEqualTo(2);
+    assertThat(MergeRules.absorbed(layers, 230 * MEGA, 0)).as("too little is stale").isEqualTo(2);
     assertThat(MergeRules.absorbed(layers, 300 * MEGA, 0)).isEqualTo(3);
     assertThat(MergeRules.absorbed(layers, 300 * MEGA, 3)).as("all are being merged").isZero();
   }

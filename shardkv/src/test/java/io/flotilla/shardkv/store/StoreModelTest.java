@@ -8,6 +8,7 @@ import io.flotilla.shardkv.store.StoreWorld.Answer;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -96,6 +97,9 @@ final class StoreModelTest {
     RowKey key = key(random);
     Optional<Row> found = store.get(key.namespace(), key.kind(), key.key());
     assertThat(found.equals(Optional.ofNullable(model.get(key)))).isTrue();
+    if (key.kind() == RowKind.DATA) {
+      assertThat(store.head(key.namespace(), key.key())).isEqualTo(RowHead.of(found));
+    }
   }
 
   private void scan(KvStore store, SplittableRandom random) throws StoreDamage {

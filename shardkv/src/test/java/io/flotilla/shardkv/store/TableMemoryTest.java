@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several stores in little memory. */
 final class TableMemoryTest {
@@ -53,6 +55,54 @@ final class TableMemoryTest {
     assertThat(stores.get(1).wantsCheckpoint(false)).as("it is being written").isFalse();
     world.settle();
     assertThat(stores.get(0).room()).isEqualTo(Room.ENOUGH);
+  }
+
+  @Test
+  void smallerStoreWaitsForTheLargestOnlyUpToAPoint() {
+    put(stores.get(0), 0, 130);
+    put(stores.get(1), 0, 60);
+    assertThat(stores.get(0).wantsCheckpoint(false)).isTrue();
+    assertThat(stores.get(1).wantsCheckpoint(false)).isFalse();
+
+    put(stores.get(1), 60, 100);
+    assertThat(stores.get(1).wantsCheckpoint(false)).isTrue();
+
+    StoreWorld.begin(stores.get(0), 1, "");
+    assertThat(stores.get(1).wantsCheckpoint(false)).as("enough is being freed").isFalse();
+  }
+
+  @Test
+  void fetchedRowStaysWhileMemoryIsShort() {
+    put(stores.get(0), 0, 100);
+    world.checkpoint(stores.get(0), 1, "");
+    put(stores.get(1), 0, 250);
+
+    assertThat(isInMemory(stores.get(0))).isFalse();
+    world.settle();
+
+    assertThat(isInMemory(stores.get(0))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fetchedHeadDoesNotHideANewerCheckpoint(boolean isOvertaken) throws Exception {
+    SortedFileStore store = stores.get(0);
+    put(store, 0, 100);
+    world.checkpoint(store, 1, "");
+    put(stores.get(1), 0, 200);
+    world.node.occupy(world.readLoop, 1_000_000_000L);
+    assertThat(store.fetch(List.of(), List.of(new RowKey(ONE, DATA, bytes("key7"))), () -> {}))
+        .isTrue();
+    if (!isOvertaken) {
+      world.settle();
+    }
+
+    Row newer = Row.of(ByteString.copyFrom(new byte[50_000]), 101);
+    store.put(ONE, DATA, bytes("key7"), newer);
+    world.checkpoint(store, 2, "");
+
+    assertThat(isInMemory(store)).isFalse();
+    assertThat(store.head(ONE, bytes("key7"))).contains(newer.head());
   }
 
   @Test

@@ -35,6 +35,7 @@ public final class RecentRows implements TableMemory.Holder {
   private Overlay recent;
   private Overlay older;
   private long heldBytes;
+  private long frozenBytes;
   private long spareBytes;
 
   public RecentRows(TableMemory memory) {
@@ -88,6 +89,7 @@ public final class RecentRows implements TableMemory.Holder {
   public Overlay freeze() {
     frozen = active;
     active = frozen.next();
+    account();
     return frozen;
   }
 
@@ -180,7 +182,7 @@ public final class RecentRows implements TableMemory.Holder {
     return active.liveBytes() + frozen.liveBytes();
   }
 
-  /** Estimated bytes on the heap that a checkpoint begun now would free. */
+  @Override
   public long activeBytes() {
     return active.bytes();
   }
@@ -195,6 +197,8 @@ public final class RecentRows implements TableMemory.Holder {
     long spare = recent.bytes() + older.bytes();
     long heldMore = held - heldBytes;
     long spareMore = spare - spareBytes;
+    memory.frozen(frozen.bytes() - frozenBytes);
+    frozenBytes = frozen.bytes();
     heldBytes = held;
     spareBytes = spare;
     memory.changed(heldMore, spareMore);

@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * The memory budget for the tables of all stores on a node. Dirty rows, which no checkpoint holds
- * yet, must stay. Clean rows are cached until their memory is needed. When dirty rows fill half of
- * the budget, each store above its share writes a checkpoint; at least one always is. Owned by the
- * loop.
+ * yet, must stay. Clean rows are cached until their memory is needed. When those that are not being
+ * written fill half of the budget, the largest store writes a checkpoint. Stores then take turns,
+ * and each checkpoint has up to twice as many changes as if all wrote at once. Owned by the loop.
  */
 public final class TableMemory {
   /**
@@ -17,16 +17,23 @@ public final class TableMemory {
    */
   private static final int SHARES = 8;
 
+  /** This part of the budget may always be cached, so that prefetched rows last until their use. */
+  private static final int SPARE_SHARE = 32;
+
   private final long bytesMax;
   private final List<Holder> holders = new ArrayList<>();
   private final PagePool pages = new PagePool();
   private long held;
+  private long frozen;
   private long spare;
 
   /** A store that uses this memory. */
   public interface Holder {
     /** Drops its cached rows; does not call back. */
     void dropSpare();
+
+    /** Estimated bytes on the heap that a checkpoint begun now would free. */
+    long activeBytes();
   }
 
   /** {@code bytesMax} is a soft limit: sizes are estimates, and applying the log may exceed it. */
@@ -47,10 +54,15 @@ public final class TableMemory {
   void changed(long heldMore, long spareMore) {
     held += heldMore;
     spare += spareMore;
-    if (spare > 0 && held + spare > bytesMax / 2) {
+    if (spare > bytesMax / SPARE_SHARE && held + spare > bytesMax / 2) {
       holders.forEach(Holder::dropSpare);
       spare = 0;
     }
+  }
+
+  /** Accounts for a change in the held bytes that a running checkpoint writes. */
+  void frozen(long more) {
+    frozen += more;
   }
 
   /** A zeroed page; see {@link PagePool} for the sizes that are reused. */
@@ -67,7 +79,13 @@ public final class TableMemory {
 
   /** Whether a store should write a checkpoint that could free {@code bytes}. */
   public boolean isCheckpointDue(long bytes) {
-    return held >= bytesMax / 2 && bytes >= bytesMax / SHARES / holders.size();
+    long active = held - frozen;
+    if (active < bytesMax / 2 || bytes < bytesMax / SHARES / holders.size()) {
+      return false;
+    }
+    // The largest store may be unable to write, so the others wait for it only up to a point.
+    return active >= bytesMax / 8 * 5
+        || holders.stream().noneMatch(holder -> holder.activeBytes() > bytes);
   }
 
   /** The last quarter is reserved for commands already in the logs; new ones must wait. */

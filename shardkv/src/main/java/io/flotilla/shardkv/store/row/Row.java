@@ -32,6 +32,11 @@ public record Row(ByteString value, long counter, boolean isTombstone, Lifetime 
     return of(other, counter, lifetime);
   }
 
+  /** The row without its value. */
+  public RowHead head() {
+    return new RowHead(counter, value.size(), lifetime);
+  }
+
   /** A row that says the key was deleted. */
   public static Row tombstone(long counter) {
     return new Row(ByteString.EMPTY, counter, true, Lifetime.FOREVER);

@@ -4,6 +4,7 @@
  * <pre>
  * Namespace, RowKind     a shard's rows and their tables
  * Row, RowKey, KeyRange  a row, its full key, a range of keys
+ * RowHead                a row without its value
  * Lifetime               when a row ends
  * RowSource, RowCursor   iterate rows
  * StoreDamage            the exception for corrupt data

@@ -8,7 +8,6 @@ import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.base.runtime.MappedReads;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableRecord.LargeValue;
-import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
 import java.io.IOException;
@@ -41,6 +40,7 @@ public final class TableFile {
   private final ByteBuffer values;
   private final SortedTableMap<byte[], byte[]> map;
   private final KeyFilter filter;
+  private final TableSearch search;
   private final byte[] firstKey;
 
   /** A file that was just built. */
@@ -59,6 +59,8 @@ public final class TableFile {
     this.map = map;
     this.filter = filter;
     this.firstKey = guarded(map::firstKey2);
+    int pages = (table.capacity() - entry.filterBytes()) / PAGE_BYTES;
+    this.search = guarded(() -> new TableSearch(table, pages));
   }
 
   /** Verifies and opens the files of a manifest entry. On a file loop. */
@@ -127,17 +129,9 @@ public final class TableFile {
     return filter.mayContain(fingerprint);
   }
 
-  /** The entry for a key with this {@link KeyFilter#fingerprint}. */
-  public Slot get(byte[] key, long fingerprint) throws StoreDamage {
-    if (!mayContain(fingerprint)) {
-      return Slot.UNKNOWN;
-    }
-    Optional<byte[]> record = guarded(() -> Optional.ofNullable(map.get(key)));
-    if (record.isEmpty()) {
-      return Slot.UNKNOWN;
-    }
-    Optional<StoredRow> row = row(key, record.get());
-    return row.isPresent() ? Slot.of(row.get().whole()) : Slot.REMOVED;
+  /** The record of a key with this {@link KeyFilter#fingerprint}, for {@link #row}. */
+  public Optional<byte[]> find(byte[] key, long fingerprint) throws StoreDamage {
+    return mayContain(fingerprint) ? guarded(() -> search.find(key)) : Optional.empty();
   }
 
   /** Walks the pairs from {@code from} on that lie before {@code to}. */

@@ -3,6 +3,7 @@
  *
  * <pre>
  * TableFile, KeyFilter                    read a table; rule out absent keys
+ * ├ TableSearch                           finds one key
  * ├ TableEntry                            its file names, sizes and checksums
  * ├ TableKey, TableRecord, TableChecksum  its format
  * ├ BufferVolume, BytesSerializer         adapters for MapDB

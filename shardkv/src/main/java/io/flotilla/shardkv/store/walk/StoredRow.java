@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.walk;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 
@@ -25,6 +26,13 @@ public record StoredRow(Row row, Optional<FiledValue> elsewhere) {
 
   public int valueBytes() {
     return elsewhere.map(FiledValue::length).orElse(row.value().size());
+  }
+
+  /** Reads no large value. Empty for a tombstone. */
+  public Optional<RowHead> head() {
+    return row.isTombstone()
+        ? Optional.empty()
+        : Optional.of(new RowHead(row.counter(), valueBytes(), row.lifetime()));
   }
 
   /** With its value, which may have to be read. */

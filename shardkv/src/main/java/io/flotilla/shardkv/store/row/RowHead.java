@@ -1,0 +1,18 @@
+package io.flotilla.shardkv.store.row;
+
+import java.util.Optional;
+
+/**
+ * What a write must know about the row that it replaces.
+ *
+ * @param counter the row's version
+ * @param valueBytes the length of its value
+ */
+public record RowHead(long counter, int valueBytes, Lifetime lifetime) {
+  /** The head of a row; empty if there is no row, or only a tombstone. */
+  public static Optional<RowHead> of(Optional<Row> row) {
+    return row.isEmpty() || row.get().isTombstone()
+        ? Optional.empty()
+        : Optional.of(row.get().head());
+  }
+}

@@ -1,0 +1,162 @@
+package io.flotilla.shardkv.store.table;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Finds one key in a mapped table; see docs/formats/checkpoint.md for the layout. Corrupt bytes may
+ * cause any unchecked exception. Any loop, inside a guard for mapped reads.
+ *
+ * <p>A lookup mostly waits for memory, and MapDB's waits for one cache miss after another. This one
+ * first touches the places that its next steps may need, so that their misses overlap.
+ */
+final class TableSearch {
+  /** How much of each page's first key is kept on the heap. */
+  private static final int FENCE_BYTES = 48;
+
+  /** One round of the search in a page divides its nodes into this many parts. */
+  private static final int FAN_OUT = 8;
+
+  private static final int CACHE_LINE_BYTES = 64;
+
+  private final ByteBuffer table;
+
+  /** The start of each page's first key, padded with zeros. */
+  private final byte[] fences;
+
+  /** Takes the touched bytes, so that the compiler keeps their loads. Races are harmless. */
+  private final byte[] touched = new byte[1];
+
+  TableSearch(ByteBuffer table, int pages) {
+    this.table = table;
+    this.fences = new byte[pages * FENCE_BYTES];
+    for (int page = 0; page < pages; page++) {
+      int key = firstKey(page, 0);
+      table.get(content(key), fences, page * FENCE_BYTES, Math.min(length(key), FENCE_BYTES));
+    }
+  }
+
+  /** The record of a key. */
+  Optional<byte[]> find(byte[] key) {
+    ByteBuffer wanted = ByteBuffer.wrap(key);
+    int page = pageOf(wanted, Arrays.copyOf(key, FENCE_BYTES));
+
+    int nodes = table.getInt(head(page));
+    int node = nodeOf(wanted, page, nodes);
+    int keyAt = part(page, node);
+    int recordAt = part(page, nodes + node);
+    int pairs = length(keyAt);
+    touch(keyAt, part(page, node + 1), pairs);
+    touch(recordAt, part(page, nodes + node + 1), pairs);
+    keyAt = content(keyAt);
+    for (int i = 0; i < pairs; i++) {
+      if (compare(keyAt, wanted) == 0) {
+        byte[] record = new byte[length(recordAt)];
+        table.get(content(recordAt), record);
+        return Optional.of(record);
+      }
+      keyAt = content(keyAt) + length(keyAt);
+      recordAt = content(recordAt) + length(recordAt);
+    }
+    return Optional.empty();
+  }
+
+  /** The last page whose first key is not above {@code key}, or the first page. */
+  private int pageOf(ByteBuffer key, byte[] padded) {
+    int low = 0;
+    int high = fences.length / FENCE_BYTES;
+    while (high - low > 1) {
+      int middle = (low + high) >>> 1;
+      int from = middle * FENCE_BYTES;
+      int order = Arrays.compareUnsigned(fences, from, from + FENCE_BYTES, padded, 0, FENCE_BYTES);
+      if (order < 0 || (order == 0 && compare(firstKey(middle, 0), key) <= 0)) {
+        low = middle;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** The same for the nodes of a page. */
+  private int nodeOf(ByteBuffer key, int page, int nodes) {
+    int low = 0;
+    int high = nodes;
+    while (high - low > 1) {
+      int step = (high - low - 1) / FAN_OUT + 1;
+      for (int node = low + step; node < high; node += step) {
+        touched[0] ^= table.get(part(page, node));
+      }
+      while (low + step < high && compare(firstKey(page, low + step), key) <= 0) {
+        low += step;
+      }
+      high = Math.min(high, low + step);
+    }
+    return low;
+  }
+
+  /** Touches the places where the arrays of a node start if they are equally long. */
+  private void touch(int from, int to, int arrays) {
+    int step = Math.max(CACHE_LINE_BYTES, (to - from) / arrays);
+    for (int at = from; at < to; at += step) {
+      touched[0] ^= table.get(at);
+    }
+  }
+
+  /** Compares the array at {@code at} with a key. */
+  private int compare(int at, ByteBuffer key) {
+    int length = length(at);
+    int from = content(at);
+    int common = Math.min(length, key.capacity());
+    int i = 0;
+    for (; i + Long.BYTES <= common; i += Long.BYTES) {
+      long word = table.getLong(from + i);
+      if (word != key.getLong(i)) {
+        return Long.compareUnsigned(word, key.getLong(i));
+      }
+    }
+    for (; i < common; i++) {
+      int order = Byte.compareUnsigned(table.get(from + i), key.get(i));
+      if (order != 0) {
+        return order;
+      }
+    }
+    return length - key.capacity();
+  }
+
+  private int firstKey(int page, int node) {
+    return content(part(page, node));
+  }
+
+  /** Where a part of a page starts. The keys of each node come first, then the records of each. */
+  private int part(int page, int index) {
+    return page * TableFile.PAGE_BYTES + table.getInt(head(page) + (1 + index) * Integer.BYTES);
+  }
+
+  private static int head(int page) {
+    return page == 0 ? TableChecksum.HEAD_BYTES : page * TableFile.PAGE_BYTES;
+  }
+
+  /** Reads a packed length. A corrupt one must not cause a huge allocation. */
+  private int length(int at) {
+    int length = 0;
+    for (int i = at; length <= TableFile.PAGE_BYTES >> 7; i++) {
+      byte digit = table.get(i);
+      length = length << 7 | (digit & 0x7f);
+      if (digit < 0) {
+        return length;
+      }
+    }
+    throw new IllegalArgumentException("a length above a page");
+  }
+
+  /** The position after a packed length. */
+  private int content(int at) {
+    int last = at;
+    while (table.get(last) >= 0) {
+      last++;
+    }
+    return last + 1;
+  }
+}
