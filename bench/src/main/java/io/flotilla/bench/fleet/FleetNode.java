@@ -7,6 +7,7 @@ import io.flotilla.bench.jmh.FailFastListener;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
+import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.policy.PlacementConfig;
@@ -16,9 +17,10 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A production node with both roles over simulated seams. */
+/** A production node over simulated seams. */
 final class FleetNode {
   static final int CONTROLLERS = 3;
   static final int ZONES = 5;
@@ -37,12 +39,14 @@ final class FleetNode {
   private final Simulation simulation;
   private final Accounts accounts;
   private final int id;
+  private final Supplier<NodeRole> dataRoles;
   private final SimNode process;
   private Running running;
 
-  private record Running(EventLoop loop, Node node, ControllerRole controller, DataRole data) {}
+  private record Running(EventLoop loop, Node node, ControllerRole controller, NodeRole data) {}
 
-  FleetNode(Simulation simulation, Accounts accounts, int id) {
+  FleetNode(Simulation simulation, Accounts accounts, int id, Supplier<NodeRole> dataRoles) {
+    this.dataRoles = dataRoles;
     this.simulation = simulation;
     this.accounts = accounts;
     this.id = id;
@@ -76,12 +80,13 @@ final class FleetNode {
 
   /** The version of the map that its data role uses. */
   long mapVersion() {
-    return running
-        .data()
-        .node()
-        .flatMap(data -> data.operations().map())
-        .map(ShardMap::version)
-        .orElse(-1L);
+    return running.data() instanceof StandInGroups standIn
+        ? standIn.mapVersion()
+        : ((DataRole) running.data())
+            .node()
+            .flatMap(data -> data.operations().map())
+            .map(ShardMap::version)
+            .orElse(-1L);
   }
 
   /** The length of the controller's log; the node must hold a replica of it. */
@@ -130,7 +135,7 @@ final class FleetNode {
     ControllerRole controller =
         new ControllerRole(
             ControllerConfig.DEFAULT.with(new PlacementConfig(true, REPLACE_AFTER_NANOS, "")));
-    DataRole data = new DataRole(64L * MIB, () -> simulation.now() / 1_000_000);
+    NodeRole data = dataRoles.get();
     NodeConfig config =
         new NodeConfig(
             id,

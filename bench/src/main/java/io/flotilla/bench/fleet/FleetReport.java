@@ -13,6 +13,9 @@ public final class FleetReport {
           + " | node: calls/s | kB/s | frames/s | CPU ms/s"
           + " | busy client: calls/s | B/s | idle client: calls/s | B/s | map kB |";
 
+  /** A thousand whole nodes need more than 9 GiB, mostly for their copies of the map. */
+  private static final int WHOLE_NODES_MAX = 300;
+
   private FleetReport() {}
 
   /** The arguments are numbers of nodes. */
@@ -26,7 +29,8 @@ public final class FleetReport {
     System.out.println(HEADER);
     System.out.println(HEADER.replaceAll("[^|]+", "---"));
     for (String size : sizes) {
-      Fleet fleet = new Fleet(Integer.parseInt(size), KeySlot.SLOTS);
+      int nodes = Integer.parseInt(size);
+      Fleet fleet = new Fleet(nodes, KeySlot.SLOTS, nodes <= WHOLE_NODES_MAX);
       for (FleetEvent event : FleetEvent.values()) {
         System.out.println(measure(fleet, event));
       }
@@ -45,8 +49,8 @@ public final class FleetReport {
     Usage node = fleet.accounts.of(fleet.plainNode().name());
     return String.format(
         Locale.ROOT,
-        "| %d | %s | %.1f | %d | %d | %d | %.0f | %.0f | %.1f | %.0f | %.1f | %.1f | %.0f | %.1f | %s | %s | %d |",
-        fleet.nodes.size(),
+        "| %s | %s | %.1f | %d | %d | %d | %.0f | %.0f | %.1f | %.0f | %.1f | %.1f | %.0f | %.1f | %s | %s | %d |",
+        fleet.nodes.size() + (fleet.isWhole ? "" : " stand-ins"),
         event.name().toLowerCase(Locale.ROOT),
         seconds,
         fleet.leader().controllerEntries() - entries,

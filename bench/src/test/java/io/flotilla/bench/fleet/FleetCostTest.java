@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class FleetCostTest {
   private static final int NODES = 15;
 
-  private final Fleet fleet = new Fleet(NODES, 1_024);
+  private final Fleet fleet = new Fleet(NODES, 1_024, true);
   private final long mapBytes = ShardMaps.encode(fleet.state().map()).getSerializedSize();
 
   @Test
