@@ -43,7 +43,8 @@ public final class Crowd implements AutoCloseable {
     };
   }
 
-  List<Target> targets() {
+  /** One target for each client. */
+  public List<Target> targets() {
     return List.copyOf(targets);
   }
 

@@ -9,8 +9,10 @@ import io.flotilla.raft.RaftConfig;
 import io.flotilla.sim.Simulation;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,22 +48,30 @@ final class CountedCostTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          groups, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
-               1,          64,       PUT,            60,             83,        15000
-               1,          64,       GET,             0,             83,         4700
-               8,          64,       PUT,           260,            370,        21000
-               8,          64,       GET,             0,            360,         6400
-              64,         256,       PUT,            62,             90,        21200
-              64,         256,       GET,             0,             98,         6700
+          groups, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
+               1,       1,          64,       PUT,            60,             83,        15000
+               1,       1,          64,       GET,             0,             83,         4700
+               8,       1,          64,       PUT,           260,            370,        21000
+               8,       1,          64,       GET,             0,            360,         6400
+              64,       1,         256,       PUT,            62,             90,        21200
+              64,       1,         256,       GET,             0,             98,         6700
+               4,     100,         100,       PUT,           320,           2880,        44600
+               4,     100,         100,       GET,             0,            715,        13000
           """)
   void staysWithinItsBounds(
-      int groups, int outstanding, Kind operation, long syncs, long frames, long bytes) {
-    FlotillaClient client = serving(groups);
-    new Load(client, Kind.PUT).run(256);
+      int groups,
+      int clientCount,
+      int outstanding,
+      Kind operation,
+      long syncs,
+      long frames,
+      long bytes) {
+    List<FlotillaClient> clients = serving(groups, clientCount);
+    new Load(clients, Kind.PUT).run(256);
     long syncsBefore = simulation.meter().counted("flotilla_wal_batches_total");
     long framesBefore = simulation.meter().counted("flotilla_raft_frames_sent_total");
     long bytesBefore = allocated();
-    new Load(client, operation).run(outstanding);
+    new Load(clients, operation).run(outstanding);
     long bytesAfter = allocated();
     assertThat(simulation.meter().counted("flotilla_wal_batches_total") - syncsBefore)
         .as("syncs")
@@ -72,7 +82,7 @@ final class CountedCostTest {
     assertThat(bytesAfter - bytesBefore).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
   }
 
-  private FlotillaClient serving(int groups) {
+  private List<FlotillaClient> serving(int groups, int clientCount) {
     ClusterConfig small = ClusterConfig.smallest();
     SimCluster cluster =
         new SimCluster(
@@ -88,7 +98,9 @@ final class CountedCostTest {
                 small.moves(),
                 small.store()));
     cluster.bootstrap();
-    return cluster.client("client", Duration.ofSeconds(10));
+    return IntStream.range(0, clientCount)
+        .mapToObj(i -> cluster.client("client" + i, Duration.ofSeconds(10)))
+        .toList();
   }
 
   private static long allocated() {
@@ -98,24 +110,24 @@ final class CountedCostTest {
 
   /** A closed loop. */
   private final class Load {
-    private final FlotillaClient client;
+    private final List<FlotillaClient> clients;
     private final Kind operation;
     private int begun;
     private int answered;
 
-    Load(FlotillaClient client, Kind operation) {
-      this.client = client;
+    Load(List<FlotillaClient> clients, Kind operation) {
+      this.clients = clients;
       this.operation = operation;
     }
 
     void run(int outstanding) {
       for (int i = 0; i < outstanding; i++) {
-        next();
+        next(clients.get(i % clients.size()));
       }
       assertThat(simulation.runUntil(() -> answered == OPERATIONS, 600 * SECOND)).isTrue();
     }
 
-    private void next() {
+    private void next(FlotillaClient client) {
       if (begun < OPERATIONS) {
         begun++;
         ByteString key = ByteString.copyFromUtf8("key-" + begun * 7 % KEYS);
@@ -126,7 +138,7 @@ final class CountedCostTest {
                 (answer, failure) -> {
                   assertThat(failure).isNull();
                   answered++;
-                  next();
+                  next(client);
                 });
       }
     }
