@@ -43,27 +43,24 @@ public final class LoadRun {
   /**
    * Runs {@code loads}, which differ only in concurrency, in sequence. Blocks until done.
    *
-   * @param clients at least one client of one cluster, closed by the caller; their deadline should
+   * @param targets at least one client of one cluster, closed by the caller; their deadline should
    *     be {@link LoadConfig#timeout}
+   * @param preloads whether to write every key first
    * @throws io.flotilla.client.FlotillaException if the keys cannot be loaded
    * @throws IOException if the history cannot be written
    * @throws InterruptedException if the calling thread is interrupted; pending operations end by
    *     themselves, and the history holds the completed ones
    */
-  public static List<LoadReport> run(Crowd clients, List<LoadConfig> loads, Progress progress)
-      throws IOException, InterruptedException {
-    return runOn(clients.targets(), loads, progress);
-  }
-
-  /** Like {@link #run}, for any store. */
   public static List<LoadReport> runOn(
-      List<Target> targets, List<LoadConfig> loads, Progress progress)
+      List<Target> targets, List<LoadConfig> loads, boolean preloads, Progress progress)
       throws IOException, InterruptedException {
     LoadConfig first = loads.get(0);
     try (Recording recording =
         first.history().isPresent() ? Recording.into(first.history().get()) : Recording.off()) {
       LoadRun run = new LoadRun(targets, recording, progress);
-      run.load(first);
+      if (preloads) {
+        run.load(first);
+      }
       List<LoadReport> reports = new ArrayList<>();
       for (LoadConfig load : loads) {
         reports.add(run.measure(load));

@@ -21,7 +21,7 @@ class LoadRunTest {
   }
 
   private static LoadReport run(MemoryTarget target, LoadConfig config) throws Exception {
-    return LoadRun.runOn(List.of(target), List.of(config), Progress.NONE).get(0);
+    return LoadRun.runOn(List.of(target), List.of(config), true, Progress.NONE).get(0);
   }
 
   @Test
@@ -65,7 +65,9 @@ class LoadRunTest {
   void severalLoadsShareTheirKeys(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("history.jsonl");
     LoadConfig load = config(Workload.PUT, 1_000, Optional.of(file));
-    assertThat(LoadRun.runOn(List.of(new MemoryTarget()), List.of(load, load, load), Progress.NONE))
+    assertThat(
+            LoadRun.runOn(
+                List.of(new MemoryTarget()), List.of(load, load, load), true, Progress.NONE))
         .hasSize(3);
     assertThat(Files.readString(file).split("\"op\":\"init\"", -1)).hasSize(1 + 500);
   }

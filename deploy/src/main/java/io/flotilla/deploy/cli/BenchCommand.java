@@ -68,6 +68,9 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--keys", paramLabel = "N", description = "Default 100000.")
   private int keys = LoadConfig.KEYS_DEFAULT;
 
+  @Option(names = "--no-preload", description = "Use the keys that an earlier run wrote.")
+  private boolean skipsPreload;
+
   @Option(names = "--key-bytes", paramLabel = "N", description = "Default 16.")
   private int keyBytes = LoadConfig.KEY_BYTES_DEFAULT;
 
@@ -131,7 +134,7 @@ final class BenchCommand extends EndpointsCommand {
 
   private List<LoadReport> run(Crowd clients, List<LoadConfig> loads) throws InterruptedException {
     try {
-      return LoadRun.run(clients, loads, new Watcher());
+      return LoadRun.runOn(clients.targets(), loads, !skipsPreload, new Watcher());
     } catch (IOException refused) {
       throw unwritable("--history", refused);
     }
@@ -166,6 +169,9 @@ final class BenchCommand extends EndpointsCommand {
   private List<LoadConfig> loads() {
     if (rate.isPresent() && rate.get() <= 0) {
       throw CommandFailure.usage("--rate must be above 0");
+    }
+    if (skipsPreload && history.isPresent()) {
+      throw CommandFailure.usage("--history needs the first values: leave out --no-preload");
     }
     List<ProcessHandle> processes = servers.stream().map(BenchCommand::process).toList();
     List<LoadConfig> loads;
