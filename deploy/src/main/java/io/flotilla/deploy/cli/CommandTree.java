@@ -121,6 +121,7 @@ public final class CommandTree implements Commands {
     add("check", CheckCommand::new);
     add("log", LogCommand::new);
     add("doctor", DoctorCommand::new);
+    add("train", TrainCommand::new);
     add("sim", SimCommand::new);
     add("lab", LabCommand::new);
     commands.put(COMPLETION, unused -> new CommandLine(new AutoComplete.GenerateCompletion()));

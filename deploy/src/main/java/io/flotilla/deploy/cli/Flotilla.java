@@ -17,12 +17,16 @@ public final class Flotilla {
   /** Runs one command and ends the process with its exit code. */
   public static void main(String[] arguments) {
     Shell shell = Shell.real();
-    Logs.silence();
-    NameCache.shorten();
-    System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
+    configureLibraries();
     int exit = new CommandTree(shell).runTyped(arguments);
     shell.err().flush();
     // A command has closed what it opened; idle network threads would only take time.
     System.exit(exit);
+  }
+
+  static void configureLibraries() {
+    Logs.silence();
+    NameCache.shorten();
+    System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
   }
 }

@@ -32,6 +32,8 @@ final class ProcessServers implements Servers {
   private static final List<String> INHERITED =
       List.of(
           "-XX:SharedArchiveFile=",
+          "-XX:AOTCache=",
+          "-XX:+UseTransparentHugePages",
           "-XX:TieredStopAtLevel=",
           "-XX:FreqInlineSize=",
           "-XX:MaxInlineLevel=",
