@@ -40,6 +40,15 @@ servers() {
   sed 's/.*"pids":\[\([0-9,]*\)\].*/\1/' "$scratch/$1/cluster.json"
 }
 
+# processor_millis NAME [PATTERN]: the processor time of its servers' live threads whose names match.
+processor_millis() {
+  local pid
+  for pid in $(servers "$1" | tr , ' '); do cat "/proc/$pid"/task/*/stat 2>/dev/null || true; done |
+    awk -F '[()]' -v pattern="${2:-.}" -v hertz="$(getconf CLK_TCK)" '
+      $2 ~ pattern { split($NF, field, " "); ticks += field[12] + field[13] }
+      END { printf "%.0f\n", ticks * 1000 / hertz }'
+}
+
 # median FIELD: the median of FIELD over the JSON lines on stdin.
 median() {
   sed "s/.*\"$1\":\([0-9.]*\).*/\1/" | sort -n | awk '{ value[NR] = $1 } END { print value[int((NR + 1) / 2)] }'

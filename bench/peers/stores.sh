@@ -1,0 +1,107 @@
+# shellcheck shell=bash
+# The parts of ./run that need other stores. It takes the rounds and the parts, in a new network namespace.
+set -euo pipefail
+
+rounds=$1
+parts=${*:2}
+large=2000000
+here=$(dirname "${BASH_SOURCE[0]}")
+ip link set lo up
+# shellcheck source=bench/clusters.sh
+source "$here/../clusters.sh"
+command -v redis-server >/dev/null || die "there is no redis-server on the PATH"
+
+# RheaKV's libraries come first, because it needs its own old protobuf.
+class_path="$scratch/classes:$here/target/dependency/*:$here/../../deploy/target/lib/*"
+java=(java -Xmx1g -XX:+UseSerialGC -Duser.home="$scratch" -Djava.io.tmpdir="$scratch" -cp "$class_path"
+  -Dsofa.middleware.log.disable=true -Dio.netty.machineId=02:00:00:00:00:01
+  --add-opens=java.base/java.{lang,nio,util}"=ALL-UNNAMED")
+javac -Xlint:all,-classfile,-path -Werror -proc:none -cp "$class_path" -d "$scratch/classes" "$here"/src/main/java/io/flotilla/peers/*.java
+
+declare -A addresses=([redis]=127.0.0.1:$((base + 521))
+  [rheakv]="127.0.0.1:$((base + 531)),127.0.0.1:$((base + 532)),127.0.0.1:$((base + 533))")
+declare -A pids=([redis]="" [rheakv]="")
+primary=()
+for i in 1 2 3; do
+  mkdir "$scratch/redis$i"
+  redis-server --bind 127.0.0.1 --port $((base + 520 + i)) --dir "$scratch/redis$i" --save "" \
+    --appendonly yes --appendfsync always "${primary[@]}" >"$scratch/redis$i.log" 2>&1 &
+  processes+=($!)
+  pids[redis]+=${pids[redis]:+,}$!
+  primary=(--replicaof 127.0.0.1 $((base + 521)))
+  "${java[@]}" io.flotilla.peers.RheaServer "127.0.0.1:$((base + 530 + i))" "${addresses[rheakv]}" \
+    "$scratch/rheakv$i" >"$scratch/rheakv$i.log" 2>&1 &
+  processes+=($!)
+  pids[rheakv]+=${pids[rheakv]:+,}$!
+done
+# The default inlining, as RheaKV and `flotilla server` have it.
+JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} -XX:+Inline" start_with_etcd
+pids[library]=$(servers ours)
+
+# drive PROTOCOL OPTION...: like load, for all four stores.
+drive() {
+  if [[ -v addresses[$1] ]]; then
+    "${java[@]}" io.flotilla.peers.PeerLoad --protocol "$1" --endpoints "${addresses[$1]}" \
+      --cpu-of "${pids[$1]}" "${@:2}" | grep '^{'
+  else
+    load "$@"
+  fi
+}
+
+# written PROTOCOL: the bytes that its servers have sent to the disk.
+written() {
+  local pid
+  for pid in ${pids[$1]//,/ }; do cat "/proc/$pid/io"; done |
+    awk '$1 == "write_bytes:" { sum += $2 } END { printf "%.0f\n", sum }'
+}
+
+# compare PART PROTOCOLS OPTION...: measures puts and gets in turns.
+compare() {
+  local part=$1 protocols=$2 protocol workload round
+  shift 2
+  for ((round = 1; round <= rounds; round++)); do
+    for workload in put get; do
+      for protocol in $protocols; do
+        # The first load warms up the client and is not counted.
+        drive "$protocol" --workload "$workload" "$@" | tail -n +2 |
+          sed "s/.*\"concurrency\":\([0-9]*\).*/$part $workload \1 $protocol &/" | tee -a "$scratch/loads" >&2
+      done
+    done
+  done
+}
+
+# warm PROTOCOL SECONDS OPTION...
+warm() {
+  drive "$1" --workload mixed --keys 10000 --warmup 0 --seconds "${@:2}" >/dev/null
+}
+
+# fill PROTOCOL: writes every key and then overwrites for 20 s. Prints the write amplification.
+fill() {
+  local before puts
+  before=$(written "$1")
+  puts=$(drive "$1" --workload put --keys "$large" --concurrency 256 --warmup 0 --seconds 20 | median ops)
+  echo "$1: a server wrote $((($(written "$1") - before) / 3 / (large + puts))) bytes for a put of 144"
+}
+
+warm library 60 --concurrency 256
+[[ $parts == many ]] || warm rheakv 45 --concurrency 256
+for part in $parts; do
+  case $part in
+    one) compare one "library etcd redis rheakv" --keys 10000 --concurrency 256,256,64,1 --warmup 1 --seconds 3 ;;
+    many)
+      for protocol in library unary; do warm "$protocol" 30 --concurrency 1000 --connections 1000; done
+      compare many "library unary etcd" --keys 10000 --concurrency 1000,1000 --connections 1000 --warmup 2 --seconds 4
+      ;;
+    large)
+      for protocol in library rheakv; do fill "$protocol"; done
+      compare large "library rheakv" --keys "$large" --no-preload --concurrency 256,256 --warmup 0 --seconds 7
+      ;;
+  esac
+done
+
+echo "part  load outstanding protocol   a second   p50 us   p99 us   errors   processor us an operation"
+cut -d ' ' -f 1-4 "$scratch/loads" | sort -u -k 1,2 -k 3,3n -k 4 | while read -r -a row; do
+  of() { grep "^${row[*]} " "$scratch/loads" | median "$1"; }
+  printf '%-5s %-4s %11s %-8s %10.0f %8.0f %8.0f %8d   %s + %s\n' "${row[@]}" "$(of ops_s)" "$(of p50_us)" \
+    "$(of p99_us)" $(($(of errors) + $(of unknown))) "$(of server_cpu_us_op)" "$(of client_cpu_us_op)"
+done
