@@ -3,6 +3,7 @@ package io.flotilla.sim;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 
@@ -29,6 +30,11 @@ final class SimCall {
     Answering(SimNode server, ProcessRun serverLife) {
       this.server = server;
       this.serverLife = serverLife;
+    }
+
+    @Override
+    public CallerMemory memory() {
+      return server.callerMemory();
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class SimNode {
   private final int ordinal;
   private final SimDisk disk;
   private final SimClock clock;
+  private final SimCallerMemory callerMemory = new SimCallerMemory();
   private ProcessRun life;
   private SimEventLoop transport;
   private int lives = 1;
@@ -68,6 +69,11 @@ public final class SimNode {
   /** Its disk; contents outlive the process, open files and locks do not. */
   public SimDisk disk() {
     return disk;
+  }
+
+  /** The memory that its services hold for callers. */
+  public SimCallerMemory callerMemory() {
+    return callerMemory;
   }
 
   /** A new loop of the process now alive. */

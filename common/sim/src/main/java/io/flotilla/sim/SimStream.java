@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 
@@ -52,6 +53,11 @@ final class SimStream {
     @Override
     public boolean isReady() {
       return ready && !closed;
+    }
+
+    @Override
+    public CallerMemory memory() {
+      return node.callerMemory();
     }
 
     @Override

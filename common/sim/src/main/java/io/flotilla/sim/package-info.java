@@ -20,6 +20,7 @@
  * ├ FaultPlan                          rates of random faults
  * ├ Trace, SimulationFailure           hash and last events; a failure with its seed
  * ├ SimNode                            a machine with one process
+ * │ ├ SimCallerMemory                  what its services hold for callers
  * │ ├ ProcessRun, SimCrash             one run of the process; its death within a task
  * │ ├ SimClock, SimEventLoop           its clock and loops
  * │ └ SimDisk, DiskImage               its disk; a copy of all files

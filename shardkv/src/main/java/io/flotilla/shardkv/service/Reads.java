@@ -220,6 +220,11 @@ final class Reads {
           public void lost() {
             answer.accept(Refusals.notLeader(0));
           }
+
+          @Override
+          public void busy() {
+            answer.accept(Refusals.busy());
+          }
         };
     if (!group.machine().reads().read(get.getShard(), get.getGet().getKey(), reader)) {
       answer.accept(Refusals.busy());

@@ -99,6 +99,11 @@ final class FiledRows {
 
     /** The files are damaged or closed. */
     void lost();
+
+    /** Whether {@link #rows} may get an empty list while the {@link ReadBacklog} is full. */
+    default boolean isRefusable() {
+      return false;
+    }
   }
 
   /**
@@ -120,9 +125,13 @@ final class FiledRows {
             foundHeads.put(key, view.head(key));
           }
           List<Optional<Row>> rows = new ArrayList<>(keys.size());
+          if (found.isRefusable() && seams.backlog().isFull()) {
+            return rows;
+          }
           for (RowKey key : keys) {
             rows.add(view.get(key.namespace(), key.kind(), key.key()));
           }
+          seams.backlog().add(rows);
           return rows;
         },
         new FileReads.Heard<>() {

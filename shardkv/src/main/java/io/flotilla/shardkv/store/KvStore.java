@@ -77,6 +77,11 @@ public interface KvStore {
 
     /** The store is damaged or closed. */
     void lost();
+
+    /** The row was not read, because too many others wait to be delivered. */
+    default void busy() {
+      lost();
+    }
   }
 
   /**

@@ -149,6 +149,10 @@ public final class SortedFileStore implements KvStore {
         new FiledRows.Found() {
           @Override
           public void rows(List<Optional<Row>> found, boolean areNewest) {
+            if (found.isEmpty()) {
+              reader.busy();
+              return;
+            }
             if (areNewest) {
               recent.remember(namespace, kind, key, found.get(0));
             }
@@ -158,6 +162,11 @@ public final class SortedFileStore implements KvStore {
           @Override
           public void lost() {
             reader.lost();
+          }
+
+          @Override
+          public boolean isRefusable() {
+            return true;
           }
         });
   }

@@ -14,6 +14,7 @@ import io.flotilla.shardkv.store.memory.TableMemory;
  * @param readLoop reads rows from files, so that reads do not wait for writes
  * @param sizes memory and file sizes
  * @param memory the budget for in-memory tables
+ * @param backlog bounds the rows between the read loop and {@code loop}
  * @param meter receives metrics
  */
 public record StoreSeams(
@@ -23,6 +24,7 @@ public record StoreSeams(
     EventLoop readLoop,
     StoreSizes sizes,
     TableMemory memory,
+    ReadBacklog backlog,
     Meter meter) {
   /** Creates the memory budget from {@code sizes}. */
   public StoreSeams(
@@ -32,6 +34,14 @@ public record StoreSeams(
       EventLoop readLoop,
       StoreSizes sizes,
       Meter meter) {
-    this(disk, loop, fileLoop, readLoop, sizes, new TableMemory(sizes.memoryBytes()), meter);
+    this(
+        disk,
+        loop,
+        fileLoop,
+        readLoop,
+        sizes,
+        new TableMemory(sizes.memoryBytes()),
+        new ReadBacklog(loop),
+        meter);
   }
 }

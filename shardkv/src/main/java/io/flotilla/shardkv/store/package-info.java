@@ -13,6 +13,7 @@
  * SortedFileStore                          the durable store
  * ├ StoreSeams, StoreSizes                 disk and loops; memory and file sizes
  * ├ FiledRows, FileReads                   the rows in files; reads on the read loop
+ * ├ ReadBacklog                            bounds the rows that were read and not yet taken
  * │ ├ Checkpoint, PinnedCheckpoint, Layer  immutable layers of sorted tables
  * │ ├ CheckpointWriter, LayerWriter        write a checkpoint; write its layer
  * │ ├ MergeRules                           when layers merge

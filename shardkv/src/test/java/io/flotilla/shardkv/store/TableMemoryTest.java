@@ -148,6 +148,42 @@ final class TableMemoryTest {
   }
 
   @Test
+  void largeRowsDoNotPileUpBeforeABusyLoop() throws Exception {
+    SortedFileStore store = stores.get(0);
+    store.put(ONE, DATA, bytes("large"), Row.of(ByteString.copyFrom(new byte[1 << 20]), 1));
+    world.checkpoint(store, 1, "");
+    put(stores.get(1), 0, 100);
+    List<String> results = new ArrayList<>();
+    KvStore.RowReader reader =
+        new KvStore.RowReader() {
+          @Override
+          public void found(Optional<Row> row) {
+            results.add("found");
+          }
+
+          @Override
+          public void busy() {
+            results.add("busy");
+          }
+
+          @Override
+          public void lost() {
+            results.add("lost");
+          }
+        };
+
+    world.node.occupy(world.loop, 1_000_000_000L);
+    for (int i = 0; i < 40; i++) {
+      store.read(ONE, DATA, bytes("large"), reader);
+    }
+    world.settle();
+
+    assertThat(results.subList(0, 32)).containsOnly("found");
+    assertThat(results.subList(32, 40)).containsOnly("busy");
+    assertThat(seams.backlog().isFull()).isFalse();
+  }
+
+  @Test
   void aClosedStoreLeavesNothingBehind() {
     put(stores.get(0), 0, 400);
     stores.get(0).close();

@@ -61,6 +61,32 @@ final class PlainWatchTest extends WatchScene {
   }
 
   @Test
+  void aChangeWithoutRoomEndsTheStreamAndItsLastTokenResumes() {
+    String large = "x".repeat(8 << 10);
+    Stream<WatchKeysResponse> stream = watch(1);
+    scene.node(1).callerMemory().limit(1 << 10);
+    put(KEY, large);
+
+    assertThat(scene.await(stream.end)).isEqualTo(RpcFailure.Code.BUSY);
+    request.setToken(stream.frames.get(stream.frames.size() - 1).getToken());
+    assertThat(values(watch(2))).containsExactly(large);
+  }
+
+  @Test
+  void aPollWithoutRoomIsRepeated() {
+    String large = "x".repeat(8 << 10);
+    request.setToken(watch(1).frames.get(0).getToken());
+    put(KEY, large);
+    IntStream.rangeClosed(2, 6).forEach(id -> scene.node(id).callerMemory().limit(0));
+    Stream<WatchKeysResponse> stream = watch(1);
+    assertThat(values(stream)).isEmpty();
+
+    IntStream.rangeClosed(2, 6).forEach(id -> scene.node(id).callerMemory().limit(1 << 20));
+
+    assertThat(values(stream)).containsExactly(large);
+  }
+
+  @Test
   void badRequestsEndTheStreamWithTheirCode() {
     request.setAfterVersion(1);
     assertThat(watch(1).end).isCompletedWithValue(RpcFailure.Code.FUTURE_VERSION);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
@@ -36,6 +37,7 @@ import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -105,6 +107,96 @@ class KvServiceTest {
     assertThat(outcomes.stream().filter(Outcome::hasGet).count()).isBetween(60L, 64L);
     assertThat(outcomes.stream().filter(Outcome::hasRefusal))
         .allMatch(each -> each.getRefusal().getCode() == Refusal.Code.BUSY);
+  }
+
+  @Test
+  void valuesWithoutRoomAreRefusedInEveryKindOfCall() throws Exception {
+    Operation.Builder get = getOfLargeValue();
+    node.callerMemory().limit(50_000);
+
+    send(get);
+    ask("Get", get.getGet());
+    ask("Execute", BatchRequest.newBuilder().addOperations(get).build());
+    grantReads();
+
+    outcomes.addAll(BatchResponse.parseFrom(answers.get(0)).getOutcomesList());
+    assertThat(outcomes)
+        .extracting(each -> each.getRefusal().getCode())
+        .containsExactly(Refusal.Code.BUSY, Refusal.Code.BUSY);
+    assertThat(failures).extracting(RpcFailure::code).containsExactly(RpcFailure.Code.BUSY);
+    assertThat(node.callerMemory().heldBytes()).isZero();
+  }
+
+  @Test
+  void withoutRoomNewWritesAreRefusedButAdmittedOnesAreAnswered() {
+    Operation.Builder put = operation().setPut(PutRequest.newBuilder().setKey(bytes("key")));
+    send(put);
+    ask("Put", put.getPut());
+    node.callerMemory().limit(0);
+
+    send(put);
+    ask("Put", put.getPut());
+    ask("Execute", BatchRequest.newBuilder().addOperations(put).build());
+    loop.execute(group::commit);
+    simulation.runFor(SECOND);
+
+    assertThat(group.proposals).isEqualTo(2);
+    assertThat(outcomes).extracting(Outcome::hasPut).containsExactly(false, true);
+    assertThat(answers).hasSize(1);
+    assertThat(failures)
+        .extracting(RpcFailure::code)
+        .containsExactly(RpcFailure.Code.BUSY, RpcFailure.Code.BUSY);
+  }
+
+  @Test
+  void anUnreadStreamHoldsMemoryUntilItCloses() {
+    ByteString gets =
+        BatchRequest.newBuilder()
+            .addAllOperations(Collections.nCopies(40, getOfLargeValue().build()))
+            .build()
+            .toByteString();
+    Outcomes unread = new Outcomes();
+    unread.isReading = false;
+    RpcStream stream = asker.open(ADDRESS, "flotilla.v1.Kv/Batch", unread);
+    node.callerMemory().limit(3_000_000);
+    for (int i = 0; i < 2; i++) {
+      stream.send(gets);
+      grantReads();
+    }
+    assertThat(node.callerMemory().heldBytes()).isBetween(2_800_000L, 3_000_000L);
+
+    stream.send(gets);
+    stream.close();
+    grantReads();
+
+    assertThat(node.callerMemory().heldBytes()).isZero();
+  }
+
+  @Test
+  void callsForASilentLeaderAreBoundedUntilTheyEnd() {
+    elsewhere(11, Optional.empty());
+    TreeMap<Integer, GroupMembers> groups = new TreeMap<>();
+    groups.put(2, new GroupMembers(2, 1, List.of(member(11))));
+    operations.mapChanged(new ShardMap(2, List.of(new ShardEntry(2, 2, 2)), groups));
+    ByteString put =
+        PutRequest.newBuilder()
+            .setKey(bytes("key"))
+            .setValue(ByteString.copyFrom(new byte[1 << 20]))
+            .build()
+            .toByteString();
+
+    for (int round = 1; round <= 2; round++) {
+      for (int i = 0; i < 64; i++) {
+        asker.ask(
+            ADDRESS,
+            "flotilla.v1.Kv/Put",
+            put,
+            10 * SECOND,
+            Replies.of(answers::add, failures::add));
+      }
+      simulation.runFor(20 * SECOND);
+      assertThat(failures).filteredOn(each -> each.code() == RpcFailure.Code.BUSY).hasSize(round);
+    }
   }
 
   @Test
@@ -216,6 +308,19 @@ class KvServiceTest {
             Refusal.Code.NOT_LEADER);
   }
 
+  private Operation.Builder getOfLargeValue() {
+    group.apply(
+        new KvCommand.Mutate(
+            0, OpId.NONE, bytes("key"), new Change.Put(ByteString.copyFrom(new byte[100_000]))));
+    return operation().setGet(GetRequest.newBuilder().setKey(bytes("key")));
+  }
+
+  private void grantReads() {
+    simulation.runFor(SECOND / 10);
+    loop.execute(group::grantReads);
+    simulation.runFor(SECOND / 10);
+  }
+
   private static NodeAddress member(int id) {
     return new NodeAddress(id, id, "node" + id + ":1", "node" + id + ":2");
   }
@@ -265,9 +370,13 @@ class KvServiceTest {
   }
 
   private final class Outcomes implements RpcStream.Listener {
+    boolean isReading = true;
+
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
-      taken.run();
+      if (isReading) {
+        taken.run();
+      }
       try {
         outcomes.addAll(BatchResponse.parseFrom(frame).getOutcomesList());
       } catch (InvalidProtocolBufferException malformed) {
