@@ -41,8 +41,11 @@ final class Crowd {
   private static final long PHASE_NANOS = 2 * SECOND;
   private static final long BUSY_NANOS = 12 * SECOND;
 
-  /** For the live heap, and for direct buffers: half of a playground server's maximum of each. */
-  private static final long BYTES_MAX = 512L << 20;
+  /** Half of a playground server's heap. */
+  private static final long HEAP_BYTES_MAX = 512L << 20;
+
+  /** Its budget, its buffers when it is idle, and a read buffer for each of 5,000 connections. */
+  private static final long DIRECT_BYTES_MAX = (256L << 20) + (16L << 20) + 5_000L * (64 << 10);
 
   private static final ByteString LARGE = ByteString.copyFromUtf8("large");
 
@@ -157,8 +160,7 @@ final class Crowd {
     for (long end = System.nanoTime() + nanos; System.nanoTime() < end; ) {
       callers.forEach(Caller::readSome);
       pump(SECOND / 2);
-      directPeak =
-          Math.max(directPeak, metric(port, "jvm_buffer_pool_used_bytes{pool=\"direct\"}"));
+      sampleDirect();
     }
     CompletableFuture<Boolean> large =
         change
@@ -166,7 +168,8 @@ final class Crowd {
             .handle((found, failure) -> Optional.of(value).equals(found));
     isMeasuring = false;
     while (!large.isDone() || !bystander.isDone()) {
-      pump(SECOND / 20);
+      pump(SECOND / 4);
+      sampleDirect();
     }
     require(large.join(), name + ": the bystander could not write and read a large value");
     report(name, bystander.join());
@@ -188,8 +191,9 @@ final class Crowd {
         millis.size(),
         millis.get(millis.size() / 2),
         millis.get(millis.size() - 1));
-    require(heap > 0 && heap <= BYTES_MAX, name + ": the heap is not bounded");
-    require(directPeak > 0 && directPeak <= BYTES_MAX, name + ": direct memory is not bounded");
+    require(heap > 0 && heap <= HEAP_BYTES_MAX, name + ": the heap is not bounded");
+    require(
+        directPeak > 0 && directPeak <= DIRECT_BYTES_MAX, name + ": direct memory is not bounded");
   }
 
   /**
@@ -241,6 +245,10 @@ final class Crowd {
       }
       selector.selectedKeys().clear();
     }
+  }
+
+  private void sampleDirect() throws IOException {
+    directPeak = Math.max(directPeak, metric(port, "jvm_buffer_pool_used_bytes{pool=\"direct\"}"));
   }
 
   private long liveHeap() throws Exception {

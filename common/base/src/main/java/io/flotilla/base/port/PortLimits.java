@@ -7,7 +7,9 @@ package io.flotilla.base.port;
  * @param bytes of calls, requests and unsent responses, on the heap or in direct buffers
  */
 public record PortLimits(int connections, long bytes) {
-  private static final long HEAP_BYTES_PER_CONNECTION = 64 << 10;
+  /** A connection may retain a read buffer of 64 KiB, and direct memory is as large as the heap. */
+  private static final long HEAP_BYTES_PER_CONNECTION = 96 << 10;
+
   private static final int HEAP_SHARE = 4;
   private static final long BYTES_MIN = 64L << 20;
 

@@ -80,7 +80,7 @@ class PortBudgetTest {
 
   @Test
   void theHeapAndTheOpenFilesBoundTheConnections() {
-    assertThat(PortLimits.of(1_024 * MIB, 65_536)).isEqualTo(new PortLimits(16_384, 256 * MIB));
+    assertThat(PortLimits.of(1_024 * MIB, 65_536)).isEqualTo(new PortLimits(10_922, 256 * MIB));
     assertThat(PortLimits.of(1_024 * MIB, 4_096).connections()).isEqualTo(3_072);
   }
 
