@@ -8,13 +8,15 @@ import org.junit.jupiter.api.Test;
 
 /** The rules and tests in bench/mutants/marks.md exist. */
 final class MarkMapTest {
+  private static final String MARKED = "(common/client|raft|shardkv|shardctrler)/src/main/java/.*";
+
   private final List<Row> rows = Page.of("bench/mutants/marks.md").rows();
 
   @Test
   void everyRuleIsMarkedOnce() {
     List<String> marks =
         Checkout.FILES.entrySet().stream()
-            .filter(file -> file.getKey().matches("(raft|shardkv|shardctrler)/src/main/java/.*"))
+            .filter(file -> file.getKey().matches(MARKED))
             .flatMap(file -> Page.matches("// SAFETY ([a-z0-9-]+): ", file.getValue()).stream())
             .toList();
     assertThat(marks).doesNotHaveDuplicates().containsAll(rows.stream().map(Row::subject).toList());
