@@ -73,6 +73,14 @@ public final class ControllerEvents {
     }
   }
 
+  /**
+   * Whether a sample must not wait for its interval. A group could join and leave meanwhile, and
+   * changes before the first sample are not logged.
+   */
+  public boolean isUrgent(ControllerState state) {
+    return last.isEmpty() || last.get().map().groups().size() != state.map().groups().size();
+  }
+
   /** Makes the next sample the first. */
   public void reset() {
     last = Optional.empty();

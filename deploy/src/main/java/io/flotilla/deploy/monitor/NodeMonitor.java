@@ -82,6 +82,7 @@ public final class NodeMonitor {
   /** Watches until the node's host stops. */
   public void start() {
     node.host().observeWith(groupEvents);
+    controller.observeWith(this::controllerApplied);
     loop.schedule(INTERVAL_NANOS, this::tick);
     // In a later task, so that the node logs its start before its readiness.
     loop.execute(() -> CatchUp.await(loop, node.host(), this::caughtUp));
@@ -135,6 +136,12 @@ public final class NodeMonitor {
     sampleController();
     export(groups.values());
     updateReadiness();
+  }
+
+  private void controllerApplied() {
+    if (controller.state().filter(controllerEvents::isUrgent).isPresent()) {
+      loop.execute(this::sampleController);
+    }
   }
 
   /** A replica that is starting or joining applies old decisions, which are no events. */

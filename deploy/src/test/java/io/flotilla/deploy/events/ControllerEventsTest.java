@@ -44,6 +44,18 @@ final class ControllerEventsTest {
   }
 
   @Test
+  void onlyTheFirstSampleAndAChangeOfGroupsAreUrgent() {
+    apply(register(3));
+    assertThat(events.isUrgent(machine.state())).isFalse();
+    apply(join(2));
+    assertThat(events.isUrgent(machine.state())).isTrue();
+    sample();
+    assertThat(events.isUrgent(machine.state())).isFalse();
+    events.reset();
+    assertThat(events.isUrgent(machine.state())).isTrue();
+  }
+
+  @Test
   void aGroupThatDisappearsWithItsShardsWasGivenUp() {
     apply(
         join(2),

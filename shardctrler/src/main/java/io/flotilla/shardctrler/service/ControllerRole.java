@@ -33,6 +33,7 @@ public final class ControllerRole implements NodeRole {
   private Optional<HeldController> held = Optional.empty();
   private Optional<LocalSeat> seat = Optional.empty();
   private Optional<Registration> registration = Optional.empty();
+  private Runnable observer = () -> {};
 
   /** A role that has not started. */
   public ControllerRole(ControllerConfig config) {
@@ -52,7 +53,7 @@ public final class ControllerRole implements NodeRole {
 
   @Override
   public void start(NodeAccess node) {
-    HeldController controller = new HeldController(node, config);
+    HeldController controller = new HeldController(node, config, () -> observer.run());
     LocalSeat place =
         new LocalSeat(
             node, controller, this::knownUsers, () -> registration.ifPresent(Registration::repeat));
@@ -83,6 +84,11 @@ public final class ControllerRole implements NodeRole {
     registration.ifPresent(Registration::stop);
     seat.ifPresent(LocalSeat::stop);
     held.ifPresent(HeldController::stop);
+  }
+
+  /** Calls {@code observer} after each applied batch of entries. It must not call the host. */
+  public void observeWith(Runnable observer) {
+    this.observer = observer;
   }
 
   /** The newest incarnation of the controller that this node knows. */

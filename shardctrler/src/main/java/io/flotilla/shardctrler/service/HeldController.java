@@ -21,12 +21,14 @@ import java.util.Optional;
 final class HeldController implements LocalSeat.Replica, Backend {
   private final NodeAccess node;
   private final ControllerConfig config;
+  private final Runnable onApplied;
   private Optional<ControllerReplica> replica = Optional.empty();
   private boolean isStopped;
 
-  HeldController(NodeAccess node, ControllerConfig config) {
+  HeldController(NodeAccess node, ControllerConfig config, Runnable onApplied) {
     this.node = node;
     this.config = config;
+    this.onApplied = onApplied;
   }
 
   void stop() {
@@ -111,7 +113,11 @@ final class HeldController implements LocalSeat.Replica, Backend {
         node.host().open(spec, blobs, status -> replica.ifPresent(open -> open.onStatus(status)));
     ControllerReplica opened = new ControllerReplica(node, config, machine, group);
     replica = Optional.of(opened);
-    replicated.onApplied(opened::onApplied);
+    replicated.onApplied(
+        () -> {
+          opened.onApplied();
+          onApplied.run();
+        });
     opened.onStatus(group.status());
     then.run();
   }
