@@ -18,6 +18,10 @@ import java.util.Set;
  *   <li>At three quarters, services refuse what they can.
  *   <li>Above the budget, a connection that grows is closed.
  * </ul>
+ *
+ * <p>A connection takes a place when a service first asks for room, which only calls on keys do.
+ * Some connections of the port have no place. So other nodes and operators can connect, however
+ * many clients there are.
  */
 public final class PortBudget {
   /** The time between two calls of {@link #sweep}. */
@@ -28,11 +32,17 @@ public final class PortBudget {
   /** A connection's share is at least the budget divided by this. */
   private static final int SHARES_MAX = 64;
 
+  /** One in so many connections of a full port has no place. */
+  private static final int SPARE_SHARE = 8;
+
   private final PortLimits limits;
   private final Set<Account> open = new LinkedHashSet<>();
 
   /** The connections that have made no call, oldest first. */
   private final Set<Account> silent = new LinkedHashSet<>();
+
+  /** The other connections without a place, the least recently active first. */
+  private final Set<Account> unplaced = new LinkedHashSet<>();
 
   /** Includes connections that are being closed, until their buffers are free. */
   private volatile long total;
@@ -71,13 +81,16 @@ public final class PortBudget {
     open.forEach(account -> account.lowest = account.excess());
   }
 
-  /** A full port closes its oldest silent connection, which may be the new one. */
+  /**
+   * A full port closes a connection without a place. It takes one from the larger set: silent
+   * connections must not displace all callers, and a new one needs time for its first call.
+   */
   synchronized Account open(Closer closer) {
     Account account = new Account(closer);
     open.add(account);
     silent.add(account);
     if (open.size() > limits.connections()) {
-      silent
+      (silent.size() >= unplaced.size() ? silent : unplaced)
           .iterator()
           .next()
           .close(Rejection.Reason.CONNECTIONS, "the port has too many connections");
@@ -90,7 +103,7 @@ public final class PortBudget {
     private final Closer closer;
     private volatile long held;
     private volatile boolean isClosed;
-    private boolean isSilent = true;
+    private volatile boolean hasPlace;
 
     /** The lowest excess since the last sweep. */
     private long lowest;
@@ -104,6 +117,7 @@ public final class PortBudget {
     public boolean hasRoom(long bytes) {
       long share = Math.max(limits.bytes() / 2 - total, limits.bytes() / SHARES_MAX);
       return !isClosed
+          && (hasPlace || takePlace())
           && (held + bytes <= ALLOWANCE_BYTES
               || (held <= share && total + bytes <= limits.bytes() / 4 * 3));
     }
@@ -111,9 +125,9 @@ public final class PortBudget {
     @Override
     public boolean add(long bytes) {
       synchronized (PortBudget.this) {
-        if (isSilent) {
-          isSilent = false;
-          silent.remove(this);
+        if (!hasPlace && !isClosed) {
+          leaveSpares();
+          unplaced.add(this);
         }
         if (bytes > 0 && held + bytes > ALLOWANCE_BYTES && total + bytes > limits.bytes()) {
           close(Rejection.Reason.MEMORY, "the memory for connections is used up");
@@ -130,6 +144,17 @@ public final class PortBudget {
       synchronized (PortBudget.this) {
         leave();
         set(0);
+      }
+    }
+
+    private boolean takePlace() {
+      synchronized (PortBudget.this) {
+        int taken = open.size() - silent.size() - unplaced.size();
+        if (taken < limits.connections() - limits.connections() / SPARE_SHARE) {
+          hasPlace = true;
+          leaveSpares();
+        }
+        return hasPlace;
       }
     }
 
@@ -154,7 +179,12 @@ public final class PortBudget {
     private void leave() {
       isClosed = true;
       open.remove(this);
+      leaveSpares();
+    }
+
+    private void leaveSpares() {
       silent.remove(this);
+      unplaced.remove(this);
     }
   }
 }

@@ -22,7 +22,7 @@ public interface CallerMemory {
 
   /** The answer to a read whose result has no room. */
   RpcFailure FULL =
-      new RpcFailure(RpcFailure.Code.BUSY, "this node has no more memory for the connection");
+      new RpcFailure(RpcFailure.Code.BUSY, "this node has no more room for the connection");
 
   /** Whether the caller may have {@code bytes} more. If not, refuse what can still be refused. */
   boolean hasRoom(long bytes);

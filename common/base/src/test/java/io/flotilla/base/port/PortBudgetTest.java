@@ -23,7 +23,7 @@ class PortBudgetTest {
 
   @Test
   void aCrowdIsRefusedBeforeItIsClosedAndSmallCallsStillFit() {
-    for (int i = 0; i < 99; i++) {
+    for (int i = 0; i < 80; i++) {
       fill(open("greedy"));
     }
 
@@ -66,15 +66,33 @@ class PortBudgetTest {
   }
 
   @Test
-  void aFullPortClosesSilentConnectionsBeforeNewOnes() {
-    for (int i = 0; i < 99; i++) {
-      open("busy").add(1);
+  void aNodeConnectsToAPortThatIsFullOfClients() {
+    List<PortBudget.Account> clients = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      clients.add(called(i < 88 ? "client" : "refused"));
+      assertThat(clients.get(i).hasRoom(0)).isEqualTo(i < 88);
     }
-    open("silent");
-    open("newer").add(1);
-    open("newest");
 
-    assertThat(closed).containsExactly("silent CONNECTIONS", "newest CONNECTIONS");
+    PortBudget.Account node = open("node");
+    for (int i = 0; i < 100; i++) {
+      assertThat(called("refused").hasRoom(0)).isFalse();
+      assertThat(node.add(1)).isTrue();
+    }
+
+    assertThat(closed).hasSize(101).containsOnly("refused CONNECTIONS");
+    clients.get(0).ended();
+    assertThat(called("late").hasRoom(0)).isTrue();
+  }
+
+  @Test
+  void silentConnectionsDisplaceOnlyEachOther() {
+    called("node");
+    open("oldest");
+    for (int i = 0; i < 200; i++) {
+      open("silent");
+    }
+
+    assertThat(closed).startsWith("oldest CONNECTIONS").doesNotContain("node CONNECTIONS");
     assertThat(budget.connections()).isEqualTo(100);
   }
 
@@ -86,6 +104,12 @@ class PortBudgetTest {
 
   private PortBudget.Account open(String name) {
     return budget.open((reason, detail) -> closed.add(name + " " + reason));
+  }
+
+  private PortBudget.Account called(String name) {
+    PortBudget.Account account = open(name);
+    account.add(1);
+    return account;
   }
 
   private static void fill(CallerMemory account) {

@@ -91,7 +91,8 @@ public final class KvService {
 
   private void unary(Operation.RequestCase method, Call call, RpcReply reply) {
     Caller caller = outcome -> reply(fitted(outcome, reply), reply);
-    if (!reply.memory().hasRoom(call.request().size())) {
+    // The transport has counted the request already.
+    if (!reply.memory().hasRoom(0)) {
       refuse(Refusals.busy(), caller);
       return;
     }
@@ -236,6 +237,11 @@ public final class KvService {
   }
 
   private void executeForwarded(Call call, RpcReply reply) {
+    // Closing a node's connection would lose the outcomes of all calls that it has forwarded.
+    if (!reply.memory().hasRoom(0)) {
+      refuse(Refusals.busy(), outcome -> reply.answer(outcome.toByteString()));
+      return;
+    }
     try {
       operations.execute(
           Operation.parseFrom(call.request()),
