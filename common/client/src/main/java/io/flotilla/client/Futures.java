@@ -19,6 +19,15 @@ final class Futures {
   static <S, T> CompletableFuture<T> map(
       CompletableFuture<S> source, Function<S, T> result, Executor executor) {
     CompletableFuture<T> mapped = source.newIncompleteFuture();
+    // The JDK runs this stage after the next one. If a stage of the mapped future blocks in there,
+    // the loop's new thread comes here and runs the mapped future's other stages.
+    var unusedResume =
+        source.whenComplete(
+            (value, failure) -> {
+              if (mapped.isDone()) {
+                mapped.complete(null);
+              }
+            });
     var unused =
         source.whenComplete(
             (value, failure) -> {

@@ -87,6 +87,23 @@ final class BlockingContinuationTest {
   }
 
   @Test
+  void aBlockedStageOfAConvertedResultDoesNotHoldUpItsOtherStages() throws Exception {
+    try (FlotillaClient client = FlotillaClient.connect(config)) {
+      CompletableFuture<Void> blocked = new CompletableFuture<>();
+      // In a continuation, so that the result arrives after both stages are registered.
+      inContinuation(
+              () -> client.get(KEY),
+              () -> {
+                CompletableFuture<Optional<String>> text = client.get("key");
+                CompletableFuture<Void> all = CompletableFuture.allOf(text.thenRun(() -> {}));
+                return text.thenRun(() -> blocked.complete(all.join()));
+              })
+          .get();
+      assertThat(blocked).succeedsWithin(Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
   void aWatchGoesOnWhileItsContinuationWaits() throws Exception {
     try (FlotillaClient client = FlotillaClient.connect(config);
         Watch watch = client.watch(WatchSpec.key(KEY)).get()) {
