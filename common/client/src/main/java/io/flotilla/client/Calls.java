@@ -222,9 +222,12 @@ final class Calls {
       }
       case LEASE_EXPIRED ->
           fail(call, new FlotillaException(Code.LEASE_EXPIRED, refusal.getMessage()));
-      case INVALID_ARGUMENT ->
-          // This depends only on the operation, or is recorded under its id, so retries get it too.
-          fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));
+      case INVALID_ARGUMENT -> {
+        // A cluster with another number of shards may have taken over the endpoints.
+        watch.wake();
+        // This depends only on the operation, or is recorded under its id, so retries get it too.
+        fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));
+      }
       case UNAUTHENTICATED ->
           deny(call, new FlotillaException(Code.UNAUTHENTICATED, refusal.getMessage()));
       case PERMISSION_DENIED ->
