@@ -61,6 +61,9 @@ public final class SessionRows {
   /** The keys that {@link #removeBefore} would remove. */
   public static List<ByteString> before(RowSource rows, Namespace namespace, long block, long max)
       throws StoreDamage {
+    if (max == 0) {
+      return List.of(); // Opening a scan visits all session rows in memory.
+    }
     List<ByteString> over = new ArrayList<>();
     RowCursor cursor = rows.scan(namespace, RowKind.SESSION, ByteString.EMPTY);
     while (over.size() < max
