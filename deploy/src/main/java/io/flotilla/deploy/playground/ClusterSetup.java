@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.shard.ShardMap;
@@ -31,6 +32,7 @@ final class ClusterSetup {
   private final Layout layout;
   private final Tls tls;
   private final StartWait wait;
+  private int controllersLevel;
 
   ClusterSetup(Layout layout, Tls tls, StartWait wait) {
     this.tls = tls;
@@ -52,6 +54,10 @@ final class ClusterSetup {
       wait.until(
           "all nodes are known", () -> admin.nodes().join().getNodesCount() >= layout.nodes());
       wait.until("the groups exist", () -> joined(admin));
+      // Plain gRPC callers do not retry a call that needs a higher level.
+      wait.until(
+          "the feature level has risen",
+          () -> FeatureLevel.of(admin.status().join().getFeatureLevel()) >= controllersLevel);
       wait.until("every shard has an owner", () -> owned(admin.query(-1).join()));
       wait.until("every shard is served", () -> served(client, admin.query(-1).join()));
       last.accept(admin);
@@ -62,6 +68,7 @@ final class ClusterSetup {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       ClusterBootstrap bootstrap =
           new ClusterBootstrap(rpc, new SecureRandom(), ANSWER_MAX.toNanos());
+      controllersLevel = bootstrap.featureLevel(layout.controllers());
       return bootstrap.isInitialized(layout.controllers())
           || !bootstrap
               .carryOut(

@@ -13,9 +13,17 @@ import io.flotilla.v1.CancelRequest;
 import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.CountResponse;
+import io.flotilla.v1.DeleteIfVersionRequest;
+import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.IncrementRequest;
+import io.flotilla.v1.IncrementResponse;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
+import io.flotilla.v1.LeaseId;
+import io.flotilla.v1.LeaseRequest;
+import io.flotilla.v1.LeaseResponse;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.OpId;
@@ -25,10 +33,12 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PinRequest;
 import io.flotilla.v1.PutRequest;
+import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.StatusRequest;
+import io.flotilla.v1.TouchRequest;
 import io.flotilla.v1.WatchRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -62,14 +72,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class PlainGrpcTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
+  private static final long HOUR_MILLIS = 3_600_000;
   private static final String BATCH = "flotilla.v1.Kv/Batch";
   private static final String CONTROLLER = "flotilla.v1.Controller/";
+  private static final Metadata.Key<String> CODE =
+      Metadata.Key.of("flotilla-code", Metadata.ASCII_STRING_MARSHALLER);
 
   @TempDir static Path temp;
   private static Playground playground;
   private static ManagedChannel channel;
 
-  private record Reply(Status status, List<ByteString> messages) {}
+  private record Reply(Status status, String code, List<ByteString> messages) {}
 
   @BeforeAll
   static void start() throws IOException {
@@ -147,6 +160,51 @@ final class PlainGrpcTest {
     return call(
         "flotilla.v1.Kv/Execute",
         BatchRequest.newBuilder().addAllOperations(Collections.nCopies(times, operation)));
+  }
+
+  @Test
+  void aCounterIsDeletedOnlyAtItsVersion() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("counter");
+    kv("Increment", IncrementRequest.newBuilder().setKey(key).setDelta(5));
+    ByteString sum = kv("Increment", IncrementRequest.newBuilder().setKey(key).setDelta(-7));
+    assertThat(IncrementResponse.parseFrom(sum).getValue()).isEqualTo(-2);
+
+    var delete = DeleteIfVersionRequest.newBuilder().setKey(key);
+    long version = read(key).getVersion();
+    kv("DeleteIfVersion", delete.setVersion(version - 1));
+    assertThat(read(key).getFound()).isTrue();
+    kv("DeleteIfVersion", delete.setVersion(version));
+    assertThat(read(key).getFound()).isFalse();
+  }
+
+  @Test
+  void aKeyTakesATtlAndThenEndsWithItsLease() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("leased");
+    var put = PutWithRequest.newBuilder().setKey(key);
+    kv("PutWith", put.setExpiry(Expiry.newBuilder().setTtlMs(HOUR_MILLIS)));
+    assertThat(read(key).getTtlMs()).isBetween(HOUR_MILLIS / 2, HOUR_MILLIS + 1_000);
+
+    var lease = LeaseRequest.newBuilder().setKey(key);
+    long id = LeaseResponse.parseFrom(kv("Lease", lease.setGrantTtlMs(HOUR_MILLIS))).getId();
+    var leased = Expiry.newBuilder().setLease(LeaseId.newBuilder().setKey(key).setId(id));
+    kv("Touch", TouchRequest.newBuilder().setKey(key).setExpiry(leased));
+    assertThat(read(key).getLease()).isEqualTo(id);
+    kv("Lease", lease.setRevoke(id));
+    assertThat(read(key).getFound()).isFalse();
+
+    Reply late = call("flotilla.v1.Kv/PutWith", put.setExpiry(leased));
+    assertThat(late.status().getCode()).isEqualTo(Status.Code.NOT_FOUND);
+    assertThat(late.code()).isEqualTo("LEASE_EXPIRED");
+  }
+
+  private static GetResponse read(ByteString key) throws Exception {
+    return GetResponse.parseFrom(kv("Get", GetRequest.newBuilder().setKey(key)));
+  }
+
+  private static ByteString kv(String method, MessageLite.Builder request) throws Exception {
+    Reply reply = call("flotilla.v1.Kv/" + method, request);
+    assertThat(reply.status().isOk()).as(reply.status().toString()).isTrue();
+    return reply.messages().get(0);
   }
 
   @Test
@@ -259,6 +317,7 @@ final class PlainGrpcTest {
   private static void assertInvalid(Reply reply, String cause) {
     assertThat(reply.status().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(reply.status().getDescription()).contains(cause);
+    assertThat(reply.code()).isEqualTo("INVALID_ARGUMENT");
   }
 
   private static Operation.Builder operation() {
@@ -315,7 +374,7 @@ final class PlainGrpcTest {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            reply.complete(new Reply(status, messages));
+            reply.complete(new Reply(status, String.valueOf(trailers.get(CODE)), messages));
           }
         },
         new Metadata());
