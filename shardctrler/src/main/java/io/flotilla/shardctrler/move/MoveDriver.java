@@ -287,7 +287,11 @@ public final class MoveDriver {
         tracks.values().stream().map(track -> track.route(now, STALL_NANOS)).toList();
     List<Integer> shards =
         MovePlanner.plan(
-            state.get().map(), live, state.get().leaving(), shardBackoff.now(now), limits);
+            state.get().map(),
+            live,
+            state.get().leaving(),
+            shardBackoff.now(now),
+            limits.scaledTo(state.get().nodes().size()));
     if (!isStarting && !shards.isEmpty()) {
       isStarting = true;
       propose(new CtrlCommand.StartMoves(shards), List.of());

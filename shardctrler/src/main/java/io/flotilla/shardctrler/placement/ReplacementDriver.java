@@ -7,6 +7,7 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.placement.GroupVoters.Response;
+import io.flotilla.shardctrler.rebalance.CopyLimits;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.Replacement;
@@ -26,9 +27,6 @@ import java.util.function.Supplier;
 public final class ReplacementDriver {
   private static final long POLL_NANOS = 200_000_000L;
   private static final long ASK_NANOS = 500_000_000L;
-
-  /** Concurrent replacements; each copies a whole group. A stalled one yields its slot. */
-  private static final int AT_ONCE_MAX = 4;
 
   /** Replacements that make progress come first, then the least recently polled. */
   private static final Comparator<Track> TURNS =
@@ -106,9 +104,10 @@ public final class ReplacementDriver {
     List<Replacement> live = live();
     tracks.keySet().retainAll(live.stream().map(Replacement::id).toList());
     live.forEach(each -> tracks.computeIfAbsent(each.id(), id -> new Track()));
+    // Each replacement copies a whole group. A stalled one yields its slot.
     live.stream()
         .sorted(Comparator.comparing(this::track, TURNS))
-        .limit(AT_ONCE_MAX)
+        .limit(CopyLimits.replicas(state.get().nodes().size()))
         .filter(each -> !track(each).isBusy)
         .forEach(each -> ask(each, track(each)));
     wake = live.isEmpty() ? Optional.empty() : Optional.of(loop.schedule(POLL_NANOS, this::pump));

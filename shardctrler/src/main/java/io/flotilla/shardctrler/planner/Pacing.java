@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
+import io.flotilla.shardctrler.rebalance.CopyLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -10,8 +11,6 @@ import java.util.TreeSet;
 
 /** Selects the steps that start now: a few at a time, and one incoming copy for each node. */
 final class Pacing {
-  private static final int AT_ONCE_MAX = 4;
-
   private final ClusterFacts facts;
   private final TreeSet<Integer> busyGroups = new TreeSet<>();
   private final TreeSet<Integer> receivers = new TreeSet<>();
@@ -103,7 +102,7 @@ final class Pacing {
   }
 
   private boolean admit(PlacementStep step) {
-    if (receivers.size() >= AT_ONCE_MAX
+    if (receivers.size() >= CopyLimits.replicas(facts.nodes().size())
         || busyGroups.contains(step.gid())
         || receivers.contains(step.target())
         || facts.node(step.target()).health() != Health.UP) {

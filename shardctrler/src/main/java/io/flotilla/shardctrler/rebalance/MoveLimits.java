@@ -17,4 +17,10 @@ public record MoveLimits(int moves, int perGroup, int stalled) {
   public MoveLimits {
     Check.that(moves >= 1 && perGroup >= 1 && stalled >= 1, "move limits");
   }
+
+  /** These limits for a cluster of so many nodes. A group takes no more moves in a large one. */
+  public MoveLimits scaledTo(int nodes) {
+    int factor = CopyLimits.factor(nodes);
+    return new MoveLimits(moves * factor, perGroup, stalled * factor);
+  }
 }

@@ -85,6 +85,19 @@ final class PlannerTest {
   }
 
   @Test
+  void aLargeClusterRepairsMoreGroupsAtATimeWithOneCopyToEachNode() {
+    ModelCluster cluster = ModelCluster.of(64);
+    for (int node = 1; node <= 64; node += 8) {
+      cluster.machines.get(node).health = Health.LOST;
+    }
+
+    assertThat(Planner.plan(cluster.facts()).next())
+        .extracting(PlacementStep::target)
+        .hasSize(16)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void silentNodeStopsBalancingAndIsReplacedOnceLost() {
     ModelCluster cluster = ModelCluster.of(3);
     cluster.add("", "new");

@@ -35,6 +35,14 @@ final class MovePlannerTest {
   }
 
   @Test
+  void aLargeClusterRunsMoreMoves() {
+    ShardMap map = map(16, shard -> new ShardEntry(1 + (shard + 1) % 4, 1 + shard % 4, 1));
+    assertThat(MovePlanner.plan(map, List.of(), NOBODY, NOBODY, LIMITS.scaledTo(31))).hasSize(3);
+    // The limit for each group allows no more.
+    assertThat(MovePlanner.plan(map, List.of(), NOBODY, NOBODY, LIMITS.scaledTo(100))).hasSize(4);
+  }
+
+  @Test
   void shardsInAMoveOrInBackoffAreSkipped() {
     ShardMap map = map(4, shard -> new ShardEntry(2, 1, 1));
     assertThat(
