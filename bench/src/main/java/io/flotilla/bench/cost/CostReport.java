@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -40,8 +41,8 @@ public final class CostReport {
   }
 
   /**
-   * Reads lines of JSON from the first file, writes a page to the second, prints tables; {@code
-   * bench/costs/run} calls it.
+   * Reads lines of JSON from the first file, writes a page to the second and an image of each plot
+   * beside it, and prints tables. {@code bench/costs/run} calls it.
    */
   public static void main(String[] files) throws IOException {
     List<CostPoint> points = new ArrayList<>();
@@ -51,6 +52,10 @@ public final class CostReport {
     CostReport report = new CostReport(points);
     try (Writer sink = Files.newBufferedWriter(Path.of(files[1]))) {
       report.write(sink);
+    }
+    for (String size : report.series.keySet()) {
+      Path image = Path.of(files[1]).resolveSibling(size.replace(' ', '-') + ".svg");
+      Files.writeString(image, report.image(size));
     }
     System.out.print(report.tables());
   }
@@ -70,6 +75,10 @@ public final class CostReport {
               .forEach(row -> text.append("| ").append(String.join(" | ", row)).append(" |\n"));
         });
     return text.toString();
+  }
+
+  String image(String size) throws IOException {
+    return figure(size, Objects.requireNonNull(series.get(size))).image();
   }
 
   void write(Writer sink) throws IOException {

@@ -31,7 +31,7 @@ public final class Page {
     add("<!doctype html>%n<html lang=\"en\"><meta charset=\"utf-8\">%n");
     add("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">%n");
     add("<title>%s</title>%n<style>%n", escaped(title));
-    text.append(style());
+    text.append(style("page.css"));
     add("</style>%n<main>%n");
   }
 
@@ -136,8 +136,8 @@ public final class Page {
         .replace("\"", "&quot;");
   }
 
-  private static String style() throws IOException {
-    try (InputStream sheet = Objects.requireNonNull(Page.class.getResourceAsStream("page.css"))) {
+  static String style(String file) throws IOException {
+    try (InputStream sheet = Objects.requireNonNull(Page.class.getResourceAsStream(file))) {
       return new String(sheet.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

@@ -3,10 +3,14 @@ package io.flotilla.bench.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
 
 class CostReportTest {
   private static final String LINES =
@@ -42,6 +46,17 @@ class CostReportTest {
             |---|---|---|---|---|---|---|
             | 10,000 |  |  |  | 10 | 6 + 4 | 9,000 |
             """);
+  }
+
+  @Test
+  void anImageIsAnXmlFileWithTheMedians() throws Exception {
+    Document image =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(new InputSource(new StringReader(report().image("groups"))));
+
+    assertThat(image.getElementsByTagName("circle").getLength()).isEqualTo(3);
+    assertThat(image.getDocumentElement().getTextContent()).contains("groups: CPU", "50100");
   }
 
   @Test
