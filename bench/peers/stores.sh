@@ -36,7 +36,6 @@ for i in 1 2 3; do
 done
 # The default inlining, as RheaKV and `flotilla server` have it.
 JDK_JAVA_OPTIONS="${JDK_JAVA_OPTIONS:-} -XX:+Inline" start_with_etcd
-pids[library]=$(servers ours)
 
 # drive PROTOCOL OPTION...: like load, for all four stores.
 drive() {
@@ -48,11 +47,14 @@ drive() {
   fi
 }
 
-# written PROTOCOL: the bytes that its servers have sent to the disk.
+# The bytes written to the disk that all stores share. A process's own write_bytes would count a whole
+# folio of the page cache, up to 256 KiB, for each small write to a log.
 written() {
-  local pid
-  for pid in ${pids[$1]//,/ }; do cat "/proc/$pid/io"; done |
-    awk '$1 == "write_bytes:" { sum += $2 } END { printf "%.0f\n", sum }'
+  local device
+  device=/sys/dev/block/$(stat -c %Hd:%Ld "$scratch")/stat
+  [[ -r $device ]] || die "$scratch is not on a block device; set TMPDIR"
+  sync --file-system "$scratch"
+  awk '{ printf "%.0f\n", $7 * 512 }' "$device"
 }
 
 # compare PART PROTOCOLS OPTION...: measures puts and gets in turns.
@@ -78,9 +80,9 @@ warm() {
 # fill PROTOCOL: writes every key and then overwrites for 20 s. Prints the write amplification.
 fill() {
   local before puts
-  before=$(written "$1")
+  before=$(written)
   puts=$(drive "$1" --workload put --keys "$large" --concurrency 256 --warmup 0 --seconds 20 | median ops)
-  echo "$1: a server wrote $((($(written "$1") - before) / 3 / (large + puts))) bytes for a put of 144"
+  echo "$1: a server wrote $((($(written) - before) / 3 / (large + puts))) bytes for a put of 144"
 }
 
 warm library 60 --concurrency 256
