@@ -230,8 +230,12 @@ final class Calls {
       }
       case UNAUTHENTICATED ->
           deny(call, new FlotillaException(Code.UNAUTHENTICATED, refusal.getMessage()));
-      case PERMISSION_DENIED ->
+      case PERMISSION_DENIED -> {
+        // Slow logins leave attempts open on other nodes. Their refusals make the outcome known.
+        if (!call.dependsOnOpenAttempts()) {
           deny(call, new FlotillaException(Code.PERMISSION_DENIED, refusal.getMessage()));
+        }
+      }
       default -> {}
     }
     if (!attempt.isGivenUp() && !call.isDone()) {

@@ -176,6 +176,11 @@ final class PendingCall extends DueHeap.Entry {
     return isUnanswered;
   }
 
+  /** Whether the outcome is unknown now, but responses to the open attempts can still settle it. */
+  boolean dependsOnOpenAttempts() {
+    return !isUnanswered && mayHaveHappened();
+  }
+
   /**
    * The failure to report when there will be no more attempts. One unanswered attempt makes the
    * outcome unknown, regardless of later refusals.

@@ -128,6 +128,25 @@ final class OutcomeTest {
   }
 
   @Test
+  void aDenialWaitsForTheAttemptOnASlowNode() {
+    assertThat(append()).isCompleted();
+    cluster.node(1).pause(3 * SECOND);
+    refuse(Refusal.Code.PERMISSION_DENIED);
+
+    assertThat(codeOf(append())).isEqualTo(Code.PERMISSION_DENIED);
+  }
+
+  @Test
+  void aDenialDoesNotHideAnAttemptWithoutAnAnswer() {
+    cluster.script =
+        (node, operation) ->
+            Optional.of(refusal(Refusal.Code.PERMISSION_DENIED))
+                .filter(any -> cluster.received.size() > 1);
+
+    assertThat(codeOf(append())).isEqualTo(Code.UNKNOWN_OUTCOME);
+  }
+
+  @Test
   void firstIncompleteFollowsTheLowestCallWithoutAnAnswer() {
     assertThat(append()).isCompleted();
     cluster.script =
