@@ -149,7 +149,7 @@ final class GrpcRpcTest extends RpcContract {
     for (int i = 0; i < count; i++) {
       answers[i] = askLater(world.rpc, address, ByteString.copyFromUtf8("question " + i), 30);
     }
-    await(() -> CompletableFuture.allOf(answers).isDone());
+    await(CompletableFuture.allOf(answers)::isDone);
     assertThat(answers).allMatch(answer -> answer.join().equals(""));
   }
 
