@@ -3,6 +3,7 @@ package io.flotilla.deploy.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.rpc.RpcFailure;
@@ -82,7 +83,11 @@ final class DeadGroupTest {
       rpc.ask(
           endpoint,
           "flotilla.internal.v1.Node/Register",
-          RegisterRequest.newBuilder().setNode(gone).build().toByteString(),
+          RegisterRequest.newBuilder()
+              .setNode(gone)
+              .setFeatureLevel(FeatureLevel.LATEST)
+              .build()
+              .toByteString(),
           10 * SECOND,
           new RpcReply() {
             @Override
