@@ -20,6 +20,7 @@ public final class Ballast {
   private final Disk disk;
   private final int fileBytes;
   private final long spareBytes;
+  private boolean hasServedLog;
 
   /** A step of a start that can be repeated after it met a full disk. */
   public interface Step<T, E extends Exception> {
@@ -44,6 +45,17 @@ public final class Ballast {
           throw full;
         }
       }
+    }
+  }
+
+  /**
+   * Deletes one more file for the first elections, because checkpoints may have taken the space
+   * that the start has freed. Only once, so that files remain for later starts.
+   */
+  public void releaseForLog() throws DiskException {
+    if (!hasServedLog) {
+      releaseOne();
+      hasServedLog = true;
     }
   }
 

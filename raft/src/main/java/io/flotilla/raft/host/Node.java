@@ -383,6 +383,11 @@ public final class Node {
     }
 
     @Override
+    public void stalledSinceStart() throws DiskException {
+      ballast.releaseForLog();
+    }
+
+    @Override
     public void full(boolean isFull) {
       seams.loop().execute(() -> host.ifPresent(started -> started.diskFull(isFull)));
     }

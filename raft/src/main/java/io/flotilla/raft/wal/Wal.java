@@ -268,6 +268,8 @@ public final class Wal {
     try {
       if (!tail.isStalled()) {
         compaction.run(appends.records(), tail, index);
+      } else if (isShortSinceOpen) {
+        listener.stalledSinceStart();
       }
     } catch (DiskException.Full full) {
       // The next flush tries again.

@@ -9,4 +9,10 @@ public interface WalListener {
 
   /** Called when appends start or stop waiting for free space. */
   default void full(boolean isFull) {}
+
+  /**
+   * A disk that has been full since the start refuses to overwrite the log's own space, as a
+   * copy-on-write file system does. Called before each retry.
+   */
+  default void stalledSinceStart() throws DiskException {}
 }

@@ -12,9 +12,13 @@ import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Another program takes all free space on all disks of a cluster. */
 final class FullDiskTest {
@@ -24,6 +28,7 @@ final class FullDiskTest {
 
   @ParameterizedTest(name = "seed {0}, {1} nodes, copy-on-write {2}")
   @CsvSource({"1,1,false", "2,1,true", "3,3,false", "4,3,true", "5,3,false", "6,3,true"})
+  @MethodSource("copyOnWriteClusters")
   void nodesKeepServingReadsEvenAfterRestart(long seed, int nodes, boolean isCopyOnWrite) {
     Scene scene = new Scene(new Simulation(seed), ClusterConfig.smallest().with(nodes, 1));
     if (isCopyOnWrite) {
@@ -73,6 +78,11 @@ final class FullDiskTest {
     assertThat(scene.await(client.get(KEY, ReadLevel.STALE))).contains(VALUE);
     scene.nodes(1, 3).forEach(node -> node.disk().capacity(1L << 40));
     assertThat(scene.await(client.get(KEY))).isEmpty();
+  }
+
+  /** In about a third of these, checkpoints take the space that a start has freed. */
+  static Stream<Arguments> copyOnWriteClusters() {
+    return LongStream.rangeClosed(7, 20).mapToObj(seed -> Arguments.of(seed, 3, true));
   }
 
   private static boolean writeUntilOneFails(Scene scene, FlotillaClient client) {
