@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +23,6 @@ import java.util.TreeMap;
  */
 public final class CostReport {
   private static final int HEIGHT = 260;
-  private static final int TICKS_MAX = 5;
   private static final List<String> WORKLOADS = List.of("put", "get");
 
   private final Map<String, List<CostPoint>> series = new LinkedHashMap<>();
@@ -94,7 +94,8 @@ public final class CostReport {
   }
 
   private static Figure figure(String size, List<CostPoint> points) {
-    double highest = points.stream().mapToDouble(CostPoint::micros).max().orElse(1);
+    DoubleSummaryStatistics micros =
+        points.stream().mapToDouble(CostPoint::micros).summaryStatistics();
     List<Double> values = points.stream().map(CostPoint::value).distinct().sorted().toList();
     Figure figure =
         new Figure(
@@ -102,7 +103,7 @@ public final class CostReport {
             "CPU us per operation",
             HEIGHT,
             Axis.through(values),
-            Axis.over(highest, TICKS_MAX));
+            Axis.powers(micros.getMin(), micros.getMax()));
     for (String workload : WORKLOADS) {
       figure.curve(
           workload,
