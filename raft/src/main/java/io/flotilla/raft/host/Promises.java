@@ -94,7 +94,8 @@ final class Promises {
       promise.last().ifPresent(promise.runner()::persisted);
       if (!promise.messages().isEmpty()) {
         due.add(promise);
-        turns.wake(promise.runner());
+        // Sending needs no turn of the replica. With many groups, that would be a third of all.
+        turns.request();
       }
     }
   }

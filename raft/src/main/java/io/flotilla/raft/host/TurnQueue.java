@@ -32,6 +32,11 @@ final class TurnQueue {
     if (runner.markDirty()) {
       waiting.add(runner);
     }
+    request();
+  }
+
+  /** Schedules a turn, even if no replica has work. */
+  void request() {
     if (!isTurnComing) {
       isTurnComing = true;
       loop.execute(this::turn);

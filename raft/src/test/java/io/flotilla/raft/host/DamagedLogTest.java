@@ -119,6 +119,31 @@ final class DamagedLogTest {
     until("everything back", () -> damaged.host().suspects().isEmpty());
   }
 
+  @Test // its vote may be needed before another message arrives
+  void replicaHealsWithTheFsyncOfItsLostEntries() {
+    begin(7, 3);
+    SimRaftNode damaged = cluster.node(1);
+    corrupt(damaged, 40);
+    damaged.restart();
+    until("the start", damaged::isStarted);
+    GroupId group = damaged.host().suspects().get(0);
+    damaged.process().disk().slow(100);
+    until("the resent entries", () -> commitIndexOf(damaged, group) > 0);
+
+    cluster.node(2).crash(true);
+    cluster.node(3).crash(true);
+    long commit = commitIndexOf(damaged, group);
+    assertThat(damaged.host().suspects()).contains(group);
+    until("the fsync", () -> damaged.host().probe(group).get().persisted().index() >= commit);
+    simulation.runFor(SECOND / 1_000);
+
+    assertThat(damaged.host().suspects()).doesNotContain(group);
+  }
+
+  private static long commitIndexOf(SimRaftNode node, GroupId group) {
+    return node.host().status(group).orElseThrow().commitIndex();
+  }
+
   @Test // without peers, the remains of the log are the only copy
   void singleReplicaKeepsTheRemainsOfItsLog() {
     begin(3, 1);
