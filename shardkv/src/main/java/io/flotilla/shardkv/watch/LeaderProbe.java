@@ -37,7 +37,7 @@ final class LeaderProbe {
   }
 
   /** Judges the last tick's answers, and asks again. */
-  void tick(Collection<WatchedReplica> replicas, ShardMap map) {
+  void tick(Collection<WatchedReplica> watched, ShardMap map) {
     for (Probe probe : asked) {
       // SAFETY watched-leader-is-probed: only an active leader steps down without a majority
       if (!probe.isConfirmed) {
@@ -46,8 +46,8 @@ final class LeaderProbe {
       }
     }
     asked.clear();
-    for (WatchedReplica replica : replicas) {
-      if (replica.isWatched() && replica.group.isLedHere()) {
+    for (WatchedReplica replica : watched) {
+      if (replica.group.isLedHere()) {
         Optional.ofNullable(map.groups().get(replica.group.raft().id().gid()))
             .ifPresent(members -> ask(replica.group, members));
       }

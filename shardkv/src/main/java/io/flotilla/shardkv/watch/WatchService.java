@@ -39,6 +39,10 @@ public final class WatchService {
   private final Operations operations;
   private final WatchStats stats = new WatchStats();
   private final TreeMap<Integer, WatchedReplica> replicas = new TreeMap<>();
+
+  /** The replicas with topics. A tick does not touch the others, which may be thousands. */
+  private final Set<WatchedReplica> watched = new LinkedHashSet<>();
+
   private final Set<PollConnection> connections = new LinkedHashSet<>();
   private final History history;
   private final Watchers watchers;
@@ -97,7 +101,7 @@ public final class WatchService {
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     closed(group.raft().id().gid());
-    WatchedReplica replica = new WatchedReplica(group, history, stats);
+    WatchedReplica replica = new WatchedReplica(group, history, stats, watched::add);
     replicas.put(group.raft().id().gid(), replica);
     replica.start();
   }
@@ -151,8 +155,9 @@ public final class WatchService {
     if (!isStopped) {
       stats.report(meter, history.bytes());
       List.copyOf(connections).forEach(PollConnection::heartbeat);
-      replicas.values().forEach(WatchedReplica::tick);
-      operations.map().ifPresent(map -> probe.tick(replicas.values(), map));
+      List.copyOf(watched).forEach(WatchedReplica::tick);
+      watched.removeIf(replica -> !replica.isWatched());
+      operations.map().ifPresent(map -> probe.tick(watched, map));
       loop.schedule(TICK_NANOS, this::tick);
     }
   }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -20,15 +21,18 @@ final class WatchedReplica {
   final OpenGroup group;
   private final History history;
   private final WatchStats stats;
+  private final Consumer<WatchedReplica> onWatched;
   private final Topics topics = new Topics();
 
   /** The open segment of each shard that the replica owns; null for the others. */
   private Segment[] open = new Segment[0];
 
-  WatchedReplica(OpenGroup group, History history, WatchStats stats) {
+  WatchedReplica(
+      OpenGroup group, History history, WatchStats stats, Consumer<WatchedReplica> onWatched) {
     this.group = group;
     this.history = history;
     this.stats = stats;
+    this.onWatched = onWatched;
   }
 
   void start() {
@@ -41,6 +45,7 @@ final class WatchedReplica {
 
   void close() {
     wakeAll();
+    topics.clear();
     Arrays.stream(open).filter(Objects::nonNull).forEach(history::close);
     open = new Segment[0];
   }
@@ -52,6 +57,7 @@ final class WatchedReplica {
 
   /** The topic of a poll; empty if its first shard is not owned here. */
   Optional<Topic> topic(Poll poll) {
+    onWatched.accept(this);
     return head(poll.shard(0)).map(head -> topics.of(poll.request, head.to()));
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,10 +52,12 @@ final class CountedCostTest {
           groups, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
                1,       1,          64,       PUT,            60,             83,        15000
                1,       1,          64,       GET,             0,             83,         4700
-               8,       1,          64,       PUT,           260,            370,        21000
-               8,       1,          64,       GET,             0,            360,         6400
+               8,       1,          64,       PUT,           160,            215,        21000
+               8,       1,          64,       GET,             0,            205,         6400
               64,       1,         256,       PUT,            62,             90,        21200
               64,       1,         256,       GET,             0,             98,         6700
+             256,       1,         256,       PUT,            60,             95,        28800
+             256,       1,         256,       GET,             0,             95,        11200
                4,     100,         100,       PUT,           320,           2880,        44600
                4,     100,         100,       GET,             0,            715,        13000
           """)
@@ -82,6 +85,17 @@ final class CountedCostTest {
     assertThat(bytesAfter - bytesBefore).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
   }
 
+  @Test
+  void idleGroupsAllocateLittle() {
+    serving(256, 0);
+    simulation.runFor(20 * SECOND);
+    long before = allocated();
+
+    simulation.runFor(10 * SECOND);
+
+    assertThat((allocated() - before) / 10).as("bytes a second").isLessThanOrEqualTo(385_000);
+  }
+
   private List<FlotillaClient> serving(int groups, int clientCount) {
     ClusterConfig small = ClusterConfig.smallest();
     SimCluster cluster =
@@ -91,7 +105,7 @@ final class CountedCostTest {
                 3,
                 groups,
                 3,
-                64,
+                Math.max(64, groups),
                 RaftConfig.DEFAULT,
                 small.wal(),
                 small.controller(),
