@@ -60,11 +60,13 @@ final class GroupRules {
       state.withoutData.add(node.node());
     }
     for (GroupMembers group : state.groups()) {
-      List<NodeAddress> members =
-          group.nodes().stream()
-              .map(member -> member.node() == node.node() ? now(member, node) : member)
-              .toList();
-      state.put(group.with(members, group.replicas()));
+      if (ReplicaRules.isOn(group, node.node())) {
+        List<NodeAddress> members =
+            group.nodes().stream()
+                .map(member -> member.node() == node.node() ? now(member, node) : member)
+                .toList();
+        state.put(group.with(members, group.replicas()));
+      }
     }
     replicas.registered(node);
     return shards.changed();

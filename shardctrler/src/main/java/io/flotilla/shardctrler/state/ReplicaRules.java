@@ -378,12 +378,18 @@ final class ReplicaRules {
     return Objects.requireNonNull(state.nodes.get(node));
   }
 
-  private static boolean isOn(GroupMembers group, int node) {
+  static boolean isOn(GroupMembers group, int node) {
     return placeOf(group, node) >= 0;
   }
 
+  /** Allocates nothing, because a registration calls it for thousands of groups. */
   private static int placeOf(GroupMembers group, int node) {
-    return group.nodes().stream().map(NodeAddress::node).toList().indexOf(node);
+    for (int place = 0; place < group.nodes().size(); place++) {
+      if (group.nodes().get(place).node() == node) {
+        return place;
+      }
+    }
+    return -1;
   }
 
   private static String nameOf(int gid) {
