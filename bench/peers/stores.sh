@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# The parts of ./run that need other stores. It takes the rounds and the parts, in a new network namespace.
+# The parts of ./run that need other stores. It takes the rounds and one part, in a new network namespace.
+# Each part has new servers, because the data and sessions of one would burden the next.
 set -euo pipefail
 
 rounds=$1
-parts=${*:2}
+part=$2
 large=2000000
 here=$(dirname "${BASH_SOURCE[0]}")
 ip link set lo up
@@ -57,17 +58,14 @@ written() {
   awk '{ printf "%.0f\n", $7 * 512 }' "$device"
 }
 
-# compare PART PROTOCOLS OPTION...: measures puts and gets in turns.
+# compare PROTOCOLS OPTION...: measures puts and gets in turns.
 compare() {
-  local part=$1 protocols=$2 protocol workload round
-  shift 2
-  for ((round = 1; round <= rounds; round++)); do
-    for workload in put get; do
-      for protocol in $protocols; do
-        # The first load warms up the client and is not counted.
-        drive "$protocol" --workload "$workload" "$@" | tail -n +2 |
-          sed "s/.*\"concurrency\":\([0-9]*\).*/$part $workload \1 $protocol &/" | tee -a "$scratch/loads" >&2
-      done
+  local protocol workload
+  for workload in put get; do
+    for protocol in $1; do
+      # The first load warms up the client and is not counted.
+      drive "$protocol" --workload "$workload" "${@:2}" | tail -n +2 |
+        sed "s/.*\"concurrency\":\([0-9]*\).*/$part $workload \1 $protocol &/" | tee -a "$scratch/loads" >&2
     done
   done
 }
@@ -86,18 +84,24 @@ fill() {
 }
 
 warm library 60 --concurrency 256
-[[ $parts == many ]] || warm rheakv 45 --concurrency 256
-for part in $parts; do
+if [[ $part == many ]]; then
+  # Many connections take other paths, which the servers must compile too.
+  for protocol in unary library unary; do warm "$protocol" 35 --concurrency 1000 --connections 1000; done
+else
+  warm rheakv 45 --concurrency 256
+fi
+if [[ $part == large ]]; then
+  for protocol in library rheakv; do fill "$protocol"; done
+fi
+for ((round = 1; round <= rounds; round++)); do
   case $part in
-    one) compare one "library etcd redis rheakv" --keys 10000 --concurrency 256,256,64,1 --warmup 1 --seconds 3 ;;
+    one) compare "library etcd redis rheakv" --keys 10000 --concurrency 256,256,64,1 --warmup 1 --seconds 3 ;;
     many)
-      for protocol in library unary; do warm "$protocol" 30 --concurrency 1000 --connections 1000; done
-      compare many "library unary etcd" --keys 10000 --concurrency 1000,1000 --connections 1000 --warmup 2 --seconds 4
+      compare "library unary etcd" --keys 10000 --concurrency 1000,1000 --connections 1000 --warmup 1 --seconds 9
+      compare library --keys 10000 --concurrency 256,256 --warmup 1 --seconds 4
       ;;
-    large)
-      for protocol in library rheakv; do fill "$protocol"; done
-      compare large "library rheakv" --keys "$large" --no-preload --concurrency 256,256 --warmup 0 --seconds 7
-      ;;
+    # A load must be long enough to include its share of checkpoints and merges.
+    large) compare "library rheakv" --keys "$large" --no-preload --concurrency 256,256 --warmup 0 --seconds 12 ;;
   esac
 done
 
