@@ -45,8 +45,11 @@ final class CopyPlan {
   /** A rest lasts this many round trips. */
   private static final int RESTS = 12;
 
-  /** The share of a copy under any load: one small piece in this time, round trip included. */
+  /** A round trip and its rest take at most this long, so that load cannot starve a copy. */
   private static final long SHARE_NANOS = 20_000_000;
+
+  /** Pieces grow with round trips above this. Calls then wait so long that a piece adds little. */
+  private static final long SLOW_TRIP_NANOS = 10_000_000;
 
   /** Writes that fill more than this part of a piece meanwhile would outrun such a copy. */
   private static final int OUTRUN_PART = 16;
@@ -132,14 +135,12 @@ final class CopyPlan {
     return hasClients && canWait ? share(sizes, tripNanos) : new Stride(sizes.pieceBytes(), 0);
   }
 
-  /**
-   * Load makes round trips longer. The copy keeps its rate: it rests less, then sends more at once.
-   */
+  /** Load makes round trips longer. The copy then rests less, and sends more at once. */
   private static Stride share(MoveSizes sizes, long tripNanos) {
     int small = sizes.pieceBytes() / GENTLE_PART;
-    return tripNanos < SHARE_NANOS
-        ? new Stride(small, Math.min(RESTS * tripNanos, SHARE_NANOS - tripNanos))
-        : new Stride((int) Math.min(sizes.pieceBytes(), small * tripNanos / SHARE_NANOS), 0);
+    long bytes = Math.max(small, small * tripNanos / SLOW_TRIP_NANOS);
+    long restNanos = Math.min(RESTS * tripNanos, SHARE_NANOS - tripNanos);
+    return new Stride((int) Math.min(sizes.pieceBytes(), bytes), Math.max(0, restNanos));
   }
 
   /** About how much has changed since {@code reached}, if all rows are of one size. */

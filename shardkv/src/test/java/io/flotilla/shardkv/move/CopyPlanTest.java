@@ -92,9 +92,10 @@ class CopyPlanTest {
   }
 
   @Test
-  void aCopyKeepsItsRateAsLoadMakesRoundTripsLonger() {
-    assertThat(stride(ByteString.EMPTY, 15 * MILLI, true)).isEqualTo(new Stride(16, 5 * MILLI));
-    assertThat(stride(ByteString.EMPTY, 40 * MILLI, true)).isEqualTo(new Stride(32, 0));
+  void restsShrinkAndPiecesGrowAsLoadMakesRoundTripsLonger() {
+    assertThat(stride(ByteString.EMPTY, 10 * MILLI, true)).isEqualTo(new Stride(16, 10 * MILLI));
+    assertThat(stride(ByteString.EMPTY, 15 * MILLI, true)).isEqualTo(new Stride(24, 5 * MILLI));
+    assertThat(stride(ByteString.EMPTY, 30 * MILLI, true)).isEqualTo(new Stride(48, 0));
     assertThat(stride(ByteString.EMPTY, 60_000 * MILLI, true)).isEqualTo(WITHOUT_RESTS);
   }
 
