@@ -36,15 +36,21 @@ final class LostLogGuard {
   }
 
   /**
-   * Lifts the guard once {@code log} has a durable, committed entry at or after the lost index, or
-   * from a leader elected since without this replica's vote. All earlier commits precede such an
-   * entry.
+   * Whether the guard is active although {@code log} has a durable, committed entry at or after the
+   * lost index, or from a leader elected since without this replica's vote. All earlier commits
+   * precede such an entry.
    */
+  boolean isRecovered(RaftLog log) {
+    if (lost.isEmpty()) {
+      return false;
+    }
+    long index = Math.min(log.commitIndex(), log.persisted().index());
+    return index >= lost.get().index() || log.termAt(index) > lost.get().term();
+  }
+
   void liftIfRecovered(RaftLog log) {
-    if (lost.isPresent()) {
-      long index = Math.min(log.commitIndex(), log.persisted().index());
-      boolean isBack = index >= lost.get().index() || log.termAt(index) > lost.get().term();
-      lost = isBack ? Optional.empty() : lost;
+    if (isRecovered(log)) {
+      lost = Optional.empty();
     }
   }
 }

@@ -203,12 +203,13 @@ public final class RaftCore {
     return replica.role() instanceof Leader leader ? leader.leaseBasis() : 0;
   }
 
-  /** Whether {@link #ready} has anything to report. */
+  /** Whether {@link #ready} has anything to report, or a loss mark to lift. */
   public boolean hasReady() {
     return !replica.out().isEmpty()
         || log.hasToPersist()
         || log.hasToApply()
         || host.isOutdated()
+        || replica.lostLog().isRecovered(log)
         || (replica.role() instanceof Leader leader && leader.hasWork());
   }
 

@@ -58,9 +58,6 @@ public final class RaftHost {
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
   private final Map<GroupId, GroupRunner<?>> byId = new LinkedHashMap<>();
 
-  /** Replicas that were suspect when they opened. No other replica can become so. */
-  private final List<GroupRunner<?>> suspect = new ArrayList<>();
-
   /** Empty after a replica has opened, closed or changed its status. */
   private Optional<SortedSet<Integer>> peers = Optional.empty();
 
@@ -130,9 +127,6 @@ public final class RaftHost {
             portsOf(spec));
     runners.put(spec.id(), runner);
     byId.put(spec.id(), runner);
-    if (runner.isSuspect()) {
-      suspect.add(runner);
-    }
     peers = Optional.empty();
     quiescent.turned(runner);
     runner.repair(recovery);
@@ -213,7 +207,6 @@ public final class RaftHost {
     GroupRunner<?> runner = runners.remove(id);
     if (runner != null) {
       byId.remove(id);
-      suspect.remove(runner);
       quiescent.closed(id);
       links.replicaClosed();
     }
@@ -301,7 +294,9 @@ public final class RaftHost {
   /** Replicas that may still lack entries they have acknowledged. */
   public List<GroupId> suspects() {
     TreeSet<GroupId> suspects = new TreeSet<>(closed.suspects());
-    suspect.stream().filter(GroupRunner::isSuspect).forEach(each -> suspects.add(each.id()));
+    runners.values().stream()
+        .filter(GroupRunner::isSuspect)
+        .forEach(each -> suspects.add(each.id()));
     return List.copyOf(suspects);
   }
 
@@ -370,7 +365,6 @@ public final class RaftHost {
     List<GroupRunner<?>> open = new ArrayList<>(runners.values());
     runners.clear();
     byId.clear();
-    suspect.clear();
     open.forEach(GroupRunner::close);
   }
 

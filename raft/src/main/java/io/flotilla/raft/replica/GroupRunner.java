@@ -298,10 +298,6 @@ public final class GroupRunner<R>
   public void persisted(LogPosition last) {
     core.persisted(last);
     handle.persisted(last);
-    // The core lifts a loss mark only in a turn.
-    if (isSuspect) {
-      wake();
-    }
     wakeIfNeeded(core.isQuiescent());
   }
 

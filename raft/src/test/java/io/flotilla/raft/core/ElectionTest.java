@@ -452,9 +452,12 @@ class ElectionTest {
     one.step(2, new AppendEntries(5, LogPosition.ZERO, OneCore.entries(1, 1, 1, 1), 3));
     one.ready();
     assertThat(one.core().lost()).as("it is not durable").isPresent();
+    assertThat(one.core().hasReady()).isFalse();
     one.core().persisted(new LogPosition(1, 3));
+    assertThat(one.core().hasReady()).as("no message follows the fsync").isTrue();
     one.ready();
     assertThat(one.core().lost()).isEmpty();
+    assertThat(one.core().hasReady()).isFalse();
   }
 
   /** In term 4, and may have acknowledged three entries. */
