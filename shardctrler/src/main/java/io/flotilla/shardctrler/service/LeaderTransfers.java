@@ -50,7 +50,7 @@ final class LeaderTransfers {
     if (group.isEmpty()) {
       reply.fail(
           Failures.invalid("there is no group " + Integer.toUnsignedString(request.getGid())));
-    } else if (!group.get().nodeIds().contains(node)) {
+    } else if (!group.get().isOn(node)) {
       reply.fail(Failures.invalid("node " + node + " has no replica of group " + request.getGid()));
     } else {
       ask(group.get(), node, first -> confirm(first, group.get(), node, reply), reply);

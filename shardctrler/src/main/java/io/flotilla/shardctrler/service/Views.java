@@ -229,9 +229,6 @@ final class Views {
   }
 
   private static boolean holdsController(NodeAddress node, ControllerState state) {
-    return state
-        .seats()
-        .filter(seats -> seats.members().nodeIds().contains(node.node()))
-        .isPresent();
+    return state.seats().filter(seats -> seats.members().isOn(node.node())).isPresent();
   }
 }

@@ -60,7 +60,7 @@ final class GroupRules {
       state.withoutData.add(node.node());
     }
     for (GroupMembers group : state.groups()) {
-      if (ReplicaRules.isOn(group, node.node())) {
+      if (group.isOn(node.node())) {
         List<NodeAddress> members =
             group.nodes().stream()
                 .map(member -> member.node() == node.node() ? now(member, node) : member)

@@ -75,10 +75,7 @@ public final class PlacementRules {
       return takeOver(takeOver.join());
     } else if (command instanceof PlacementCommand.KeepLeader keep) {
       if (placement.isEnabled
-          && state
-              .group(keep.gid())
-              .filter(group -> group.nodeIds().contains(keep.node()))
-              .isPresent()) {
+          && state.group(keep.gid()).filter(group -> group.isOn(keep.node())).isPresent()) {
         placement.manualLeaders.put(keep.gid(), keep.node());
       }
       return shards.changed();
@@ -133,7 +130,7 @@ public final class PlacementRules {
     if (!state.nodes.containsKey(node)) {
       return new Refused("there is no node " + node + "; 'ctl nodes' lists the nodes");
     }
-    if (state.groups().stream().anyMatch(group -> group.nodeIds().contains(node))) {
+    if (state.groups().stream().anyMatch(group -> group.isOn(node))) {
       return new Refused(
           "node " + node + " still has replicas; run 'ctl drain " + node + " --wait' first");
     }
@@ -164,7 +161,8 @@ public final class PlacementRules {
     }
     List<String> warnings = new ArrayList<>(joined.warnings());
     warnings.add(
-        "a join in an empty cluster replaces the automatic groups and turns placement off; 'ctl placement enable' turns it on");
+        "a join in an empty cluster replaces the automatic groups and turns placement off; 'ctl"
+            + " placement enable' turns it on");
     return shards.changed(warnings);
   }
 

@@ -86,7 +86,7 @@ final class ReplicaRules {
   /** Describes a replacement that brings replicas closer together although it need not. */
   private Optional<String> sharedDomain(GroupMembers group, int from, int to) {
     long overlap = overlap(group, from, address(to));
-    if (overlap <= overlap(group, from, group.nodes().get(placeOf(group, from)))) {
+    if (overlap <= overlap(group, from, group.nodes().get(group.placeOf(from)))) {
       return Optional.empty();
     }
     return target(group, from)
@@ -116,7 +116,7 @@ final class ReplicaRules {
       return shards.changed();
     }
     for (GroupMembers group : state.groups()) {
-      if (isOn(group, node) && target(group, node).isEmpty() && !willFreeANode(group, node)) {
+      if (group.isOn(node) && target(group, node).isEmpty() && !willFreeANode(group, node)) {
         return new Refused(
             String.format(
                 Locale.ROOT,
@@ -198,7 +198,7 @@ final class ReplicaRules {
   private boolean needsSeat(GroupMembers seats, int node) {
     return state.rebuilds() > 0
         && seats.replicas().size() < Seats.REBUILT_SIZE
-        && !isOn(seats, node)
+        && !seats.isOn(node)
         && !state.replacements.live.containsKey(Seats.GID)
         && !state.replacements.drained.contains(node)
         && hasNumbersLeft(Seats.GID);
@@ -244,7 +244,7 @@ final class ReplicaRules {
   }
 
   private void begin(GroupMembers group, int from, int to) {
-    admit(group, group.replicas().get(placeOf(group, from)), to);
+    admit(group, group.replicas().get(group.placeOf(from)), to);
   }
 
   private void admit(GroupMembers group, int leaving, int to) {
@@ -286,7 +286,7 @@ final class ReplicaRules {
    */
   private Optional<Integer> target(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
-        .filter(node -> node != from && !isOn(group, node))
+        .filter(node -> node != from && !group.isOn(node))
         .filter(node -> !state.replacements.drained.contains(node))
         .filter(node -> !state.outdated.contains(node) && canHold(group.gid(), node))
         .min(
@@ -318,7 +318,7 @@ final class ReplicaRules {
   }
 
   private long replicasOn(int node) {
-    return state.groups().stream().filter(group -> isOn(group, node)).count();
+    return state.groups().stream().filter(group -> group.isOn(node)).count();
   }
 
   private Optional<String> replaceFault(Replace replace) {
@@ -338,7 +338,7 @@ final class ReplicaRules {
               + " cancel %d",
           nameOf(gid), live.from(), live.to(), live.id());
     }
-    if (!isOn(group(gid), replace.from())) {
+    if (!group(gid).isOn(replace.from())) {
       return fault("node %d has no replica of %s", replace.from(), nameOf(gid));
     }
     return targetFault(replace);
@@ -349,7 +349,7 @@ final class ReplicaRules {
     if (!state.nodes.containsKey(replace.to())) {
       return Optional.of(neverRegistered(replace.to()));
     }
-    if (isOn(group(gid), replace.to())) {
+    if (group(gid).isOn(replace.to())) {
       return fault("node %d has a replica of %s already", replace.to(), nameOf(gid));
     }
     if (state.replacements.drained.contains(replace.to())) {
@@ -376,20 +376,6 @@ final class ReplicaRules {
 
   private NodeAddress address(int node) {
     return Objects.requireNonNull(state.nodes.get(node));
-  }
-
-  static boolean isOn(GroupMembers group, int node) {
-    return placeOf(group, node) >= 0;
-  }
-
-  /** Allocates nothing, because a registration calls it for thousands of groups. */
-  private static int placeOf(GroupMembers group, int node) {
-    for (int place = 0; place < group.nodes().size(); place++) {
-      if (group.nodes().get(place).node() == node) {
-        return place;
-      }
-    }
-    return -1;
   }
 
   private static String nameOf(int gid) {

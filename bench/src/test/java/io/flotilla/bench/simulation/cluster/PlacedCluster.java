@@ -119,7 +119,7 @@ final class PlacedCluster {
   /** The replicas on a node, including the controller's. */
   long replicasOn(int node) {
     return Stream.concat(state().group(0).stream(), state().map().groups().values().stream())
-        .filter(group -> group.nodeIds().contains(node))
+        .filter(group -> group.isOn(node))
         .count();
   }
 

@@ -42,6 +42,24 @@ public record GroupMembers(
     return idsOf(nodes).stream().distinct().toList();
   }
 
+  /** Whether it has a replica on {@code node}, with any of that node's stores. */
+  public boolean isOn(int node) {
+    return placeOf(node) >= 0;
+  }
+
+  /**
+   * The first index of {@code node} in {@link #nodes}, or -1. It allocates nothing, because a
+   * registration asks thousands of groups.
+   */
+  public int placeOf(int node) {
+    for (int place = 0; place < nodes.size(); place++) {
+      if (nodes.get(place).node() == node) {
+        return place;
+      }
+    }
+    return -1;
+  }
+
   /** The number of the replica that the store of {@code node} holds, if the group has one there. */
   public OptionalInt replicaOn(NodeAddress node) {
     for (int i = 0; i < nodes.size(); i++) {
