@@ -29,8 +29,8 @@ class Event {
   }
 
   /** Orders by time, then by scheduling order, so that a run is deterministic. */
-  boolean isBefore(Event other) {
-    return timeNanos < other.timeNanos
-        || (timeNanos == other.timeNanos && sequence < other.sequence);
+  static int compare(Event one, Event other) {
+    int byTime = Long.compare(one.timeNanos, other.timeNanos);
+    return byTime != 0 ? byTime : Long.compare(one.sequence, other.sequence);
   }
 }

@@ -108,6 +108,7 @@ public final class SimNode {
     life.end(simulation.now(), powerLoss);
     pausedUntilNanos = 0;
     disk.died(powerLoss);
+    simulation.dropCancelledEvents();
   }
 
   /** Starts a process on a dead node; {@code boot} builds it and may make loops and the rest. */

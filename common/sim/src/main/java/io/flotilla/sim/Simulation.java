@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -23,7 +24,7 @@ public final class Simulation {
   private static final Object NONE = new Object();
 
   private final long seed;
-  private final EventQueue future = new EventQueue();
+  private final PriorityQueue<Event> future = new PriorityQueue<>(Event::compare);
   private final Trace trace = new Trace();
   private final SimMeter meter = new SimMeter();
   private final ProcessRun world = new ProcessRun("world", 0);
@@ -160,21 +161,18 @@ public final class Simulation {
           throw failed;
         });
     Check.that(running == NONE, "a task of the simulation may not step it");
-    while (!future.isEmpty()) {
-      Event event = future.poll();
-      if (!event.isOff()) {
-        happen(event);
-        return true;
-      }
+    if (!hasEventUntil(Long.MAX_VALUE)) {
+      return false;
     }
-    return false;
+    happen(future.remove());
+    return true;
   }
 
   /** Runs until {@code condition} holds; false if that took more than {@code nanosMax}. */
   public boolean runUntil(BooleanSupplier condition, long nanosMax) {
     long deadline = nowNanos + nanosMax;
     while (!condition.getAsBoolean()) {
-      if (future.isEmpty() || future.peek().timeNanos > deadline) {
+      if (!hasEventUntil(deadline)) {
         nowNanos = deadline;
         return condition.getAsBoolean();
       }
@@ -195,6 +193,11 @@ public final class Simulation {
   void schedule(Event event) {
     Check.that(event.timeNanos >= nowNanos, "an event in the past");
     future.add(event);
+  }
+
+  /** The timers of a dead process would keep all its objects in memory until they are due. */
+  void dropCancelledEvents() {
+    future.removeIf(Event::isOff);
   }
 
   long nextSequence() {
@@ -262,6 +265,14 @@ public final class Simulation {
     } else {
       throw failed(node.name(), thrown);
     }
+  }
+
+  /** Skips cancelled events, because their times say nothing about the next one that happens. */
+  private boolean hasEventUntil(long timeNanos) {
+    while (!future.isEmpty() && future.element().isOff()) {
+      future.remove();
+    }
+    return !future.isEmpty() && future.element().timeNanos <= timeNanos;
   }
 
   private void happen(Event event) {

@@ -16,7 +16,7 @@
  *
  * <pre>
  * Simulation                           runs events in virtual time
- * ├ EventQueue, Event                  the scheduled events
+ * ├ Event                              an action at one instant
  * ├ FaultPlan                          rates of random faults
  * ├ Trace, SimulationFailure           hash and last events; a failure with its seed
  * ├ SimNode                            a machine with one process

@@ -59,6 +59,18 @@ final class SimulationTest {
   }
 
   @Test
+  void cancelledTimerLetsNoLaterEventRunBeforeItsTime() {
+    Simulation simulation = new Simulation(1);
+    List<Long> times = new ArrayList<>();
+    simulation.node("n").loop("main").schedule(SECOND, () -> times.add(-1L)).cancel();
+    simulation.at(3 * SECOND, "later", () -> times.add(simulation.now()));
+    simulation.runFor(2 * SECOND);
+    assertThat(times).isEmpty();
+    simulation.runFor(2 * SECOND);
+    assertThat(times).containsExactly(3 * SECOND);
+  }
+
+  @Test
   void aToleratedExceptionKillsTheNodeOnly() {
     Simulation simulation = new Simulation(1);
     SimNode node = simulation.node("n");
