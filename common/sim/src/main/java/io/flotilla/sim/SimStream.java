@@ -98,7 +98,9 @@ final class SimStream {
 
     @Override
     public void ended(ProcessRun dead, boolean silently) {
-      End survivor = dead == life ? peer : this;
+      // The survivor may keep its end, and would keep all objects of the dead process with it.
+      listener = NONE;
+      End survivor = peer;
       long wait = silently ? network.keepaliveNanos() : network.delayNanos(0);
       simulation.schedule(
           simulation.now() + wait,
