@@ -30,6 +30,8 @@ final class Facts {
   private final Optional<NodeHistory> history;
   private final int self;
   private final TreeMap<Integer, Long> operations = new TreeMap<>();
+  private final List<GroupMembers> members = new ArrayList<>();
+  private final List<GroupFacts> groups;
 
   /**
    * @param history empty while placement is off; then every node that responds counts as up
@@ -47,23 +49,29 @@ final class Facts {
             load ->
                 operations.merge(
                     state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum));
+    state.group(Seats.GID).ifPresent(members::add);
+    members.addAll(state.map().groups().values());
+    this.groups = members.stream().map(this::group).toList();
   }
 
+  /** They take most of the time, and do not depend on the history. */
+  List<GroupFacts> groups() {
+    return groups;
+  }
+
+  /** All facts, with the history of the nodes as it is now. */
   ClusterFacts cluster() {
-    List<GroupMembers> groups = new ArrayList<>();
-    state.group(Seats.GID).ifPresent(groups::add);
-    groups.addAll(state.map().groups().values());
     TreeMap<Integer, NodeFacts> nodes = new TreeMap<>();
     state.nodes().forEach((id, address) -> nodes.put(id, node(address)));
     // A first member of the controller may not have registered yet.
-    groups.forEach(
+    members.forEach(
         group ->
             group
                 .nodes()
                 .forEach(member -> nodes.computeIfAbsent(member.node(), id -> node(member))));
     return new ClusterFacts(
         nodes,
-        groups.stream().map(this::group).toList(),
+        groups,
         PlacementRules.replicasWanted(state),
         state.map().shardCount(),
         state.placement().isEnabled()

@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardctrler.move.Decisions;
 import io.flotilla.shardctrler.planner.ClusterFacts;
+import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.Plan;
@@ -90,7 +91,7 @@ public final class PlacementDriver {
 
   /** The planner's input for this survey. */
   public ClusterFacts facts(Reports reports) {
-    return new Facts(state.get(), reports, Optional.of(nodes), node.identity().node()).cluster();
+    return factsOf(reports).cluster();
   }
 
   /** The planner's input for the survey of the latest round. */
@@ -114,8 +115,9 @@ public final class PlacementDriver {
     if (isStopped) {
       return;
     }
-    record(reports);
-    ClusterFacts facts = facts(reports);
+    Facts surveyed = factsOf(reports);
+    record(reports, surveyed.groups());
+    ClusterFacts facts = surveyed.cluster();
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
     List<PlacementStep> next = plan.next().stream().filter(this::isAllowed).toList();
     if (!next.isEmpty()) {
@@ -128,11 +130,15 @@ public final class PlacementDriver {
     }
   }
 
-  private void record(Reports reports) {
+  private Facts factsOf(Reports reports) {
+    return new Facts(state.get(), reports, Optional.of(nodes), node.identity().node());
+  }
+
+  private void record(Reports reports, List<GroupFacts> groups) {
     latest = Optional.of(reports);
     nodes.record(state.get(), reports, loop.nanoTime());
     leaders
-        .record(facts(reports).groups(), loop.nanoTime())
+        .record(groups, loop.nanoTime())
         .forEach(failed -> nodes.backOff(failed, "did not keep a leadership"));
     for (Replacement each : state.get().replacements().ended()) {
       if (each.isGivenUp() && !ended.contains(each)) {
@@ -143,7 +149,6 @@ public final class PlacementDriver {
   }
 
   private boolean isAllowed(PlacementStep step) {
-
     return step.action() != Action.MOVE_LEADER || leaders.allows(step, loop.nanoTime());
   }
 
