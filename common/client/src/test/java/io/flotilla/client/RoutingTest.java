@@ -254,6 +254,26 @@ final class RoutingTest {
     assertThat(cluster.received.get(0).operation().getOp().getSession()).isGreaterThan(1_000_000);
   }
 
+  @Test // A cluster with another number of shards refuses the arguments of every call.
+  void idleClientFetchesTheMapAfterARefusedArgument() {
+    put();
+    cluster.simulation.runFor(6 * SECOND);
+    // This answers its last poll.
+    cluster.publish();
+    cluster.simulation.runFor(SECOND);
+    cluster.move(SHARD, other);
+    cluster.publish();
+    cluster.simulation.runFor(SECOND);
+    cluster.script =
+        (node, operation) -> Optional.of(FakeCluster.refusal(Refusal.Code.INVALID_ARGUMENT));
+    assertThat(codeOf(cluster.await(client.get(KEY)))).isEqualTo(Code.INVALID_ARGUMENT);
+    assertThat(lastNode()).as("the client had not polled").isEqualTo(nodeOf(owner, 0));
+
+    cluster.simulation.runFor(SECOND);
+    cluster.await(client.get(KEY));
+    assertThat(lastNode()).isEqualTo(nodeOf(other, 0));
+  }
+
   @Test // without an id, a retry would take effect twice
   void queuedCallGetsANewOperationIdWhenTheClusterChanges() {
     put();

@@ -2,14 +2,18 @@ package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Behaviour that needs a separate process: argument bytes and failing output. */
+/** Behaviour that needs a separate process: argument bytes, failing output and the prompt. */
 @EnabledOnOs(OS.LINUX)
 final class RealCommandTest {
   private static final String FLOTILLA =
@@ -66,6 +70,36 @@ final class RealCommandTest {
                 assertThat(line)
                     .startsWith("flotilla: cannot write standard output")
                     .endsWith("No space left on device"));
+  }
+
+  @Test
+  void shellKeepsAPrivateHistoryWithoutLinesThatStartWithASpace() throws Exception {
+    Path history = temp.resolve(".flotilla_history");
+    assertThat(type("help", "--no-history").exit()).isZero();
+    assertThat(history).doesNotExist();
+
+    assertThat(type("help get\\n help put", "").exit()).isZero();
+    assertThat(type("help scan", "").exit()).isZero();
+
+    assertThat(history).content().contains("help get", "help scan").doesNotContain("help put");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
+        .isEqualTo("rw-------");
+  }
+
+  @Test
+  void shellWorksWithoutItsHistoryFile() throws Exception {
+    Said said = type("help", "--history-file missing/history");
+    assertThat(said.exit()).isZero();
+    assertThat(said.text()).contains("the history is not saved");
+  }
+
+  /** Types {@code lines} at the prompt of a shell whose endpoint never answers. */
+  private Said type(String lines, String options) throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      String shell = "shell --endpoints 127.0.0.1:" + silent.getLocalPort() + " " + options;
+      String interactive = FLOTILLA.replace("-cp", "-Dflotilla.interactive=true -cp");
+      return run("printf '" + lines + "\\n' | HOME=$PWD " + interactive + shell + " >/dev/null");
+    }
   }
 
   /** The standard error of {@code script}, byte for byte. */

@@ -54,6 +54,16 @@ final class ConfigReaderTest {
   }
 
   @Test
+  void readsTheLimitsOfUsers() throws Exception {
+    String limits = "password-delay: 250ms, user-requests: 70";
+    ServerConfig config = read(good().replace("checkpoint-log: 8MiB", limits));
+    assertThat(config.users().passwordDelayNanos()).isEqualTo(250_000_000);
+    assertThat(config.users().requestsPerSecond()).isEqualTo(70);
+    assertThatThrownBy(() -> read(good().replace("checkpoint-log: 8MiB", "password-delay: 61s")))
+        .hasMessageContaining("'limits.password-delay' must be at most 1m");
+  }
+
+  @Test
   void optionsWinOverVariablesAndVariablesOverTheFile() throws Exception {
     Path file = write(good());
     Map<String, String> env = Map.of("FLOTILLA_NODE_ZONE", "a", "FLOTILLA_CLUSTER", "by-variable");

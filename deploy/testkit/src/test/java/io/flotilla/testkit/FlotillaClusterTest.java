@@ -51,6 +51,22 @@ class FlotillaClusterTest {
   }
 
   @Test
+  void failedRestartNamesThePortAndCanBeRepeated() throws IOException {
+    String[] endpoint = CLUSTER.endpoints().get(2).split(":");
+    CLUSTER.kill(3);
+    try (ServerSocket taken =
+        new ServerSocket(Integer.parseInt(endpoint[1]), 1, InetAddress.getByName(endpoint[0]))) {
+      assertThatThrownBy(() -> CLUSTER.restart(3))
+          .hasMessageContainingAll("cannot restart node 3", "port " + taken.getLocalPort());
+    }
+
+    CLUSTER.restart(3);
+    CLUSTER.kill(1);
+    assertThat(CLUSTER.get("key").join()).contains("value");
+    CLUSTER.restart(1);
+  }
+
+  @Test
   void aShardMovesAwayAndBack(FlotillaClient client) {
     ShardMap map = client.admin().query(-1).join();
     int shard = map.shardOf(KEY);

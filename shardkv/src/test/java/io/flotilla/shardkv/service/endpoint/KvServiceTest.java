@@ -148,6 +148,18 @@ class KvServiceTest {
         .containsExactly(RpcFailure.Code.BUSY, RpcFailure.Code.BUSY);
   }
 
+  @Test // A failed call would leave the forwarding node with an unknown outcome.
+  void withoutRoomAForwardedWriteIsAnsweredWithBusy() throws Exception {
+    node.callerMemory().limit(-1);
+
+    call(KvService.EXECUTE, operation().setPut(PutRequest.newBuilder().setKey(bytes("k"))).build());
+
+    assertThat(group.proposals).isZero();
+    assertThat(answers).hasSize(1);
+    assertThat(Outcome.parseFrom(answers.get(0)).getRefusal().getCode())
+        .isEqualTo(Refusal.Code.BUSY);
+  }
+
   @Test
   void anUnreadStreamHoldsMemoryUntilItCloses() {
     ByteString gets =
@@ -346,9 +358,13 @@ class KvServiceTest {
   }
 
   private void ask(String method, MessageLite request) {
+    call("flotilla.v1.Kv/" + method, request);
+  }
+
+  private void call(String method, MessageLite request) {
     asker.ask(
         ADDRESS,
-        "flotilla.v1.Kv/" + method,
+        method,
         request.toByteString(),
         SECOND,
         new RpcReply() {
