@@ -6,9 +6,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterInit;
 import io.flotilla.client.AdminClient;
 import io.flotilla.internal.v1.InitRequest;
-import io.flotilla.raft.host.NodeRole;
 import io.flotilla.shardctrler.state.ControllerState;
-import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,7 +25,6 @@ import java.util.stream.IntStream;
 final class Fleet {
   static final long SECOND = 1_000_000_000L;
   private static final int GROUPS_PER_NODE = 4;
-  private static final long TABLE_BYTES = 64 << 20;
   private static final int REPLICAS = 3;
   private static final int CLIENTS_OF_EACH_KIND = 10;
   private static final int TRANSFERS_AT_ONCE = 500;
@@ -40,14 +36,11 @@ final class Fleet {
   final List<FleetClient> idleClients = new ArrayList<>();
   final List<FleetClient> busyClients = new ArrayList<>();
   final AdminClient admin;
-  final boolean isWhole;
 
-  /** Unless {@code isWhole}, the nodes have {@link StandInGroups}, and no client works. */
-  Fleet(int size, int shards, boolean isWhole) {
-    this.isWhole = isWhole;
+  Fleet(int size, int shards) {
     Check.that(isValidSize(size), "a fleet of %d nodes", size);
     for (int id = 1; id <= size; id++) {
-      nodes.add(new FleetNode(simulation, accounts, id, dataRoles(id)));
+      nodes.add(new FleetNode(simulation, accounts, id));
     }
     admin = new FleetClient(simulation, accounts, "admin", FleetNode.controllers()).admin();
     initialize(shards);
@@ -59,9 +52,7 @@ final class Fleet {
       idleClients.add(client("idle" + i));
       busyClients.add(client("busy" + i));
     }
-    if (isWhole) {
-      busyClients.forEach(FleetClient::work);
-    }
+    busyClients.forEach(FleetClient::work);
     nodes.subList(0, FleetNode.CONTROLLERS).forEach(node -> accounts.time(node.name()));
     accounts.time(plainNode().name());
     simulation.runFor(6 * SECOND);
@@ -86,6 +77,12 @@ final class Fleet {
 
   long failedPuts() {
     return busyClients.stream().mapToLong(FleetClient::failures).sum();
+  }
+
+  boolean hasOnlyLiveReplicas() {
+    return state().map().groups().values().stream()
+        .flatMap(group -> group.nodes().stream())
+        .allMatch(member -> nodes.get(member.node() - 1).isAlive());
   }
 
   <T> T await(CompletableFuture<T> call) {
@@ -116,13 +113,6 @@ final class Fleet {
             nodes.stream()
                 .filter(FleetNode::isAlive)
                 .allMatch(node -> node.mapVersion() >= version));
-  }
-
-  private Supplier<NodeRole> dataRoles(int id) {
-    return () ->
-        isWhole
-            ? new DataRole(TABLE_BYTES, () -> simulation.now() / 1_000_000)
-            : new StandInGroups(id, nodes, () -> state().map());
   }
 
   private Optional<FleetNode> findLeader() {
@@ -158,9 +148,7 @@ final class Fleet {
                 .build()));
     settle();
     simulation.runFor(SECOND);
-    if (isWhole) {
-      spreadLeaders(groups);
-    }
+    spreadLeaders(groups);
   }
 
   /** Placement would take minutes for thousands of leaders. */

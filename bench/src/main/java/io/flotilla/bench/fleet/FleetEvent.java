@@ -10,13 +10,17 @@ enum FleetEvent {
   MOVES,
   /** Five nodes restart gracefully, one a second. */
   RESTARTS,
+  /** The controller's leader restarts gracefully, as it must once in a rolling restart. */
+  LEADER_RESTART,
+  /** All nodes are killed, and start together a second later. */
+  FULL_RESTART,
   /** A fifth of the nodes loses power. It ends before the first replacement. */
   ZONE,
-  /** The first replicas of the lost zone are rebuilt. */
+  /** All replicas of the lost zone are rebuilt. They are nearly empty. */
   REPAIR;
 
   private static final int RESTARTED = 5;
-  private static final int REPAIRED = 4;
+  private static final int LOST_ZONE = 0;
 
   void play(Fleet fleet) {
     switch (this) {
@@ -37,18 +41,22 @@ enum FleetEvent {
           fleet.simulation.runFor(Fleet.SECOND);
         }
       }
+      case LEADER_RESTART -> {
+        fleet.leader().restart();
+        fleet.simulation.runFor(5 * Fleet.SECOND);
+      }
+      case FULL_RESTART -> {
+        fleet.nodes.forEach(FleetNode::kill);
+        fleet.simulation.runFor(Fleet.SECOND);
+        fleet.nodes.forEach(FleetNode::start);
+        fleet.settle();
+        fleet.simulation.runFor(5 * Fleet.SECOND);
+      }
       case ZONE -> {
-        fleet.nodes.stream().filter(node -> node.zone() == 0).forEach(FleetNode::powerOff);
+        fleet.nodes.stream().filter(node -> node.zone() == LOST_ZONE).forEach(FleetNode::powerOff);
         fleet.simulation.runFor(FleetNode.REPLACE_AFTER_NANOS);
       }
-      case REPAIR ->
-          fleet.until(
-              "replicas are rebuilt",
-              () ->
-                  fleet.state().replacements().ended().stream()
-                          .filter(each -> !each.isGivenUp())
-                          .count()
-                      >= REPAIRED);
+      case REPAIR -> fleet.until("all replicas are rebuilt", fleet::hasOnlyLiveReplicas);
     }
   }
 }

@@ -7,7 +7,6 @@ import io.flotilla.bench.jmh.FailFastListener;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
-import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.policy.PlacementConfig;
@@ -17,7 +16,6 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A production node over simulated seams. */
@@ -30,6 +28,7 @@ final class FleetNode {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
+  private static final long TABLE_BYTES = 64L * MIB;
 
   /** Small, because the disks of all nodes are in memory. */
   private static final WalConfig WAL =
@@ -39,14 +38,12 @@ final class FleetNode {
   private final Simulation simulation;
   private final Accounts accounts;
   private final int id;
-  private final Supplier<NodeRole> dataRoles;
   private final SimNode process;
   private Running running;
 
-  private record Running(EventLoop loop, Node node, ControllerRole controller, NodeRole data) {}
+  private record Running(EventLoop loop, Node node, ControllerRole controller, DataRole data) {}
 
-  FleetNode(Simulation simulation, Accounts accounts, int id, Supplier<NodeRole> dataRoles) {
-    this.dataRoles = dataRoles;
+  FleetNode(Simulation simulation, Accounts accounts, int id) {
     this.simulation = simulation;
     this.accounts = accounts;
     this.id = id;
@@ -80,13 +77,12 @@ final class FleetNode {
 
   /** The version of the map that its data role uses. */
   long mapVersion() {
-    return running.data() instanceof StandInGroups standIn
-        ? standIn.mapVersion()
-        : ((DataRole) running.data())
-            .node()
-            .flatMap(data -> data.operations().map())
-            .map(ShardMap::version)
-            .orElse(-1L);
+    return running
+        .data()
+        .node()
+        .flatMap(data -> data.operations().map())
+        .map(ShardMap::version)
+        .orElse(-1L);
   }
 
   /** The length of the controller's log; the node must hold a replica of it. */
@@ -103,12 +99,20 @@ final class FleetNode {
     process.crash(true);
   }
 
+  void kill() {
+    process.crash(false);
+  }
+
+  void start() {
+    process.restart(() -> running = boot());
+  }
+
   /** Shuts down gracefully and starts again. */
   void restart() {
     Runnable replace =
         () -> {
-          process.crash(false);
-          process.restart(() -> running = boot());
+          kill();
+          start();
         };
     running.loop().execute(() -> running.node().retire(() -> simulation.at(0, "restart", replace)));
   }
@@ -135,7 +139,7 @@ final class FleetNode {
     ControllerRole controller =
         new ControllerRole(
             ControllerConfig.DEFAULT.with(new PlacementConfig(true, REPLACE_AFTER_NANOS, "")));
-    NodeRole data = dataRoles.get();
+    DataRole data = new DataRole(TABLE_BYTES, () -> simulation.now() / 1_000_000);
     NodeConfig config =
         new NodeConfig(
             id,

@@ -5,16 +5,13 @@ import io.flotilla.client.ShardMaps;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints a table of what each {@link FleetEvent} costs at each size. */
+/** Prints what each {@link FleetEvent} costs in total, at each size. */
 public final class FleetReport {
   private static final String HEADER =
       "| nodes | event | seconds | entries | map versions | failed puts"
-          + " | leader: calls/s | kB/s | CPU ms/s | longest task ms"
-          + " | node: calls/s | kB/s | frames/s | CPU ms/s"
-          + " | busy client: calls/s | B/s | idle client: calls/s | B/s | map kB |";
-
-  /** A thousand whole nodes need more than 9 GiB, mostly for their copies of the map. */
-  private static final int WHOLE_NODES_MAX = 300;
+          + " | leader: calls | kB | CPU ms | longest task ms"
+          + " | node: calls | kB | frames | CPU ms"
+          + " | busy client: calls | B | idle client: calls | B | map kB |";
 
   private FleetReport() {}
 
@@ -29,8 +26,7 @@ public final class FleetReport {
     System.out.println(HEADER);
     System.out.println(HEADER.replaceAll("[^|]+", "---"));
     for (String size : sizes) {
-      int nodes = Integer.parseInt(size);
-      Fleet fleet = new Fleet(nodes, KeySlot.SLOTS, nodes <= WHOLE_NODES_MAX);
+      Fleet fleet = new Fleet(Integer.parseInt(size), KeySlot.SLOTS);
       for (FleetEvent event : FleetEvent.values()) {
         System.out.println(measure(fleet, event));
       }
@@ -49,32 +45,33 @@ public final class FleetReport {
     Usage node = fleet.accounts.of(fleet.plainNode().name());
     return String.format(
         Locale.ROOT,
-        "| %s | %s | %.1f | %d | %d | %d | %.0f | %.0f | %.1f | %.0f | %.1f | %.1f | %.0f | %.1f | %s | %s | %d |",
-        fleet.nodes.size() + (fleet.isWhole ? "" : " stand-ins"),
-        event.name().toLowerCase(Locale.ROOT),
+        "| %d | %s | %.1f | %d | %d | %d | %d | %.0f | %.0f | %.0f | %d | %.1f | %d | %.0f | %s |"
+            + " %s | %d |",
+        fleet.nodes.size(),
+        event.name().toLowerCase(Locale.ROOT).replace('_', ' '),
         seconds,
         fleet.leader().controllerEntries() - entries,
         fleet.state().map().version() - version,
         fleet.failedPuts() - failures,
-        leader.calls / seconds,
-        leader.callBytes / 1e3 / seconds,
-        leader.cpuNanos / 1e6 / seconds,
+        leader.calls,
+        leader.callBytes / 1e3,
+        leader.cpuNanos / 1e6,
         leader.longestTaskNanos / 1e6,
-        node.calls / seconds,
-        node.callBytes / 1e3 / seconds,
-        node.frames / seconds,
-        node.cpuNanos / 1e6 / seconds,
-        mean(fleet, fleet.busyClients, seconds),
-        mean(fleet, fleet.idleClients, seconds),
+        node.calls,
+        node.callBytes / 1e3,
+        node.frames,
+        node.cpuNanos / 1e6,
+        mean(fleet, fleet.busyClients),
+        mean(fleet, fleet.idleClients),
         ShardMaps.encode(fleet.state().map()).getSerializedSize() / 1_000);
   }
 
-  private static String mean(Fleet fleet, List<FleetClient> clients, double seconds) {
+  private static String mean(Fleet fleet, List<FleetClient> clients) {
     List<Usage> all = clients.stream().map(client -> fleet.accounts.of(client.name())).toList();
     return String.format(
         Locale.ROOT,
-        "%.2f | %.0f",
-        all.stream().mapToLong(usage -> usage.calls).average().orElseThrow() / seconds,
-        all.stream().mapToLong(usage -> usage.callBytes).average().orElseThrow() / seconds);
+        "%.1f | %.0f",
+        all.stream().mapToLong(usage -> usage.calls).average().orElseThrow(),
+        all.stream().mapToLong(usage -> usage.callBytes).average().orElseThrow());
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Counts the cost of running a large cluster, with production nodes and clients in the simulator.
  *
- * <p>{@code Fleet} builds the cluster from {@code FleetNode}s, the largest with {@code
- * StandInGroups}. {@code FleetEvent} lists what happens to it, {@code Accounts} charges each
- * process its {@code Usage}, and {@code FleetReport} prints the result.
+ * <p>{@code Fleet} builds the cluster from {@code FleetNode}s and {@code FleetClient}s. {@code
+ * FleetEvent} lists what happens to it, {@code Accounts} charges each process its {@code Usage},
+ * and {@code FleetReport} prints the result.
  */
 package io.flotilla.bench.fleet;

@@ -3,6 +3,7 @@ package io.flotilla.bench.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.client.ShardMaps;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class FleetCostTest {
   private static final int NODES = 15;
 
-  private final Fleet fleet = new Fleet(NODES, 1_024, true);
+  private final Fleet fleet = new Fleet(NODES, 1_024);
   private final long mapBytes = ShardMaps.encode(fleet.state().map()).getSerializedSize();
 
   @Test
@@ -26,7 +27,7 @@ final class FleetCostTest {
     assertThat(fleet.accounts.of(fleet.plainNode().name()).callBytes).isLessThan(3 * mapBytes);
     assertThat(usage(fleet.idleClients)).allMatch(client -> client.calls <= 1);
 
-    for (FleetEvent event : List.of(FleetEvent.RESTARTS, FleetEvent.ZONE, FleetEvent.REPAIR)) {
+    for (FleetEvent event : EnumSet.range(FleetEvent.RESTARTS, FleetEvent.REPAIR)) {
       play(event);
       assertThat(usage(fleet.busyClients))
           .as("%s", event)
