@@ -45,8 +45,7 @@ public final class FleetReport {
     Usage node = fleet.accounts.of(fleet.plainNode().name());
     return String.format(
         Locale.ROOT,
-        "| %d | %s | %.1f | %d | %d | %d | %d | %.0f | %.0f | %.0f | %d | %.1f | %d | %.0f | %s |"
-            + " %s | %d |",
+        "| %d | %s | %.1f | %d | %d | %d | %d | %.0f | %.0f | %.0f | %d | %.1f | %d | %.0f | %s | %s | %d |",
         fleet.nodes.size(),
         event.name().toLowerCase(Locale.ROOT).replace('_', ' '),
         seconds,

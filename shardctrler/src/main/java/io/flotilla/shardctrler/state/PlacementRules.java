@@ -161,8 +161,7 @@ public final class PlacementRules {
     }
     List<String> warnings = new ArrayList<>(joined.warnings());
     warnings.add(
-        "a join in an empty cluster replaces the automatic groups and turns placement off; 'ctl"
-            + " placement enable' turns it on");
+        "a join in an empty cluster replaces the automatic groups and turns placement off; 'ctl placement enable' turns it on");
     return shards.changed(warnings);
   }
 
