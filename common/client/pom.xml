@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.flotilla</groupId>
     <artifactId>flotilla</artifactId>
-    <version>0.3.1</version>
+    <version>0.3.2</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
