@@ -5,7 +5,7 @@
 #   docker compose exec node1 flotilla put greeting hello
 
 x-container: &container
-  image: flotilla:0.3.2
+  image: flotilla:0.4.0-SNAPSHOT
   pull_policy: never # It comes from `docker load -i flotilla-image.tar`.
   read_only: true
   tmpfs: ["/tmp:exec"] # Netty unpacks its native library here.

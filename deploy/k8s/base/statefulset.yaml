@@ -54,7 +54,7 @@ spec:
                     app.kubernetes.io/name: flotilla
       containers:
         - name: flotilla
-          image: flotilla:0.3.2
+          image: flotilla:0.4.0-SNAPSHOT
           args: [server, --config, /etc/flotilla/flotilla.yaml, --log-to-stderr]
           env:
             - name: POD

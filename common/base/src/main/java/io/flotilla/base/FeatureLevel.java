@@ -15,8 +15,11 @@ public final class FeatureLevel {
   /** Release 0.3.0: users, expiry, transactions, increments and conditional deletes. */
   public static final int THIRD = 3;
 
+  /** Release 0.4.0: the commands that docs/upgrades.md lists for this level. */
+  public static final int FOURTH = 4;
+
   /** The highest level of this release. */
-  public static final int LATEST = THIRD;
+  public static final int LATEST = FOURTH;
 
   private FeatureLevel() {}
 
