@@ -1,5 +1,12 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.deploy.shell.TypedPath;
+import java.util.stream.Stream;
+import java.util.Collections;
+import java.util.List;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.IExecutionStrategy;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.config.ConfigCommand;
@@ -124,7 +131,13 @@ public final class CommandTree implements Commands {
     add("train", TrainCommand::new);
     add("sim", SimCommand::new);
     add("lab", LabCommand::new);
-    commands.put(COMPLETION, unused -> new CommandLine(new AutoComplete.GenerateCompletion()));
+    commands.put(COMPLETION, unused -> completion());
+  }
+
+  private static CommandLine completion() {
+    CommandLine line = new CommandLine(new AutoComplete.GenerateCompletion());
+    line.getCommandSpec().versionProvider(new Version());
+    return line;
   }
 
   /** Runs the command that this process was called with. */
@@ -152,6 +165,8 @@ public final class CommandTree implements Commands {
     boolean debug = Arrays.asList(arguments).contains("--debug");
     CommandLine root = root(arguments);
     prepare.accept(root);
+    IExecutionStrategy strategy = root.getExecutionStrategy();
+    root.setExecutionStrategy(parsed -> strategy.execute(requireWholeHelpOption(parsed)));
     // Help is printed here: the parser answers a failure of its own output with a stack trace.
     StringWriter help = new StringWriter();
     root.setOut(new PrintWriter(help));
@@ -181,9 +196,28 @@ public final class CommandTree implements Commands {
     if (help.length > 1 && !commands.containsKey(help[1])) {
       return new String[] {help[1]};
     }
-    String[] command = Arrays.copyOfRange(help, 1, help.length + 1);
-    command[help.length - 1] = "--help";
-    return command;
+    // After "--", the option would be a value and the command would run.
+    Stream<String> command = Arrays.stream(help).skip(1).takeWhile(each -> !each.startsWith("-"));
+    return Stream.concat(command, Stream.of("--help")).toArray(String[]::new);
+  }
+
+  /**
+   * The parser reads a value such as {@code -hello} as a cluster that begins with {@code -h}. It
+   * would print the help and exit with 0, so a script would believe that its command has run.
+   */
+  private static ParseResult requireWholeHelpOption(ParseResult parsed) {
+    List<String> words = parsed.originalArgs().stream().takeWhile(each -> !each.equals("--")).toList();
+    for (CommandLine level : parsed.asCommandLineList()) {
+      for (OptionSpec option : level.getParseResult().matchedOptions()) {
+        List<String> names = List.of(option.names());
+        if ((option.usageHelp() || option.versionHelp()) && Collections.disjoint(names, words)) {
+          throw new UnmatchedArgumentException(
+              level,
+              words.stream().filter(word -> names.stream().anyMatch(word::startsWith)).toList());
+        }
+      }
+    }
+    return parsed;
   }
 
   private void add(String name, Function<Shell, FlotillaCommand> command) {
@@ -202,7 +236,7 @@ public final class CommandTree implements Commands {
           }
         });
     root.setErr(new PrintWriter(shell.err(), true, StandardCharsets.UTF_8));
-    root.registerConverter(Path.class, ByteText::path);
+    root.registerConverter(Path.class, TypedPath::convert);
     root.setCaseInsensitiveEnumValuesAllowed(true);
     // A value may begin with @, even if a file of that name exists.
     root.setExpandAtFiles(false);

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.data;
 
+import io.flotilla.deploy.shell.TypedPath;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
@@ -56,7 +57,7 @@ public final class GetCommand extends ClientCommand {
     if (file.equals("-")) {
       result.writeTo(shell().out());
     } else {
-      Files.write(ByteText.path(file), result.toByteArray());
+      Files.write(TypedPath.of(file), result.toByteArray());
     }
     return Exit.DONE;
   }

@@ -38,6 +38,6 @@ public record InputFile(String argument) {
   }
 
   private Path path() {
-    return ByteText.path(argument);
+    return TypedPath.of(argument);
   }
 }

@@ -1,0 +1,127 @@
+package io.flotilla.deploy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.shell.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Rules for arguments that hold for every command, also for one that is added later. */
+final class AllCommandsTest {
+  private static final List<String> SECRET_FILES =
+      List.of("--password-file", "--new-password-file", "--token-file");
+
+  static Stream<String> commands() {
+    return below(new CommandTree(Shell.real()).parser()).map(AllCommandsTest::name);
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void onlyAWholeOptionAsksForHelp(String command) {
+    for (String word : List.of("-hX9aQ", "-h=true", "--help=false")) {
+      CommandResult result = run(command, word);
+      result.refused("--help");
+      assertThat(result.out()).isEmpty();
+    }
+    assertThat(run(command, "-h").succeeded().out()).contains("Usage:");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cas lock --absent -hX9aQ",
+        "put k -hello",
+        "put k v -hojson",
+        "put-many a 1 b -high",
+        "-hX put k v",
+        "ctl -hX status",
+        "put k -V",
+        "put k -Very",
+        "put k --version",
+        "--version=1",
+        "generate-completion -Vx",
+        "generate-completion -Vh"
+      })
+  void aWordThatOnlyBeginsLikeAnOptionIsRefused(String line) {
+    run(line).refused("--help");
+  }
+
+  @Test
+  void theRefusalSaysHowToGiveSuchAValue() {
+    run("put k -hello").refused("'-hello' was taken for an option: write -- before it");
+  }
+
+  @Test
+  void helpNeverRunsItsCommand() {
+    assertThat(run("help put k --").succeeded().out()).contains("Usage: flotilla put");
+  }
+
+  @Test
+  void anAtSignDoesNotNameAFileOfArguments(@TempDir Path temp) throws IOException {
+    Path file = Files.writeString(temp.resolve("arguments"), "--help");
+    run("@" + file).refused("@");
+    run("ctl", "@" + file).refused("@");
+  }
+
+  @Test
+  void everyPathRefusesWhatIsNotALocalPath() {
+    List<String> checked = new ArrayList<>();
+    for (CommandSpec command : below(new CommandTree(Shell.real()).parser()).toList()) {
+      for (ArgSpec argument : command.args()) {
+        if (List.of(argument.auxiliaryTypes()).contains(Path.class)) {
+          String flag = argument instanceof OptionSpec option ? option.longestName() : "--";
+          // Options that many commands inherit are checked once.
+          if (!checked.contains(argument.userObject().toString())) {
+            checked.add(argument.userObject().toString());
+            refusesOtherPlaces(name(command), flag);
+          }
+        }
+      }
+    }
+    assertThat(checked).hasSizeGreaterThan(20);
+  }
+
+  private static void refusesOtherPlaces(String command, String flag) {
+    run(command, flag, "s3://bucket/x").refused("not a URL");
+    run(command, flag, "host:/backups").refused("not a URL");
+    run(command, flag, "~/x").refused("not expanded");
+    run(command, flag, "").refused("empty");
+    if (!SECRET_FILES.contains(flag)) {
+      run(command, flag, "-").refused("standard input or output");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"import --format tsv", "txn", "check", "put k --file", "append k --file"})
+  void inputsRefuseUrls(String command) {
+    run(command, "s3://bucket/x").refused("not a URL");
+  }
+
+  private static Stream<CommandSpec> below(CommandLine line) {
+    return Stream.concat(
+        Stream.of(line.getCommandSpec()),
+        line.getSubcommands().values().stream().flatMap(AllCommandsTest::below));
+  }
+
+  private static String name(CommandSpec command) {
+    return command.qualifiedName().replaceFirst("flotilla ?", "");
+  }
+
+  private static CommandResult run(String command, String... more) {
+    Stream<String> words = Stream.of(command.split(" ")).filter(word -> !word.isEmpty());
+    return CommandResult.run(Stream.concat(words, Stream.of(more)).toArray(String[]::new));
+  }
+}
