@@ -1,12 +1,5 @@
 package io.flotilla.deploy.cli;
 
-import io.flotilla.deploy.shell.TypedPath;
-import java.util.stream.Stream;
-import java.util.Collections;
-import java.util.List;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.IExecutionStrategy;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.config.ConfigCommand;
@@ -33,13 +26,13 @@ import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
 import io.flotilla.deploy.prompt.ShellCommand;
-import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Commands;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.TypedArguments;
+import io.flotilla.deploy.shell.TypedPath;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -47,7 +40,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -56,13 +51,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Dispatches all commands, and turns each failure into an exit code and one line. */
@@ -206,7 +205,8 @@ public final class CommandTree implements Commands {
    * would print the help and exit with 0, so a script would believe that its command has run.
    */
   private static ParseResult requireWholeHelpOption(ParseResult parsed) {
-    List<String> words = parsed.originalArgs().stream().takeWhile(each -> !each.equals("--")).toList();
+    List<String> words =
+        parsed.originalArgs().stream().takeWhile(each -> !each.equals("--")).toList();
     for (CommandLine level : parsed.asCommandLineList()) {
       for (OptionSpec option : level.getParseResult().matchedOptions()) {
         List<String> names = List.of(option.names());

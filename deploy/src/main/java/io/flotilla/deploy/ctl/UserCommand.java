@@ -85,6 +85,7 @@ final class UserCommand extends FlotillaCommand {
 
     @Option(
         names = NEW_PASSWORD,
+        converter = SecretInput.Source.class,
         paramLabel = "FILE",
         description = "Holds the user's password; - is standard input.")
     private Optional<Path> file = Optional.empty();
@@ -99,7 +100,7 @@ final class UserCommand extends FlotillaCommand {
       if (isAdmin) {
         add.addGrantsBuilder().setRole(Grant.Role.ADMIN);
       }
-      file.map(path -> SecretInput.read(shell(), NEW_PASSWORD, path))
+      file.map(path -> SecretInput.readNew(shell(), NEW_PASSWORD, path))
           .ifPresent(
               password -> add.setPassword(Secrets.hashPassword(password, new SecureRandom())));
       return "added user " + name;
@@ -167,6 +168,7 @@ final class UserCommand extends FlotillaCommand {
   static final class Password extends Change {
     @Option(
         names = NEW_PASSWORD,
+        converter = SecretInput.Source.class,
         paramLabel = "FILE",
         description = "Holds the new password; - is standard input; else a prompt.")
     private Optional<Path> file = Optional.empty();
@@ -188,7 +190,8 @@ final class UserCommand extends FlotillaCommand {
         return "removed the password of " + name;
       }
       ByteString password =
-          file.map(path -> SecretInput.read(shell(), NEW_PASSWORD, path)).orElseGet(this::askTwice);
+          file.map(path -> SecretInput.readNew(shell(), NEW_PASSWORD, path))
+              .orElseGet(this::askTwice);
       change.setPassword(Secrets.hashPassword(password, new SecureRandom()));
       return "set the password of " + name;
     }

@@ -1,13 +1,12 @@
 package io.flotilla.deploy.data;
 
-import io.flotilla.deploy.shell.TypedPath;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
-import io.flotilla.deploy.shell.ByteText;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.TypedPath;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.v1.GetResponse;
 import java.io.IOException;

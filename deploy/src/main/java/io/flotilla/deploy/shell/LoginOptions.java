@@ -20,12 +20,14 @@ final class LoginOptions {
 
   @Option(
       names = "--password-file",
+      converter = SecretInput.Source.class,
       paramLabel = "FILE",
       description = "Holds your password; else " + PASSWORD + ", else a prompt.")
   private Optional<Path> passwordFile = Optional.empty();
 
   @Option(
       names = "--token-file",
+      converter = SecretInput.Source.class,
       paramLabel = "FILE",
       description = "Log in by the token in FILE; else " + TOKEN + ".")
   private Optional<Path> tokenFile = Optional.empty();
