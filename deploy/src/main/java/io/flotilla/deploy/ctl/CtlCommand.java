@@ -39,6 +39,7 @@ public final class CtlCommand extends FlotillaCommand {
             new TransferLeaderCommand(shell),
             new ReplaceCommand(shell),
             new DrainCommand(shell),
+            new MayStopCommand(shell),
             new VerifyCommand(shell),
             new BundleCommand(shell),
             new BackupCommand(shell),

@@ -79,6 +79,10 @@ public final class ClusterHealth implements JsonText {
     return List.copyOf(problems);
   }
 
+  List<GroupHealth> groups() {
+    return groups;
+  }
+
   public int nodesDown() {
     return down.size();
   }
@@ -147,6 +151,9 @@ public final class ClusterHealth implements JsonText {
     }
     if (!report.getNotReady().isEmpty()) {
       problems.add(node + " is not ready: " + report.getNotReady());
+    }
+    if (report.getDiskFull()) {
+      problems.add("the disk of " + node + " is full");
     }
     if (report.getDiskSlow()) {
       problems.add("the disk of " + node + " is slow");

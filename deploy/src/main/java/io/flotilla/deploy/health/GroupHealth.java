@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * Judges one group by the reports of its replicas. Pure.
@@ -61,7 +61,7 @@ final class GroupHealth {
   }
 
   boolean hasMajority() {
-    return new Membership(voters(), newest.getOutgoingList(), List.of()).hasQuorum(this::works);
+    return members().hasQuorum(this::works);
   }
 
   boolean isAvailable() {
@@ -70,12 +70,31 @@ final class GroupHealth {
 
   /** The nodes whose voters do not work. */
   List<Integer> missing() {
-    return Stream.concat(voters().stream(), newest.getOutgoingList().stream())
-        .filter(voter -> !works(voter))
-        .map(ReplicaNumber::node)
-        .distinct()
-        .sorted()
-        .toList();
+    return nodesOf(voter -> !works(voter));
+  }
+
+  long commit() {
+    return newest.getCommitIndex();
+  }
+
+  /**
+   * Whether {@code node} votes, and no other voter could lead a majority without it at once.
+   *
+   * @param commit the index that a voter must hold to count
+   */
+  boolean needs(int node, long commit) {
+    Predicate<Integer> stays = voter -> ReplicaNumber.node(voter) != node && isFit(voter, commit);
+    Membership members = members();
+    return nodesOf(voter -> true).contains(node)
+        && members.electorate().stream()
+            .filter(stays)
+            .noneMatch(
+                next -> members.hasQuorum(each -> stays.test(each) && areLinked(next, each)));
+  }
+
+  /** The nodes whose voters do not work, are not ready, or lack the entry at {@code commit}. */
+  List<Integer> unfit(long commit) {
+    return nodesOf(voter -> !isFit(voter, commit));
   }
 
   List<Integer> diverged() {
@@ -86,8 +105,34 @@ final class GroupHealth {
         .toList();
   }
 
-  private List<Integer> voters() {
-    return newest.getVotersCount() > 0 ? newest.getVotersList() : group.getReplicasList();
+  private Membership members() {
+    List<Integer> voters =
+        newest.getVotersCount() > 0 ? newest.getVotersList() : group.getReplicasList();
+    return new Membership(voters, newest.getOutgoingList(), List.of());
+  }
+
+  private List<Integer> nodesOf(Predicate<Integer> voters) {
+    return members().electorate().stream()
+        .filter(voters)
+        .map(ReplicaNumber::node)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private boolean isFit(int voter, long commit) {
+    int node = ReplicaNumber.node(voter);
+    ReplicaStatus replica = replicas.get(node);
+    return works(voter)
+        && reportOf(node).getNotReady().isEmpty()
+        && (replica == null || replica.getLastIndex() >= commit);
+  }
+
+  private boolean areLinked(int voter, int other) {
+    int from = ReplicaNumber.node(voter);
+    int to = ReplicaNumber.node(other);
+    return !reportOf(from).getLinksDownList().contains(to)
+        && !reportOf(to).getLinksDownList().contains(from);
   }
 
   private boolean isLeading(int node) {

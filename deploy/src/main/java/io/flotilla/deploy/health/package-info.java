@@ -2,6 +2,7 @@
  * The health of the whole cluster, found without any leader.
  *
  * <p>{@code MonitorClient} asks every node and collects the answers in {@code NodeReports}. {@code
- * ClusterHealth} judges them, with {@code GroupHealth} for each group.
+ * ClusterHealth} judges them, with {@code GroupHealth} for each group. {@code StopCheck} says
+ * whether one node may stop.
  */
 package io.flotilla.deploy.health;

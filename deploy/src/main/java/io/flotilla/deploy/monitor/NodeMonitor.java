@@ -30,6 +30,7 @@ public final class NodeMonitor {
   private static final long PAUSE_NANOS = 500_000_000L;
 
   private static final long STALLED_NANOS = 5_000_000_000L;
+  private static final long START_POLL_NANOS = 100_000_000L;
   private static final String CATCHING_UP = "catching up with its groups";
 
   private final NodeAccess node;
@@ -44,6 +45,7 @@ public final class NodeMonitor {
   private final QuorumWatch quorums;
   private final DiskWatch disk;
   private final ClusterWatch cluster;
+  private final MissingVotes votes;
   private boolean hasCaughtUp;
 
   /** The applied index of the controller at its last sample; 0 before the first. */
@@ -76,6 +78,7 @@ public final class NodeMonitor {
     this.quorums = new QuorumWatch(id, log, meter);
     this.disk = new DiskWatch(id, log);
     this.cluster = new ClusterWatch(node, log);
+    this.votes = new MissingVotes(node, controller, data);
     this.sampledNanos = loop.nanoTime();
   }
 
@@ -85,7 +88,7 @@ public final class NodeMonitor {
     controller.observeWith(this::controllerApplied);
     loop.schedule(INTERVAL_NANOS, this::tick);
     // In a later task, so that the node logs its start before its readiness.
-    loop.execute(() -> CatchUp.await(loop, node.host(), this::caughtUp));
+    loop.execute(this::awaitVotes);
   }
 
   /** Why the node is not ready; empty if it is. Any thread. */
@@ -96,6 +99,18 @@ public final class NodeMonitor {
   /** The node's health report, without its id and readiness. */
   public NodeHealth.Builder report(long knownMapVersion) {
     return reporter.report(knownMapVersion).setDiskSlow(disk.isSlow());
+  }
+
+  /** Catching up concerns the open replicas, so it begins when the node has all of them. */
+  private void awaitVotes() {
+    if (node.host().isLatched()) {
+      return;
+    }
+    if (votes.reason().isEmpty()) {
+      CatchUp.await(loop, node.host(), this::caughtUp);
+    } else {
+      loop.schedule(START_POLL_NANOS, this::awaitVotes);
+    }
   }
 
   private void caughtUp() {
@@ -198,11 +213,13 @@ public final class NodeMonitor {
 
   /**
    * One lost group does not make a node unready while another works. That would take healthy groups
-   * out of a load balancer, and block every rolling restart.
+   * out of a load balancer, and block every rolling restart. Neither does a full disk: balanced
+   * nodes fill together, and clients must reach them to read and delete.
    */
   private String judgeReadiness() {
-    if (node.host().isDiskFull()) {
-      return "its disk is full";
+    String missing = votes.reason();
+    if (!missing.isEmpty()) {
+      return missing;
     }
     if (!hasCaughtUp) {
       return CATCHING_UP;

@@ -1,0 +1,67 @@
+package io.flotilla.deploy.health;
+
+import io.flotilla.deploy.events.Event;
+import io.flotilla.internal.v1.NodeHealth;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides whether every group keeps a majority if one node stops now. Pure.
+ *
+ * <p>It takes two rounds of reports, because the nodes answer at different moments. A replica has
+ * caught up if it holds in the second round what was committed in the first.
+ */
+public final class StopCheck {
+  private StopCheck() {}
+
+  /** Why {@code node} must not stop, in one line; empty if it may. */
+  public static String obstacle(int node, NodeReports earlier, NodeReports now) {
+    Map<Integer, Long> committed = new TreeMap<>();
+    new ClusterHealth(earlier)
+        .groups()
+        .forEach(group -> committed.put(group.gid(), group.commit()));
+    List<GroupHealth> needing = new ArrayList<>();
+    SortedSet<Integer> absent = new TreeSet<>();
+    for (GroupHealth group : new ClusterHealth(now).groups()) {
+      long commit = committed.getOrDefault(group.gid(), group.commit());
+      if (group.needs(node, commit)) {
+        needing.add(group);
+        absent.addAll(group.unfit(commit));
+      }
+    }
+    if (needing.isEmpty()) {
+      return now.topology().getGroupsCount() == 0 ? "no node that answers is initialized" : "";
+    }
+    absent.remove(node);
+    List<String> parts = new ArrayList<>();
+    parts.add(names(needing) + " would have no majority");
+    absent.forEach(other -> parts.add("node " + other + " " + faultOf(other, now)));
+    if (absent.isEmpty()) {
+      parts.add("the other replicas are too few, or do not reach each other");
+    }
+    return String.join("; ", parts);
+  }
+
+  private static String names(List<GroupHealth> groups) {
+    String first = Event.groupName(groups.get(0).gid());
+    int others = groups.size() - 1;
+    return others == 0 ? first : first + " and " + others + " more group" + (others > 1 ? "s" : "");
+  }
+
+  private static String faultOf(int node, NodeReports reports) {
+    NodeHealth report = reports.byNode().get(node);
+    if (report == null) {
+      return "does not answer";
+    }
+    if (!report.getNotReady().isEmpty()) {
+      return "is not ready: " + report.getNotReady();
+    }
+    return report.getDiskFull()
+        ? "has a full disk"
+        : "has a replica that is behind, damaged or cut off";
+  }
+}
