@@ -132,14 +132,15 @@ public final class BackupService {
         reply,
         pinned -> {
           List<Entry> log = node.host().probe(id).map(GroupProbe::window).orElse(List.of());
-          node.seams().fileLoop().execute(() -> replay(pinned, log, reply));
+          long commitIndex = group.raft().status().commitIndex();
+          node.seams().fileLoop().execute(() -> replay(pinned, log, commitIndex, reply));
         });
   }
 
-  private void replay(PinnedGroup pinned, List<Entry> log, RpcReply reply) {
+  private void replay(PinnedGroup pinned, List<Entry> log, long commitIndex, RpcReply reply) {
     try {
       long from = pinned.position().index();
-      pinned.replay(log.stream().filter(entry -> entry.index() > from).toList());
+      pinned.replay(log.stream().filter(entry -> entry.index() > from).toList(), commitIndex);
       node.seams().loop().execute(() -> keep(pinned, pinned.complete(), false, reply));
     } catch (StoreDamage damage) {
       pinned.close();
@@ -237,6 +238,7 @@ public final class BackupService {
         .setExpireBefore(state.tally().expireBefore())
         .setTimeMs(state.tally().time().now())
         .setLastLease(state.tally().time().lastLease())
+        .setUncommitted(pinned.uncommitted(shard))
         .build();
   }
 

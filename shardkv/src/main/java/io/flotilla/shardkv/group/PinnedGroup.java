@@ -3,11 +3,13 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.internal.v1.BackupRows;
+import io.flotilla.internal.v1.UncommittedChanges;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.shardkv.rules.CheckpointMeta;
 import io.flotilla.shardkv.rules.GroupRules;
+import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.Limits;
@@ -27,6 +29,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -41,6 +44,10 @@ public final class PinnedGroup implements AutoCloseable {
   private final ReplayedRows rows;
   private final ShardStates states;
   private final MoveSizes sizes;
+
+  /** For each shard with uncommitted changes, its counter before the first of them. */
+  private final TreeMap<Integer, Long> committedCounters = new TreeMap<>();
+
   private LogPosition position;
 
   PinnedGroup(GroupId group, PinnedRows pinned, MoveSizes sizes) {
@@ -55,9 +62,18 @@ public final class PinnedGroup implements AutoCloseable {
   /**
    * Applies later log entries, committed or not, to this copy only. This salvages a group that can
    * no longer commit. Call it on a file loop, before any other method.
+   *
+   * @param commitIndex the last index that is known to be committed
    */
-  public void replay(List<Entry> entries) throws StoreDamage {
-    GroupRules rules = new GroupRules(states, rows, sizes);
+  public void replay(List<Entry> entries, long commitIndex) throws StoreDamage {
+    KeyListener listener =
+        (shard, key, counter, previous, after, isExpired) -> {
+          // The position is still that of the entry before.
+          if (position.index() >= commitIndex) {
+            committedCounters.putIfAbsent(shard, counter - 1);
+          }
+        };
+    GroupRules rules = new GroupRules(states, rows, sizes, listener);
     for (Entry entry : entries) {
       Check.that(entry.index() == position.index() + 1, "a gap in the log before %s", entry);
       Optional<KvCommand> command =
@@ -110,6 +126,16 @@ public final class PinnedGroup implements AutoCloseable {
   /** Whether a shard is {@link #complete} or {@link #partial}. */
   public boolean holds(int shard) {
     return shard >= 0 && shard < states.bound() && states.get(shard).phase() != Phase.ABSENT;
+  }
+
+  /** The changes of a shard that {@link #replay} took from entries above the commit index. */
+  public UncommittedChanges uncommitted(int shard) {
+    long counter = states.get(shard).tally().counter();
+    long committed = Math.min(counter, committedCounters.getOrDefault(shard, counter));
+    return UncommittedChanges.newBuilder()
+        .setAfterVersion(committed)
+        .setCount(counter - committed)
+        .build();
   }
 
   /** The state of a shard at that position. */

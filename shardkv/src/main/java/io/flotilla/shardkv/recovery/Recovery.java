@@ -195,6 +195,11 @@ public final class Recovery {
         plan,
         "the surviving replicas hold only a part of these shards",
         shard -> shard.getGid() != 0 && !shard.getComplete());
+    warn(
+        plan,
+        "these shards were saved by a release before 0.4.0, so their last writes may have the"
+            + " versions of lost writes",
+        shard -> shard.getGid() != 0 && !shard.hasUncommitted());
     long records =
         plan.getShardsList().stream().mapToLong(shard -> shard.getCounts().getRows()).sum();
     listener.say(

@@ -92,8 +92,11 @@ final class Saver {
   }
 
   private static SavedShard.Builder copyOf(GroupMembers group, BackupShard shard) {
-    return SavedShard.newBuilder()
-        .setShard(shard.getShard())
+    SavedShard.Builder copy = SavedShard.newBuilder();
+    if (shard.hasUncommitted()) {
+      copy.setUncommitted(shard.getUncommitted());
+    }
+    return copy.setShard(shard.getShard())
         .setGid(group.gid())
         .setEpoch(shard.getEpoch())
         .setCounts(

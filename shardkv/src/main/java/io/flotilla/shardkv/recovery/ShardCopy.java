@@ -2,12 +2,14 @@ package io.flotilla.shardkv.recovery;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.internal.v1.MoveStamp;
+import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.internal.v1.PieceResponse;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.internal.v1.ShardStatus;
 import io.flotilla.shardkv.group.MoveMessages;
 import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.Renumbering;
 import io.flotilla.shardkv.rules.ShardState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +44,7 @@ final class ShardCopy {
    */
   private final long counter;
 
+  private final Renumbering versions;
   private long offset;
   private State state = State.SENDING;
 
@@ -49,7 +52,12 @@ final class ShardCopy {
     this.stamp = stamp;
     this.saved = saved;
     this.planId = planId;
-    this.counter = ShardState.Tally.ofNew(stamp.getEpoch()).counter();
+    this.versions =
+        new Renumbering(
+            saved.getUncommitted().getAfterVersion(),
+            saved.getUncommitted().getCount(),
+            ShardState.Tally.ofNew(stamp.getEpoch()).counter());
+    this.counter = versions.counter();
     this.offset = saved.getStart();
   }
 
@@ -72,12 +80,13 @@ final class ShardCopy {
         offset < saved.getEnd()
             ? archive.orElseThrow().read(offset)
             : new Archive.Page(List.of(), offset);
+    List<MovedRow> rows = page.rows().stream().map(this::renumbered).toList();
     PieceRequest.Builder piece =
         PieceRequest.newBuilder()
             .setStamp(stamp)
             .setFrom(cursor(offset))
-            .addAllRows(page.rows())
-            .setCrc32C(MoveMessages.crc(page.rows()));
+            .addAllRows(rows)
+            .setCrc32C(MoveMessages.crc(rows));
     if (page.next() < saved.getEnd()) {
       return piece.setTo(cursor(page.next())).build();
     }
@@ -100,6 +109,13 @@ final class ShardCopy {
       state = next.isPresent() ? State.SENDING : State.FOREIGN;
       offset = next.orElse(offset);
     }
+  }
+
+  private MovedRow renumbered(MovedRow row) {
+    // The counter of a lock is its ticket, which the decision at home names. It must stay.
+    return row.getKind() == MovedRow.Kind.SESSION
+        ? row.toBuilder().setValue(versions.ofSessionTable(row.getKey(), row.getValue())).build()
+        : row.toBuilder().setCounter(versions.of(row.getCounter())).build();
   }
 
   private ByteString cursor(long at) {

@@ -65,6 +65,12 @@ final class SessionRow {
     return new SessionRow(from, newSeqs, newAnswers);
   }
 
+  /** A copy whose answers have the new versions. */
+  SessionRow renumbered(Renumbering versions) {
+    return new SessionRow(
+        firstIncomplete, seqs, Arrays.stream(answers).map(versions::of).toArray(Answer[]::new));
+  }
+
   ByteString encode() {
     byte[] bytes = new byte[encodedBytes()];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);

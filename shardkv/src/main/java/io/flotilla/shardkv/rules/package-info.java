@@ -20,6 +20,7 @@
  * ├ ChangedKeys                        keys written during an export
  * └ PieceRules, PieceCursor            import pieces; the position reached
  * PieceBuilder, PieceCut               cut a shard into pieces for export
+ * Renumbering                          new versions for uncommitted changes in a recovery
  * ShardStates, ShardState, Phase       the state of each shard, without rows
  * ├ CheckpointMeta, ShardStatus        that state in checkpoints and in reports
  * └ ShardListener                      observes its changes

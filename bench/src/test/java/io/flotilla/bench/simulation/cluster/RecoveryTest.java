@@ -36,6 +36,8 @@ final class RecoveryTest {
   void keepsVersionsAndContinuesAboveThoseOfLostWrites() {
     ByteString key = bytes(outage.keysOf(outage.shardsOf(3).get(0)).get(0));
     VersionedValue saved = read(key);
+    // A later entry takes the commit index to the survivor's disk.
+    outage.await(outage.client.delete(bytes("{" + key.toStringUtf8() + "}absent")));
     outage.node(3).crash(false);
     outage.await(outage.client.put(key, bytes("only on nodes 4 and 5")));
     long lostVersion = read(key).version();
