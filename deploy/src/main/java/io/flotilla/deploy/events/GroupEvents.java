@@ -74,6 +74,11 @@ public final class GroupEvents implements HostObserver {
         target);
   }
 
+  @Override
+  public void stalled(GroupId group, String state) {
+    log.warn(Kind.QUORUM, "%s makes no progress: %s", Event.groupName(group.gid()), state);
+  }
+
   /** Forgets the replicas that are no longer open. */
   public void retain(Set<GroupId> open) {
     groups.keySet().retainAll(open);

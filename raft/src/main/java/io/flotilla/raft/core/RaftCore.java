@@ -161,6 +161,13 @@ public final class RaftCore {
         : Optional.of(new TransferResult.NotLeader(leaderNode()));
   }
 
+  /** Ends this replica's leadership, if it leads. Any voter may win the next election. */
+  public void stepDown() {
+    if (replica.role() instanceof Leader) {
+      replica.follow(0);
+    }
+  }
+
   /**
    * Requests a linearizable read. A {@link ReadGrant} follows, unless leadership is lost first. The
    * caller bounds the number of pending reads.

@@ -13,4 +13,7 @@ public interface HostObserver {
 
   /** The leader on this node has begun to transfer its leadership to {@code node}. */
   default void transferStarted(GroupId group, int node) {}
+
+  /** The leader on this node has applied none of its entries for seconds, and is in this state. */
+  default void stalled(GroupId group, String state) {}
 }

@@ -20,6 +20,7 @@ import io.flotilla.raft.replica.LeaderPlacement;
 import io.flotilla.raft.replica.Lease;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.replica.ReplicaPorts;
+import io.flotilla.raft.replica.StallGuard;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
@@ -161,6 +162,11 @@ public final class RaftHost {
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
         new LeaderPlacement(spec.home(), delay, links, config.heartbeatNanos() / 2),
+        new StallGuard(
+            config,
+            config.heartbeatNanos() / 2,
+            member -> member == node ? delay.millis() : links.writeDelayMillisOf(member),
+            state -> observer.stalled(spec.id(), state)),
         budget,
         wal::keepAfter,
         seams.random(),

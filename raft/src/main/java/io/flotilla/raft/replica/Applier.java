@@ -131,6 +131,14 @@ final class Applier<R> {
         && machine.room() != StateMachine.Room.NONE;
   }
 
+  /** What applying may wait for, for the operator. */
+  String state() {
+    return committed.size()
+        + " to apply, room "
+        + machine.room()
+        + (isFetching ? ", waits for reads from files" : "");
+  }
+
   LogPosition applied() {
     return applied;
   }

@@ -39,6 +39,7 @@ public final class GroupRunner<R>
   private final SnapshotTraffic snapshots;
   private final RetainedLog retained;
   private final TurnRecords records;
+  private final StallGuard stalls;
   private long reportedLogBytes;
   private boolean isSuspect;
   private boolean isDirty;
@@ -65,6 +66,7 @@ public final class GroupRunner<R>
     this.onStatus = onStatus;
     this.onWork = onWork;
     this.meter = ports.meter();
+    this.stalls = ports.stalls();
     Proposals<R> proposals = new Proposals<>();
     this.applier = new Applier<>(machine, proposals, machine.recovered().position(), this::wake);
     this.checkpoints =
@@ -230,6 +232,7 @@ public final class GroupRunner<R>
     retained.tick();
     checkpoints.tick();
     handle.tick();
+    stalls.tick(core, applier, snapshots);
     // No event signals that another group's checkpoint has freed memory, so poll.
     if (core.hasReady() || applier.hasBacklog()) {
       wake();

@@ -18,6 +18,7 @@ import java.util.random.RandomGenerator;
  * @param meter records metrics
  * @param lease the leader's lease
  * @param placement decides when another replica should lead
+ * @param stalls deposes a leader that makes no progress
  * @param budget bounds the size of the node's log
  * @param retainedLogs receives the index after which a group's log is retained; see {@link
  *     Wal#keepAfter}
@@ -31,6 +32,7 @@ public record ReplicaPorts(
     Meter meter,
     Lease lease,
     LeaderPlacement placement,
+    StallGuard stalls,
     LogBudget budget,
     ObjLongConsumer<GroupId> retainedLogs,
     RandomGenerator random,

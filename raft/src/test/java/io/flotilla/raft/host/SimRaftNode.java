@@ -13,6 +13,7 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** One {@link Node} in a simulation: the production assembly over simulated seams. */
@@ -28,6 +29,7 @@ public final class SimRaftNode {
   private boolean isLatched;
   private final WalConfig wal;
   private Consumer<Message> tap = message -> {};
+  private Predicate<Message> isLost = message -> false;
   private RaftConfig config;
   private Node node;
   private boolean isStarted;
@@ -115,6 +117,11 @@ public final class SimRaftNode {
     tap = heard;
   }
 
+  /** Loses each outgoing frame with a message that is {@code lost}. */
+  void lose(Predicate<Message> lost) {
+    isLost = lost;
+  }
+
   private Wire wire() {
     Wire wire = simulation.network().wire(process, peerAddress());
     return new Wire() {
@@ -130,10 +137,13 @@ public final class SimRaftNode {
 
       @Override
       public boolean send(String address, ByteString bytes) {
-        Frame.parse(bytes).orElseThrow().items().stream()
-            .filter(item -> LinkProbe.of(item).isEmpty())
-            .forEach(item -> tap.accept(item.message()));
-        return wire.send(address, bytes);
+        List<Message> messages =
+            Frame.parse(bytes).orElseThrow().items().stream()
+                .filter(item -> LinkProbe.of(item).isEmpty())
+                .map(item -> item.message())
+                .toList();
+        messages.forEach(tap);
+        return messages.stream().anyMatch(isLost) || wire.send(address, bytes);
       }
     };
   }
