@@ -10,9 +10,11 @@ import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.EndpointsCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.Sizes;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.FileSystemException;
@@ -50,11 +52,17 @@ final class BenchCommand extends EndpointsCommand {
       description = "Operations outstanding at one time.")
   private List<Integer> concurrencies = List.of();
 
-  @Option(names = "--seconds", required = true, paramLabel = "S", description = "Duration.")
+  @Option(
+      names = "--seconds",
+      converter = Durations.Seconds.class,
+      required = true,
+      paramLabel = "S",
+      description = "Duration.")
   private double seconds;
 
   @Option(
       names = "--warmup",
+      converter = Durations.Seconds.class,
       paramLabel = "S",
       description = "Seconds of warm-up with the same load (default 2).")
   private double warmup = LoadConfig.WARMUP_SECONDS_DEFAULT;
@@ -71,10 +79,18 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--no-preload", description = "Use the keys that an earlier run wrote.")
   private boolean skipsPreload;
 
-  @Option(names = "--key-bytes", paramLabel = "N", description = "Default 16.")
+  @Option(
+      names = "--key-bytes",
+      converter = Sizes.Small.class,
+      paramLabel = "SIZE",
+      description = "Default 16.")
   private int keyBytes = LoadConfig.KEY_BYTES_DEFAULT;
 
-  @Option(names = "--value-bytes", paramLabel = "N", description = "Default 128.")
+  @Option(
+      names = "--value-bytes",
+      converter = Sizes.Small.class,
+      paramLabel = "SIZE",
+      description = "Default 128.")
   private int valueBytes = LoadConfig.VALUE_BYTES_DEFAULT;
 
   @Option(

@@ -6,15 +6,16 @@ import io.flotilla.bench.simulation.cluster.Scenario;
 import io.flotilla.bench.simulation.cluster.SeedRunner;
 import io.flotilla.bench.simulation.scenario.Scenarios;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,9 +46,10 @@ final class SimCommand extends FlotillaCommand {
 
   @Option(
       names = "--minutes",
+      converter = Durations.Minutes.class,
       paramLabel = "M",
       description = "stop after this time; without --seeds, seeds go on from 1 until then")
-  private Optional<Long> minutes = Optional.empty();
+  private Optional<Duration> minutes = Optional.empty();
 
   @Option(
       names = "--scenario",
@@ -131,8 +133,8 @@ final class SimCommand extends FlotillaCommand {
     if (seed.isPresent() && (seeds.isPresent() || minutes.isPresent())) {
       throw CommandFailure.usage("--seed is one seed: leave out --seeds and --minutes");
     }
-    if (minutes.isPresent() && minutes.get() < 1) {
-      throw CommandFailure.usage("--minutes is at least 1");
+    if (minutes.isPresent() && minutes.get().isZero()) {
+      throw CommandFailure.usage("--minutes must be above 0");
     }
     if (scenario.isPresent() && (isShrunk || isReduced)) {
       throw CommandFailure.usage("a scenario has no faults or clients to leave out");
@@ -200,7 +202,7 @@ final class SimCommand extends FlotillaCommand {
     if (minutes.isEmpty()) {
       return () -> false;
     }
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes.get());
+    long end = System.nanoTime() + minutes.get().toNanos();
     return () -> System.nanoTime() - end >= 0;
   }
 

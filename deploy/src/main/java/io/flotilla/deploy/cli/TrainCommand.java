@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.Shell;
@@ -22,8 +23,12 @@ import picocli.CommandLine.Option;
 final class TrainCommand extends FlotillaCommand {
   private static final int SECONDS_MAX = 3_600;
 
-  @Option(names = "--seconds", paramLabel = "S", description = "Duration of the load (default 60).")
-  private int seconds = 60;
+  @Option(
+      names = "--seconds",
+      converter = Durations.Seconds.class,
+      paramLabel = "S",
+      description = "Duration of the load (default 60).")
+  private double seconds = 60;
 
   TrainCommand(Shell shell) {
     super(shell);
@@ -44,7 +49,7 @@ final class TrainCommand extends FlotillaCommand {
     // A server that starts meanwhile must not open half a file.
     Path part = Files.createFile(Path.of(name + "." + ProcessHandle.current().pid()));
     part.toFile().deleteOnExit();
-    shell().say("training for %d s", seconds);
+    shell().say("training for %.0f s", seconds);
     record(part);
     Files.move(part, cache, StandardCopyOption.ATOMIC_MOVE);
     shell().out().println("wrote " + cache + "; servers use it from their next start");
@@ -61,7 +66,7 @@ final class TrainCommand extends FlotillaCommand {
             "-cp",
             System.getProperty("java.class.path", ""),
             Training.class.getName(),
-            Integer.toString(seconds));
+            Double.toString(seconds));
     // The logins and settings of the user's cluster are not meant for this one.
     builder.environment().keySet().removeIf(name -> name.startsWith("FLOTILLA_"));
     Process training = builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();

@@ -2,6 +2,7 @@ package io.flotilla.deploy.config;
 
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.shell.Durations;
+import io.flotilla.deploy.shell.Sizes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +11,6 @@ import java.util.Optional;
 
 /** Settings by key, parsed by their types. */
 final class Settings {
-  private static final long KIB = 1L << 10;
 
   private final String file;
   private final Map<Keys, Setting> settings;
@@ -113,26 +113,12 @@ final class Settings {
     if (found.isEmpty()) {
       return fallback;
     }
-    String text = found.get().text().trim();
-    int digits = 0;
-    while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
-      digits++;
-    }
-    long unit =
-        switch (text.substring(digits).trim()) {
-          case "B" -> 1;
-          case "KiB" -> KIB;
-          case "MiB" -> KIB * KIB;
-          case "GiB" -> KIB * KIB * KIB;
-          default -> 0;
-        };
-    if (digits == 0 || digits > 9 || unit == 0) {
-      throw found
-          .get()
-          .wrong(
-              "'%s' must be a size: a whole number and one of B, KiB, MiB, GiB, not '%s'",
-              key.path(), text);
-    }
-    return Long.parseLong(text.substring(0, digits)) * unit;
+    String text = found.get().text();
+    return Sizes.parse(text)
+        .orElseThrow(
+            () ->
+                found
+                    .get()
+                    .wrong("'%s' must be a size, not '%s': %s", key.path(), text, Sizes.FORM));
   }
 }

@@ -9,6 +9,7 @@ import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.Sizes;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.ScanResponse;
 import java.io.IOException;
@@ -38,8 +39,9 @@ public final class ScanCommand extends ClientCommand {
 
   @Option(
       names = "--limit-bytes",
-      paramLabel = "N",
-      description = "At most N bytes of keys and values, but at least one key.")
+      paramLabel = "SIZE",
+      converter = Sizes.class,
+      description = "At most SIZE of keys and values, as in 4096 or 4KiB, but at least one key.")
   private long limitBytes = Long.MAX_VALUE;
 
   @Option(names = "--limit", paramLabel = "N", description = "At most N keys (default: all).")

@@ -14,6 +14,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.playground.DrillGround;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.SignalStop;
@@ -51,7 +52,11 @@ public final class DrillCommand extends TlsCommand {
   @Parameters(paramLabel = "NAME", description = "A drill, or all.")
   private String name = "";
 
-  @Option(names = "--seconds", paramLabel = "S", description = "For each drill (default 60).")
+  @Option(
+      names = "--seconds",
+      converter = Durations.Seconds.class,
+      paramLabel = "S",
+      description = "For each drill (default 60).")
   private double seconds = 60;
 
   @Option(names = "--seed", paramLabel = "N", description = "Seed for the random actions.")

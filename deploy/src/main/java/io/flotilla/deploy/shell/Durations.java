@@ -1,27 +1,57 @@
 package io.flotilla.deploy.shell;
 
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Spans of time as people write them: {@code 100ms}, {@code 2s}, {@code 5m}, {@code 1h}. */
+/** Spans of time as people write them: {@code 100ms}, {@code 1.5s}, {@code 5min}, {@code 1h30m}. */
 public final class Durations implements ITypeConverter<Duration> {
   /** The accepted format, for error messages. */
-  public static final String FORM = "a whole number and one of us, ms, s, m, h, d (as in 100ms)";
+  public static final String FORM =
+      "write a number with us, ms, s, m, h, d or w, as in 100ms, 1.5s or 1h30m, up to 292 years";
 
+  /** Ascending. The first name of each is the one that is printed. */
   private static final List<Unit> UNITS =
       List.of(
-          new Unit("us", 1_000L),
-          new Unit("ms", 1_000_000L),
-          new Unit("s", 1_000_000_000L),
-          new Unit("m", 60 * 1_000_000_000L),
-          new Unit("h", 3_600 * 1_000_000_000L),
-          new Unit("d", 86_400 * 1_000_000_000L));
+          new Unit(1_000L, "us \u00b5s \u03bcs usec microsecond microseconds"),
+          new Unit(1_000_000L, "ms msec millis millisecond milliseconds"),
+          new Unit(1_000_000_000L, "s sec secs second seconds"),
+          new Unit(60 * 1_000_000_000L, "m min mins minute minutes"),
+          new Unit(3_600 * 1_000_000_000L, "h hr hrs hour hours"),
+          new Unit(86_400 * 1_000_000_000L, "d day days"));
 
-  private static final int DIGITS_MAX = 9;
+  /** Weeks are read, but never printed. */
+  private static final Unit WEEK = new Unit(7 * 86_400 * 1_000_000_000L, "w week weeks");
+
+  private static final Pattern PART = Pattern.compile("\\h*(" + Sizes.NUMBER + ")\\h*(\\p{L}+)");
+
+  /** For an option whose name says "seconds": a plain number, or any duration. */
+  public static final class Seconds implements ITypeConverter<Double> {
+    @Override
+    public Double convert(String text) {
+      // Java would read the d of "1d" as the suffix of a double.
+      return text.matches("[-+0-9.eE]*[0-9.]")
+          ? Double.parseDouble(text)
+          : new Durations().convert(text).toNanos() / 1e9;
+    }
+  }
+
+  /** For an option whose name says "minutes": a plain number, or any duration. */
+  public static final class Minutes implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return new Durations().convert(text.matches(Sizes.NUMBER) ? text + "m" : text);
+    }
+  }
 
   @Override
   public Duration convert(String text) {
@@ -30,23 +60,35 @@ public final class Durations implements ITypeConverter<Duration> {
             () -> new TypeConversionException("'" + text + "' is not a duration: " + FORM));
   }
 
-  /** Parses a duration; empty if {@code text} is invalid. */
+  /** Parses a duration, whose parts go from large units to small ones; empty if it is invalid. */
   public static Optional<Duration> parse(String text) {
-    String trimmed = text.trim().toLowerCase(Locale.ROOT);
-    int digits = 0;
-    while (digits < trimmed.length() && isDigit(trimmed.charAt(digits))) {
-      digits++;
-    }
-    if (digits == 0 || digits > DIGITS_MAX) {
-      return Optional.empty();
-    }
-    long count = Long.parseLong(trimmed.substring(0, digits));
-    String name = trimmed.substring(digits);
-    return UNITS.stream()
-        .filter(unit -> unit.name().equals(name))
+    String parts = text.strip().toLowerCase(Locale.ROOT);
+    Matcher part = PART.matcher(parts);
+    BigDecimal nanos = BigDecimal.ZERO;
+    long previous = Long.MAX_VALUE;
+    int at = 0;
+    do {
+      long unit = part.region(at, parts.length()).lookingAt() ? nanosOf(part.group(2)) : 0;
+      if (unit == 0 || unit >= previous) {
+        return Optional.empty();
+      }
+      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
+      previous = unit;
+      at = part.end();
+    } while (at < parts.length());
+    BigInteger whole = nanos.toBigInteger();
+    return whole.bitLength() < Long.SIZE
+        ? Optional.of(Duration.ofNanos(whole.longValue()).truncatedTo(ChronoUnit.MICROS))
+        : Optional.empty();
+  }
+
+  /** 0 for an unknown unit. */
+  private static long nanosOf(String name) {
+    return Stream.concat(UNITS.stream(), Stream.of(WEEK))
+        .filter(unit -> unit.names().contains(name))
+        .mapToLong(Unit::nanos)
         .findFirst()
-        .filter(unit -> count <= Long.MAX_VALUE / unit.nanos())
-        .map(unit -> Duration.ofNanos(count * unit.nanos()));
+        .orElse(0);
   }
 
   /** {@code nanos} in the unit that reads best. */
@@ -68,12 +110,12 @@ public final class Durations implements ITypeConverter<Duration> {
         largest = unit;
       }
     }
-    return nanos / largest.nanos() + largest.name();
+    return nanos / largest.nanos() + largest.names().get(0);
   }
 
-  private static boolean isDigit(char c) {
-    return c >= '0' && c <= '9';
+  private record Unit(long nanos, List<String> names) {
+    Unit(long nanos, String names) {
+      this(nanos, List.of(names.split(" ")));
+    }
   }
-
-  private record Unit(String name, long nanos) {}
 }

@@ -6,6 +6,7 @@ import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,6 +109,26 @@ final class AllCommandsTest {
   @ValueSource(strings = {"import --format tsv", "txn", "check", "put k --file", "append k --file"})
   void inputsRefuseUrls(String command) {
     run(command, "s3://bucket/x").refused("not a URL");
+  }
+
+  @Test
+  void everyDurationAndSizeTakesUnits() throws Exception {
+    List<OptionSpec> options =
+        below(new CommandTree(Shell.real()).parser())
+            .flatMap(each -> each.options().stream())
+            .toList();
+    for (OptionSpec option : options) {
+      String name = option.longestName();
+      boolean isTime =
+          List.of(option.auxiliaryTypes()).contains(Duration.class)
+              || name.matches(".*(seconds|minutes|warmup)");
+      if (isTime || name.endsWith("bytes")) {
+        assertThat(option.converters()).as(name).hasSize(1);
+        assertThat(option.converters()[0].convert(isTime ? "1h30m" : "4KiB"))
+            .as(name)
+            .isIn(Duration.ofMinutes(90), 5_400.0, 4_096, 4_096L);
+      }
+    }
   }
 
   private static Stream<CommandSpec> below(CommandLine line) {
