@@ -132,7 +132,7 @@ final class LogListing implements Consumer<WalDump.Batch> {
 
   private String data(ByteString bytes) {
     return KvCommandCodec.decode(bytes)
-        .map(command -> cut(text(command)))
+        .map(command -> cut(text(command.bare())))
         .orElse("NOT DECODED: " + bytes.size() + " bytes");
   }
 

@@ -13,6 +13,9 @@ public interface GroupTime {
   /** This node's own clock, for estimates only. */
   long localMillis();
 
+  /** Drops what is known about other clocks. */
+  default void forget() {}
+
   /** Trusts one clock. */
   static GroupTime of(WallClock clock) {
     return new GroupTime() {

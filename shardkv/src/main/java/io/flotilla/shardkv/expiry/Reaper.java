@@ -68,8 +68,17 @@ public final class Reaper {
         (shard, key, counter, previous, after, isExpired) -> keyChanged(shard, after, isExpired));
   }
 
-  /** Looks for deadlines soon. Call it when the replica's role has changed. */
-  public void wake() {
+  /** The replica's role or leader has changed. */
+  public void roleChanged() {
+    // A machine that was frozen with both its clocks may notice that in no other way.
+    if (raft.status().isLeader()) {
+      time.forget();
+    }
+    wake();
+  }
+
+  /** Looks for deadlines soon. */
+  private void wake() {
     if (sleepsUntil != 0 && machine.hasDeadlines() && raft.status().isLeader()) {
       stepIn(PAUSE_MILLIS);
     }

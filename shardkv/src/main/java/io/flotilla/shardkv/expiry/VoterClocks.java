@@ -10,6 +10,7 @@ import io.flotilla.internal.v1.ClockResponse;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardkv.expiry.ClockWatch.Mark;
 import io.flotilla.shardkv.rules.Now;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads the wall clocks of other nodes, and carries each reading on with the monotonic clock. A
- * node is asked at most once a second, and only while a group needs the time. The calls bypass
- * Raft, so a quiescent group stays quiescent. Owned by the loop.
+ * Reads the wall clocks of other nodes, and carries each reading on for as long as the {@link
+ * ClockWatch} trusts this node's clocks. A node is asked about once a second, and only while a
+ * group needs the time. The calls bypass Raft, so a quiescent group stays quiescent. Owned by the
+ * loop.
  */
 public final class VoterClocks implements GroupTime {
   private static final String METHOD = "flotilla.internal.v1.Clock/Read";
@@ -34,12 +36,14 @@ public final class VoterClocks implements GroupTime {
   private final NodeAccess node;
   private final EventLoop loop;
   private final WallClock clock;
+  private final ClockWatch watch;
   private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
   public VoterClocks(NodeAccess node, WallClock clock) {
     this.node = node;
     this.loop = node.seams().loop();
     this.clock = clock;
+    this.watch = new ClockWatch(loop, clock);
   }
 
   /** Offers this node's clock to the others. */
@@ -57,21 +61,25 @@ public final class VoterClocks implements GroupTime {
   }
 
   @Override
+  public void forget() {
+    watch.interrupt();
+  }
+
+  @Override
   public Optional<Now> now(RaftGroup<?> group) {
-    long nanos = loop.nanoTime();
+    Mark mark = watch.mark();
     List<Integer> voters = group.status().membership().voters();
     List<Now> readings = new ArrayList<>(voters.size());
     boolean isComplete = true;
     for (int voter : voters) {
       // SAFETY time-of-the-voters: the leader's own clock may be the wrong one
       if (voter == group.replica()) {
-        long millis = clock.millis();
-        readings.add(new Now(millis, millis + 1));
+        readings.add(new Now(mark.millis(), mark.millis() + 1));
       } else {
         Peer peer = peers.computeIfAbsent(ReplicaNumber.node(voter), Peer::new);
-        Optional<Now> reading = peer.read(nanos);
+        Optional<Now> reading = peer.read(mark);
         reading.ifPresent(readings::add);
-        isComplete &= reading.isPresent() || peer.isUnreachable(nanos);
+        isComplete &= reading.isPresent() || peer.isUnreachable(mark.nanos());
       }
     }
     Optional<Now> median = ClockQuorum.median(readings, voters.size());
@@ -81,35 +89,38 @@ public final class VoterClocks implements GroupTime {
   }
 
   /** A clock showed {@code millis} at some moment between the request and its answer. */
-  private record Sample(long millis, long askedNanos, long answeredNanos) {
-    /** The upper bound allows for two roundings. */
-    Now at(long nanos) {
+  private record Sample(long millis, Mark asked, Mark answered) {
+    boolean isValid(Mark now) {
+      return now.breaks() == asked.breaks() && now.nanos() - asked.nanos() < VALID_NANOS;
+    }
+
+    /** The upper bound allows for the other clock's rounding. */
+    Now at(Mark now) {
       return new Now(
-          millis + (nanos - answeredNanos) / MILLI_NANOS,
-          millis + (nanos - askedNanos) / MILLI_NANOS + 2);
+          millis + Math.max(0, now.leastMillisSince(answered)),
+          millis + now.mostMillisSince(asked) + 1);
     }
   }
 
   private final class Peer {
     private final int id;
     private Optional<Sample> sample = Optional.empty();
-    private long askedNanos = loop.nanoTime() - VALID_NANOS;
-    private long failedNanos = askedNanos - VALID_NANOS;
+    private Mark asked = new Mark(0, 0, -1);
+    private long failedNanos = loop.nanoTime() - VALID_NANOS;
     private boolean isAsking;
 
     Peer(int id) {
       this.id = id;
     }
 
-    Optional<Now> read(long nanos) {
-      if (!isAsking && nanos - askedNanos >= REFRESH_NANOS) {
+    Optional<Now> read(Mark now) {
+      if (!isAsking
+          && (now.breaks() != asked.breaks() || now.nanos() - asked.nanos() >= REFRESH_NANOS)) {
         isAsking = true;
-        askedNanos = nanos;
+        asked = now;
         node.find(id).ifPresentOrElse(this::ask, this::failed);
       }
-      return sample
-          .filter(last -> nanos - last.askedNanos() < VALID_NANOS)
-          .map(last -> last.at(nanos));
+      return sample.filter(last -> last.isValid(now)).map(last -> last.at(now));
     }
 
     boolean isUnreachable(long nanos) {
@@ -132,10 +143,13 @@ public final class VoterClocks implements GroupTime {
 
     private void answered(long millis) {
       isAsking = false;
-      long nanos = loop.nanoTime();
-      sample = Optional.of(new Sample(millis, askedNanos, nanos));
-      Now reading = sample.get().at(nanos);
-      long local = clock.millis();
+      Mark now = watch.mark();
+      failedNanos = now.nanos() - VALID_NANOS;
+      sample = Optional.of(new Sample(millis, asked, now)).filter(fresh -> fresh.isValid(now));
+      sample.ifPresent(fresh -> observeSkew(fresh.at(now), now.millis()));
+    }
+
+    private void observeSkew(Now reading, long local) {
       long skew = Math.max(0, Math.max(reading.earliest() - local, local - reading.latest()));
       node.seams().meter().observe("flotilla_expiry_clock_skew_seconds", skew / 1e3);
     }

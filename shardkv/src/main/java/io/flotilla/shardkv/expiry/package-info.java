@@ -4,6 +4,7 @@
  *
  * <pre>
  * VoterClocks, ClockQuorum  read the voters' wall clocks; their median
+ * ClockWatch                notices jumps and pauses of this node's clocks
  * GroupTime                 that time, as the service sees it
  * Reaper                    proposes the removal of a group's due keys
  * </pre>

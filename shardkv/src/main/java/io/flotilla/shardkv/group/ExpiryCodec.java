@@ -1,9 +1,9 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.internal.v1.CommandDate;
 import io.flotilla.internal.v1.ReapCommand;
 import io.flotilla.internal.v1.ReapKeyCommand;
 import io.flotilla.internal.v1.TimedCommand;
@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.TimedAction;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -21,21 +22,26 @@ final class ExpiryCodec {
   private static final byte TIMED = 9;
   private static final byte REAP = 10;
   private static final byte REAP_KEY = 11;
+  private static final byte DATED = 12;
 
   private ExpiryCodec() {}
 
   static boolean hasTag(byte tag) {
-    return tag >= TIMED && tag <= REAP_KEY;
+    return tag >= TIMED && tag <= DATED;
   }
 
   static boolean encodes(KvCommand command) {
     return command instanceof KvCommand.Mutate operation
         ? operation.change() instanceof Change.Timed
-        : command instanceof KvCommand.Reap || command instanceof KvCommand.ReapKey;
+        : command instanceof KvCommand.Dated
+            || command instanceof KvCommand.Reap
+            || command instanceof KvCommand.ReapKey;
   }
 
   static ByteString encode(KvCommand command) {
-    if (command instanceof KvCommand.Reap reap) {
+    if (command instanceof KvCommand.Dated dated) {
+      return KvCommandCodec.tagged(DATED, date(dated)).concat(KvCommandCodec.encode(dated.bare()));
+    } else if (command instanceof KvCommand.Reap reap) {
       return KvCommandCodec.tagged(
           REAP,
           ReapCommand.newBuilder()
@@ -58,13 +64,50 @@ final class ExpiryCodec {
   }
 
   /** Empty if a field is out of range. */
-  static Optional<KvCommand> decode(byte tag, ByteString body)
-      throws InvalidProtocolBufferException {
+  static Optional<KvCommand> decode(byte tag, ByteString body) throws IOException {
     return switch (tag) {
       case REAP -> reap(ReapCommand.parseFrom(body));
       case REAP_KEY -> reapKey(ReapKeyCommand.parseFrom(body));
-      default -> timed(TimedCommand.parseFrom(body));
+      case TIMED -> timed(TimedCommand.parseFrom(body));
+      case DATED -> dated(body);
+      default -> Optional.empty();
     };
+  }
+
+  /** The bytes of the command in a dated one; those of any other command stay as they are. */
+  static ByteString bare(ByteString command) {
+    return isDated(command) ? afterDate(command.substring(2)) : command;
+  }
+
+  private static boolean isDated(ByteString command) {
+    return command.size() > 2 && command.byteAt(1) == DATED;
+  }
+
+  private static ByteString afterDate(ByteString body) {
+    return body.substring(Math.min(body.size(), 1 + Byte.toUnsignedInt(body.byteAt(0))));
+  }
+
+  /** The length comes first, so that the command is found without parsing the date. */
+  private static ByteString date(KvCommand.Dated dated) {
+    ByteString date =
+        CommandDate.newBuilder()
+            .setEarliestMs(dated.now().earliest())
+            .setLatestMs(dated.now().latest())
+            .build()
+            .toByteString();
+    return ByteString.copyFrom(new byte[] {(byte) date.size()}).concat(date);
+  }
+
+  private static Optional<KvCommand> dated(ByteString body) throws IOException {
+    ByteString bare = body.isEmpty() ? body : afterDate(body);
+    if (bare.isEmpty() || isDated(bare)) {
+      return Optional.empty();
+    }
+    CommandDate date = CommandDate.parseFrom(body.substring(1, body.size() - bare.size()));
+    Now now = new Now(date.getEarliestMs(), date.getLatestMs());
+    return isTime(now.earliest()) && isTime(now.latest())
+        ? KvCommandCodec.decode(bare).map(command -> new KvCommand.Dated(now, command))
+        : Optional.empty();
   }
 
   private static TimedCommand toProto(KvCommand.Mutate operation) {

@@ -99,7 +99,11 @@ public final class KvCommandCodec {
    * Whether this release has a command of that version and tag. A command that it lacks was
    * proposed by a newer release, and other replicas have applied it.
    */
-  static boolean isKnown(ByteString bytes) {
+  static boolean isKnown(ByteString command) {
+    return hasKnownHead(command) && hasKnownHead(ExpiryCodec.bare(command));
+  }
+
+  private static boolean hasKnownHead(ByteString bytes) {
     if (bytes.size() < HEAD_BYTES) {
       return true;
     }
@@ -150,7 +154,8 @@ public final class KvCommandCodec {
    * Whether parked calls may be waiting for this command. That holds for all commands except client
    * operations and the pieces of a shard that its source still serves.
    */
-  static boolean isUrgent(ByteString bytes) {
+  static boolean isUrgent(ByteString entry) {
+    ByteString bytes = ExpiryCodec.bare(entry);
     if (bytes.size() < HEAD_BYTES
         || bytes.byteAt(1) < CONTROL
         || bytes.byteAt(1) == PREPARE

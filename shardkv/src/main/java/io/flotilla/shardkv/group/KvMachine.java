@@ -175,11 +175,11 @@ public final class KvMachine implements StateMachine<KvResult> {
           "the log has a command that this release does not know: install a newer one");
       return new KvResult.Refused(KvResult.Reason.MALFORMED);
     }
-    if (command.get() instanceof KvCommand.Digest step) {
+    if (command.get().bare() instanceof KvCommand.Digest step) {
       return digests.step(states, rows, step, entry.index());
     }
     KvResult result = rules.apply(command.get());
-    if (command.get() instanceof KvCommand.Mutate operation) {
+    if (command.get().bare() instanceof KvCommand.Mutate operation) {
       operationListeners.forEach(listener -> listener.applied(operation, result));
     }
     return result;
@@ -369,6 +369,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** See {@link PartRules#look}. */
   public Optional<PartRules.Look> look(Part part) throws StoreDamage {
     return guard.ask(() -> rules.parts().look(part));
+  }
+
+  /** See {@link GroupRules#isHeld}. */
+  public boolean isHeld(int shard, ByteString key, long lease) throws StoreDamage {
+    return guard.ask(() -> rules.isHeld(shard, key, lease));
   }
 
   /** Whether a key or lease of any shard may have a deadline. */

@@ -49,7 +49,7 @@ final class Prefetch {
   /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
   boolean begin(List<Entry> commands) {
     for (Entry command : commands) {
-      queue.add(command).ifPresent(this::need);
+      queue.add(command).map(KvCommand::bare).ifPresent(this::need);
     }
     if (!store.fetch(rows, replaced, this::arrived)) {
       missing--;

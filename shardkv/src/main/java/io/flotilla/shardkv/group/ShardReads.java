@@ -9,7 +9,6 @@ import io.flotilla.shardkv.rules.PieceBuilder;
 import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
-import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
@@ -70,18 +69,6 @@ public final class ShardReads {
   public long leaseDeadline(int shard, long lease) throws StoreDamage {
     Namespace namespace = states.get().get(shard).namespace(shard);
     return guard.ask(() -> LeaseRows.deadline(rows, namespace, new Lifetime(0, lease)));
-  }
-
-  /**
-   * When a key of a served shard is due; {@link ShardTime#NEVER} if it is absent or does not
-   * expire.
-   */
-  public long deadline(int shard, ByteString key) throws StoreDamage {
-    Lifetime lifetime = Lifetime.of(get(shard, key));
-    if (lifetime.lease() != 0) {
-      return leaseDeadline(shard, lifetime.lease());
-    }
-    return lifetime.isLimited() ? lifetime.expiresAt() : ShardTime.NEVER;
   }
 
   /** All local data rows of a shard, served or not, by key. */

@@ -59,23 +59,75 @@ final class BranchRules {
     return Optional.empty();
   }
 
-  void apply(List<Part.Write> writes) throws StoreDamage {
-    for (Part.Write write : writes) {
-      int shard = write.key().shard();
-      ByteString key = write.key().bytes();
-      if (write.change() instanceof Change.Timed timed) {
-        // A row that is already due is written too. It is removed before anybody reads it.
-        long start = Math.max(states.time(shard).now(), timed.now().latest());
-        keys.put(
-            shard,
-            key,
-            keys.get(shard, key),
-            write.value(),
-            timed.action().term().startingAt(start));
-      } else {
-        changes.apply(shard, key, write.change());
+  /** Removes the due keys of a part; false if the command lacks the time for that. */
+  boolean clear(Part part) throws StoreDamage {
+    for (Part.Claim claim : part.claims()) {
+      if (!reaping.clear(claim.key().shard(), claim.key().bytes())) {
+        return false;
       }
     }
+    return true;
+  }
+
+  /**
+   * Turns the TTLs of a dated command into deadlines, so that a decision that arrives late does not
+   * prolong them. Each write then carries the time of its shard.
+   */
+  List<Part.Write> started(List<Part.Write> writes) {
+    return reaping.isDated() ? writes.stream().map(this::started).toList() : writes;
+  }
+
+  private Part.Write started(Part.Write write) {
+    if (!(write.change() instanceof Change.Timed timed) || write.lease() != 0) {
+      return write;
+    }
+    int shard = write.key().shard();
+    reaping.advance(shard, timed.now().earliest());
+    Now now = new Now(states.time(shard).now(), timed.now().latest());
+    TimedAction.Term term = TimedAction.Term.until(lifetime(shard, timed).expiresAt());
+    return new Part.Write(write.key(), new Change.Timed(now, TimedAction.put(term, write.value())));
+  }
+
+  void apply(List<Part.Write> writes) throws StoreDamage {
+    // SAFETY one-change-a-key: watchers would get values that no read can return
+    if (reaping.isDated()) {
+      for (Part.Write write : NetWrites.of(writes)) {
+        applyNet(write);
+      }
+      return;
+    }
+    for (Part.Write write : writes) {
+      apply(write);
+    }
+  }
+
+  private void applyNet(Part.Write write) throws StoreDamage {
+    if (!NetWrites.isPast(write)) {
+      apply(write);
+      return;
+    }
+    Optional<Row> row = keys.get(write.key().shard(), write.key().bytes());
+    if (row.isPresent()) {
+      keys.expire(write.key().shard(), write.key().bytes(), row.get());
+    }
+  }
+
+  private void apply(Part.Write write) throws StoreDamage {
+    int shard = write.key().shard();
+    ByteString key = write.key().bytes();
+    if (write.change() instanceof Change.Timed timed) {
+      // A row that has become due under its lock is written too. Its next user removes it.
+      keys.put(shard, key, keys.get(shard, key), write.value(), lifetime(shard, timed));
+    } else {
+      changes.apply(shard, key, write.change());
+    }
+  }
+
+  private Lifetime lifetime(int shard, Change.Timed timed) {
+    return timed
+        .action()
+        .term()
+        .startingAt(Math.max(states.time(shard).now(), timed.now().latest()));
   }
 
   /** Whether the writes succeed whatever their keys hold. */
@@ -103,11 +155,14 @@ final class BranchRules {
     int shard = write.key().shard();
     // A lease that is called expired here must not be kept alive under a slower clock.
     reaping.advance(shard, timed.now().earliest());
+    if (!isAlive(shard, write.lease())) {
+      return Optional.of(Kind.NO_LEASE);
+    }
     Optional<LeaseRows.Held> lease =
         leases
             .get(shard, write.lease())
             .filter(held -> held.key().equals(timed.action().term().leaseKey()));
-    if (lease.isEmpty() || lease.get().expiresAt() <= states.time(shard).now()) {
+    if (lease.isEmpty()) {
       return Optional.of(Kind.NO_LEASE);
     }
     if (holder != 0) {
@@ -121,5 +176,17 @@ final class BranchRules {
     return lease.get().keys() + joining > ExpiryLimits.LEASE_KEYS_MAX
         ? Optional.of(Kind.LEASE_FULL)
         : Optional.empty();
+  }
+
+  private boolean isAlive(int shard, long lease) throws StoreDamage {
+    // SAFETY leases-end-for-all: one that a lock holds back is alive, and any other is removed
+    if (reaping.isDated()) {
+      reaping.reapLease(shard, lease);
+      return leases.get(shard, lease).isPresent();
+    }
+    return leases
+        .get(shard, lease)
+        .filter(held -> held.expiresAt() > states.time(shard).now())
+        .isPresent();
   }
 }

@@ -18,6 +18,7 @@ final class ClientRules {
   private final SessionRows sessions;
   private final ChangeRules changes;
   private final TimedRules timed;
+  private final ReapRules reaping;
   private final TransactionRows transactions;
   private final Effect<KvCommand.Mutate> mutation = this::execute;
 
@@ -33,12 +34,14 @@ final class ClientRules {
       ShardRows rows,
       ChangeRules changes,
       TimedRules timed,
+      ReapRules reaping,
       TransactionRows transactions) {
     this.states = states;
     this.sessions = new SessionRows(rows);
     this.changes = changes;
     this.transactions = transactions;
     this.timed = timed;
+    this.reaping = reaping;
   }
 
   KvResult apply(KvCommand.Mutate operation) throws StoreDamage {
@@ -75,6 +78,10 @@ final class ClientRules {
     // SAFETY writes-respect-locks: a transaction has voted on this key
     if (transactions.isLocked(operation.key())) {
       return new KvResult.Locked();
+    }
+    // SAFETY changes-find-no-due-key: a lock or an earlier entry may have left one
+    if (!reaping.clear(operation.shard(), operation.key())) {
+      return new KvResult.NeedsTime();
     }
     return operation.change() instanceof Change.Timed change
         ? timed.apply(operation.shard(), operation.key(), change)

@@ -61,6 +61,10 @@ final class DecisionRules {
     if (table.index().blocks(part)) {
       return decide.mayWait() ? new KvResult.Locked() : ABORTED;
     }
+    // SAFETY decisions-find-no-due-key: a lock or an earlier entry may have left one
+    if (!parts.clear(part)) {
+      return new KvResult.NeedsTime();
+    }
     // SAFETY reads-are-still-current: the client returns the values that it has looked at
     if (!parts.holds(decide.unchangedReads())) {
       return ABORTED;
@@ -79,7 +83,7 @@ final class DecisionRules {
     if (!decide.participants().isEmpty() && !hasRoom()) {
       return new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
     }
-    parts.apply(part, branch);
+    parts.apply(parts.started(part), branch);
     // SAFETY decision-outlives-the-answer: the session may forget the answer before a lock asks
     announce(decide, branch);
     return branch == Branch.THEN ? THEN : OTHERWISE;

@@ -1,8 +1,10 @@
 package io.flotilla.shardkv.rules;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Dispatches each command to its rules. Deterministic and pure over states and rows; on the group's
@@ -32,7 +34,7 @@ public final class GroupRules {
     this.transactions = new TransactionRows(states, rows);
     this.reaping = new ReapRules(states, rows, keys, transactions);
     TimedRules timed = new TimedRules(states, rows, keys, reaping);
-    this.client = new ClientRules(states, rows, writes, timed, transactions);
+    this.client = new ClientRules(states, rows, writes, timed, reaping, transactions);
     this.parts =
         new PartRules(states, keys, new BranchRules(states, rows, keys, reaping), transactions);
     this.locks = new LockRules(states, transactions, parts);
@@ -56,6 +58,18 @@ public final class GroupRules {
   public KvResult apply(KvCommand command) throws StoreDamage {
     // SAFETY locks-survive-a-restart: the index is not stored, only the rows
     transactions.load();
+    reaping.begin(
+        command instanceof KvCommand.Dated dated ? Optional.of(dated.now()) : Optional.empty());
+    return dispatch(command.bare());
+  }
+
+  /** Whether a lock keeps this key, or the lease that it has, from ending. */
+  public boolean isHeld(int shard, ByteString key, long lease) throws StoreDamage {
+    transactions.load();
+    return reaping.isHeld(shard, key, lease);
+  }
+
+  private KvResult dispatch(KvCommand command) throws StoreDamage {
     if (command instanceof KvCommand.Mutate operation) {
       return client.apply(operation);
     } else if (command instanceof KvCommand.Decide decide) {

@@ -20,6 +20,19 @@ import java.util.Optional;
  * from leaders; all others from the controller.
  */
 public sealed interface KvCommand {
+  /** The command without the time that it may be {@link Dated} with. */
+  default KvCommand bare() {
+    return this;
+  }
+
+  /**
+   * A command with the leader's time, from feature level 4. It finds no key that is due, and a
+   * transaction in it changes each key once.
+   *
+   * @param now may be {@link Now#UNKNOWN}; the command then has no effect if it meets a lifetime
+   */
+  record Dated(Now now, KvCommand bare) implements KvCommand {}
+
   /** Changes one key of a shard, once. */
   record Mutate(int shard, OpId id, ByteString key, Change change) implements KvCommand {}
 
@@ -108,7 +121,11 @@ public sealed interface KvCommand {
    */
   record Prepare(int shard, int home, OpId id, long holdMillis, Part part) implements KvCommand {
     Prepare withoutThen() {
-      return new Prepare(shard, home, id, holdMillis, part.withoutThen());
+      return with(part.withoutThen());
+    }
+
+    Prepare with(Part other) {
+      return new Prepare(shard, home, id, holdMillis, other);
     }
 
     public Lock.Id lock() {

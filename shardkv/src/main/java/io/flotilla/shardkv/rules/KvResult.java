@@ -23,6 +23,9 @@ public sealed interface KvResult {
   /** A transaction has locked a key. Nothing was recorded, so the call may be proposed again. */
   record Locked() implements KvResult {}
 
+  /** A key has a lifetime, and the command has no time. It may be proposed again with one. */
+  record NeedsTime() implements KvResult {}
+
   /** The part of a transaction is locked under {@code ticket}. */
   record Prepared(Vote vote, long ticket) implements KvResult {}
 

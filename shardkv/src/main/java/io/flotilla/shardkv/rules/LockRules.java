@@ -30,6 +30,10 @@ final class LockRules {
           ? new KvResult.Parked()
           : new KvResult.WrongOwner(state.forward());
     }
+    // SAFETY votes-find-no-due-key: a lock or an earlier entry may have left one
+    if (!parts.clear(prepare.part())) {
+      return new KvResult.NeedsTime();
+    }
     Vote vote = parts.vote(prepare.part());
     // After a false compare, the writes of "then" are neither checked nor locked.
     KvCommand.Prepare kept = vote.holds() ? prepare : prepare.withoutThen();
@@ -43,8 +47,9 @@ final class LockRules {
     if (table.index().blocks(prepare.part())) {
       return new KvResult.Locked();
     }
+    long ticket = states.get(prepare.shard()).tally().counter();
     return table.hasRoomForLock(prepare.shard())
-        ? take(new Lock(kept, state.tally().counter()), vote)
+        ? take(new Lock(kept.with(parts.started(kept.part())), ticket), vote)
         : new KvResult.Refused(KvResult.Reason.TRANSACTIONS_FULL);
   }
 

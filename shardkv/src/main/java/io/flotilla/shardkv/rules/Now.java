@@ -7,4 +7,11 @@ package io.flotilla.shardkv.rules;
  * @param earliest a majority of the clocks has reached this time
  * @param latest a majority of the clocks has not passed this time
  */
-public record Now(long earliest, long latest) {}
+public record Now(long earliest, long latest) {
+  /** The time of a command whose leader has not read the clocks. */
+  public static final Now UNKNOWN = new Now(0, 0);
+
+  public boolean isKnown() {
+    return earliest != 0;
+  }
+}

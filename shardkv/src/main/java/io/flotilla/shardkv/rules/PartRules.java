@@ -61,6 +61,20 @@ public final class PartRules {
     return true;
   }
 
+  /** Removes the due keys of a part; false if the command lacks the time for that. */
+  boolean clear(Part part) throws StoreDamage {
+    return branches.clear(part);
+  }
+
+  /** See {@link BranchRules#started}. */
+  Part started(Part part) {
+    return new Part(
+        part.compares(),
+        branches.started(part.then()),
+        branches.started(part.otherwise()),
+        part.reads());
+  }
+
   Vote vote(Part part) throws StoreDamage {
     List<Optional<Row>> rows = new ArrayList<>();
     for (Part.Key key : part.reads()) {

@@ -26,6 +26,9 @@ final class ReapRules {
   private final LeaseRows leases;
   private final ExpiryIndex index;
 
+  /** The time of the command that is being applied; empty unless it is dated. */
+  private Optional<Now> date = Optional.empty();
+
   ReapRules(ShardStates states, ShardRows rows, KeyRules keys, TransactionRows locks) {
     this.states = states;
     this.rows = rows;
@@ -33,6 +36,36 @@ final class ReapRules {
     this.locks = locks;
     this.leases = new LeaseRows(states, rows);
     this.index = new ExpiryIndex(rows);
+  }
+
+  /** Called before each command. */
+  void begin(Optional<Now> dateOfCommand) {
+    date = dateOfCommand;
+  }
+
+  /** Whether the command is {@link KvCommand.Dated}. Other commands keep their older effect. */
+  boolean isDated() {
+    return date.isPresent();
+  }
+
+  /**
+   * Removes a key that is due by the time of a dated command, before the command looks at it.
+   *
+   * @return false if the command lacks the time that this takes
+   */
+  boolean clear(int shard, ByteString key) throws StoreDamage {
+    if (date.isEmpty()
+        || !states.time(shard).hasDeadlines()
+        || !Lifetime.of(keys.get(shard, key)).isLimited()) {
+      return true;
+    }
+    // SAFETY lifetimes-need-the-time: the leader may not have applied this lifetime yet
+    if (!date.get().isKnown()) {
+      return false;
+    }
+    advance(shard, date.get().earliest());
+    reapKey(shard, key);
+    return true;
   }
 
   KvResult apply(KvCommand.Reap reap) throws StoreDamage {
@@ -106,7 +139,8 @@ final class ReapRules {
     if (lockedPuts(shard, lease) > 0) {
       return true;
     }
-    return ExpiryIndex.keysOf(rows, namespace(shard), lease).stream().anyMatch(locks::isLocked);
+    return !locks.index().isEmpty()
+        && ExpiryIndex.keysOf(rows, namespace(shard), lease).stream().anyMatch(locks::isLocked);
   }
 
   /** Removes a lease and all its keys in one step. */
@@ -130,7 +164,7 @@ final class ReapRules {
         break;
       }
       // SAFETY locked-keys-stay: a prepared transaction relies on its compares
-      if (isHeldBack(shard, due)) {
+      if (isHeld(shard, due.key(), due.lease())) {
         nextDue = Math.min(nextDue, due.time());
       } else {
         batch.add(due);
@@ -148,8 +182,9 @@ final class ReapRules {
     return cost;
   }
 
-  private boolean isHeldBack(int shard, ExpiryIndex.Due due) throws StoreDamage {
-    return due.lease() == 0 ? locks.isLocked(due.key()) : hasLockedKey(shard, due.lease());
+  /** Whether a lock keeps a key from ending, or its lease if {@code lease} is not 0. */
+  boolean isHeld(int shard, ByteString key, long lease) throws StoreDamage {
+    return lease == 0 ? locks.isLocked(key) : hasLockedKey(shard, lease);
   }
 
   /** Returns the cost in rows. */

@@ -52,6 +52,11 @@ public record TimedAction(
       return new Term(millis, 0, 0, ByteString.EMPTY);
     }
 
+    /** Ends at a time; never if that is 0. */
+    public static Term until(long expiresAt) {
+      return new Term(0, expiresAt, 0, ByteString.EMPTY);
+    }
+
     /** Ends with a lease. */
     public static Term ofLease(long id, ByteString key) {
       return new Term(0, 0, id, key);

@@ -31,11 +31,11 @@ final class TimedRules {
   KvResult apply(int shard, ByteString key, Change.Timed timed) throws StoreDamage {
     TimedAction action = timed.action();
     reaping.advance(shard, timed.now().earliest());
-    // A lock may hold back a lease that is due. The action must not bring it back to life.
     boolean isClear =
         (!action.writesKey() || reaping.reapKey(shard, key))
             && reaping.reapLease(shard, action.term().lease());
-    return !isClear || isBusy(shard, action)
+    // For dated commands, a lease that a lock holds back is alive. Others wait until it has ended.
+    return (!isClear && !reaping.isDated()) || isBusy(shard, action)
         ? new KvResult.Refused(KvResult.Reason.BUSY)
         : new KvResult.Answered(execute(shard, key, timed));
   }

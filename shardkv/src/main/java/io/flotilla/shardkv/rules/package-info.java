@@ -10,7 +10,7 @@
  * │ └ ChangeRules, Change              change the row of one key
  * ├ KeyRules, KeyListener              read, write and remove keys; observe that
  * ├ LockRules, DecisionRules           a transaction at a participant, and at home
- * │ ├ BranchRules                      checks and applies its writes
+ * │ ├ BranchRules, NetWrites           check, fold and apply its writes
  * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
  * ├ TimedRules, TimedAction, Now       set lifetimes; grant, keep and revoke leases
  * ├ ReapRules, ShardTime               remove what is due by the shard's time

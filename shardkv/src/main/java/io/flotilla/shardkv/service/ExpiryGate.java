@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
@@ -14,11 +15,15 @@ import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
+import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.LockIndex;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.TimedCalls;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.KeyValue;
@@ -30,22 +35,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Keeps a leader's calls from seeing a key that is due by the clocks. The key is first removed
- * through the log, so no later leader can show it again. Owned by the loop.
+ * through the log, so no later leader can show it again. A key that a lock holds back is alive for
+ * all calls. Owned by the loop.
  */
 final class ExpiryGate {
   private static final long MILLI_NANOS = 1_000_000;
 
   private final EventLoop loop;
   private final GroupTime time;
+  private final IntSupplier level;
   private final Meter meter;
   private final Consumer<PendingOperation> readmit;
   private final ExpiryWaits waits;
   private final TreeMap<Integer, Reaper> reapers = new TreeMap<>();
 
-  ExpiryGate(EventLoop loop, GroupTime time, Meter meter, Consumer<PendingOperation> readmit) {
+  ExpiryGate(
+      EventLoop loop,
+      GroupTime time,
+      IntSupplier level,
+      Meter meter,
+      Consumer<PendingOperation> readmit) {
+    this.level = level;
     this.loop = loop;
     this.time = time;
     this.meter = meter;
@@ -64,11 +78,11 @@ final class ExpiryGate {
   }
 
   void roleChanged(int gid) {
-    reaper(gid).ifPresent(Reaper::wake);
+    reaper(gid).ifPresent(Reaper::roleChanged);
   }
 
   /** The group's time. If it is empty, the call waits and is admitted again. */
-  Optional<Now> timeFor(OpenGroup group, PendingOperation operation) {
+  private Optional<Now> timeFor(OpenGroup group, PendingOperation operation) {
     Optional<Now> now = time.now(group.raft());
     if (now.isEmpty()) {
       waits.add(group, operation, () -> time.now(group.raft()).isPresent());
@@ -76,55 +90,98 @@ final class ExpiryGate {
     return now;
   }
 
+  /** The command as the cluster's feature level lets it go into the log. */
+  KvCommand dated(Now now, KvCommand command) {
+    // SAFETY dates-wait-for-level: an older replica would stop at the command
+    if (level.getAsInt() < FeatureLevel.FOURTH) {
+      return command;
+    }
+    return new KvCommand.Dated(now, command);
+  }
+
   /**
-   * Proposes the removal of keys that may be due, ahead of a command that depends on them and
-   * carries no time.
-   *
-   * @return false if the call was answered, or waits and is admitted again
+   * The time for a write's command, which may be unknown: the rules then ask for it if they need
+   * it. Empty if the call was answered, or waits and is admitted again.
    */
-  boolean clear(OpenGroup group, PendingOperation operation) {
-    return !group.machine().hasDeadlines()
-        || keysOf(operation.request()).stream().allMatch(key -> clear(group, operation, key));
+  Optional<Now> timeOfWrite(OpenGroup group, PendingOperation operation) {
+    Operation request = operation.request();
+    boolean isTimed = TimedCalls.isTimed(request);
+    if (!isTimed && level.getAsInt() < FeatureLevel.FOURTH && !reapAhead(group, operation)) {
+      return Optional.empty();
+    }
+    Optional<Now> now = Optional.of(Now.UNKNOWN);
+    if (isTimed || TransactionIntake.isTimed(request) || operation.needsTime()) {
+      now = timeFor(group, operation);
+    } else if (group.machine().hasDeadlines()) {
+      now = Optional.of(time.now(group.raft()).orElse(Now.UNKNOWN));
+    }
+    return now.filter(known -> !request.hasPrepare() || mayLock(group, operation, known));
   }
 
-  private boolean clear(OpenGroup group, PendingOperation operation, ByteString key) {
-    int shard = KeySlot.shard(key, operation.request().getShardCount());
-    ShardTime shardTime = group.machine().shard(shard).tally().time();
-    if (!shardTime.hasDeadlines()) {
-      return true;
+  /**
+   * Proposes the removal of keys that may be due, ahead of a command that cannot be dated.
+   *
+   * @return false if the call waits and is admitted again
+   */
+  private boolean reapAhead(OpenGroup group, PendingOperation operation) {
+    for (ByteString key : keysOf(operation.request())) {
+      int shard = KeySlot.shard(key, operation.request().getShardCount());
+      ShardTime shardTime = group.machine().shard(shard).tally().time();
+      if (shardTime.hasDeadlines()) {
+        Optional<Now> now = timeFor(group, operation);
+        if (now.isEmpty()) {
+          return false;
+        }
+        // SAFETY writes-see-no-due-key: the reaper may be behind
+        if (shardTime.nextDue() <= now.get().earliest()) {
+          KvCommand reap = new KvCommand.ReapKey(now.get().earliest(), shard, key);
+          group.raft().propose(KvCommandCodec.encode(reap), result -> {});
+        }
+      }
     }
-    Optional<Now> now = timeFor(group, operation);
-    // SAFETY writes-see-no-due-key: the reaper may be behind
-    if (now.isPresent() && shardTime.nextDue() <= now.get().earliest()) {
-      group
-          .raft()
-          .propose(
-              KvCommandCodec.encode(new KvCommand.ReapKey(now.get().earliest(), shard, key)),
-              result -> {});
-      return !operation.request().hasPrepare() || mayLock(group, operation, key, now.get());
-    }
-    return now.isPresent();
+    return true;
   }
 
-  /** A locked key is not removed, so shared locks that overlap could keep a due key forever. */
-  private boolean mayLock(OpenGroup group, PendingOperation operation, ByteString key, Now now) {
-    KvCommand.Prepare prepare = TransactionIntake.prepare(operation.request(), now);
-    LockIndex locks = group.machine().transactions().index();
+  private boolean mayLock(OpenGroup group, PendingOperation operation, Now now) {
     try {
-      if (locks.isEmpty()
-          || locks.get(prepare.lock()).isPresent()
-          || group.machine().reads().deadline(prepare.shard(), key) > now.earliest()) {
-        return true;
+      // SAFETY overdue-keys-get-no-lock: locks that overlap would keep them forever
+      if (holdsBackAgain(group, operation.request(), now)) {
+        if (LockQueues.mayWait(operation)) {
+          waits.add(group, operation, () -> true);
+        } else {
+          operation.complete(TransactionAnswers.LOCKED);
+        }
+        return false;
       }
-      if (LockQueues.mayWait(operation)) {
-        waits.add(group, operation, () -> true);
-      } else {
-        operation.complete(TransactionAnswers.LOCKED);
-      }
+      return true;
     } catch (StoreDamage damage) {
       operation.complete(Refusals.notLeader(0));
+      return false;
     }
-    return false;
+  }
+
+  /** Whether a new lock would hold back a key or lease that only other locks keep alive. */
+  private static boolean holdsBackAgain(OpenGroup group, Operation request, Now now)
+      throws StoreDamage {
+    int shard = request.getShard();
+    LockIndex locks = group.machine().transactions().index();
+    if (locks.isEmpty() || group.machine().shard(shard).tally().time().nextDue() > now.earliest()) {
+      return false;
+    }
+    KvCommand.Prepare prepare = TransactionIntake.prepare(request, now);
+    if (locks.get(prepare.lock()).isPresent()) {
+      return false;
+    }
+    Deadlines deadlines = new Deadlines(group.machine());
+    for (Part.Claim claim : prepare.part().claims()) {
+      deadlines.addKey(shard, claim.key().bytes());
+    }
+    for (Branch branch : Branch.values()) {
+      for (Part.Write write : prepare.part().writes(branch)) {
+        deadlines.add(shard, write.key().bytes(), new Lifetime(0, write.lease()));
+      }
+    }
+    return deadlines.anyHeldBack(now.earliest());
   }
 
   /** Whether a get has found a key that expires. */
@@ -160,16 +217,19 @@ final class ExpiryGate {
 
   private void answerGet(OpenGroup group, PendingOperation operation, GetResponse got)
       throws StoreDamage {
-    long deadline = deadline(group, operation, got);
+    Operation get = operation.request();
+    ByteString key = get.getGet().getKey();
+    Deadlines deadlines = new Deadlines(group.machine());
+    long deadline =
+        deadlines.add(get.getShard(), key, new Lifetime(got.getExpiresAtMs(), got.getLease()));
     Optional<Now> now = timeFor(group, operation);
     if (now.isEmpty()) {
       return;
     }
     // SAFETY gets-see-no-due-key: the reaper may be behind
-    if (deadline <= atArrival(operation, now.get())) {
-      Operation get = operation.request();
+    if (deadlines.anyDue(atArrival(operation, now.get()))) {
       KvCommand reap =
-          new KvCommand.ReapKey(now.get().earliest(), get.getShard(), get.getGet().getKey());
+          dated(now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
       group.raft().propose(KvCommandCodec.encode(reap), result -> reaped(group, operation, result));
     } else {
       operation.complete(withTtl(got, deadline, now.get().latest()));
@@ -187,14 +247,12 @@ final class ExpiryGate {
 
   private void answerScan(OpenGroup group, PendingOperation operation, ScanResponse.Builder page)
       throws StoreDamage {
-    long first = ShardTime.NEVER;
+    Deadlines deadlines = new Deadlines(group.machine());
     for (KeyValue.Builder row : page.getRowsBuilderList()) {
-      if (row.getLease() != 0) {
+      Lifetime lifetime = new Lifetime(row.getExpiresAtMs(), row.getLease());
+      if (lifetime.isLimited()) {
         int shard = KeySlot.shard(row.getKey(), operation.request().getShardCount());
-        row.setExpiresAtMs(group.machine().reads().leaseDeadline(shard, row.getLease()));
-      }
-      if (row.getExpiresAtMs() != 0) {
-        first = Math.min(first, row.getExpiresAtMs());
+        row.setExpiresAtMs(deadlines.add(shard, row.getKey(), lifetime));
       }
     }
     if (operation.request().getScan().getCountOnly()) {
@@ -202,19 +260,20 @@ final class ExpiryGate {
       KeyValue last = page.getRows(skipped);
       page.clearRows().addRows(last).setSkipped(skipped);
     }
-    if (isBefore(group, operation, first)) {
+    if (isCurrent(group, operation, deadlines)) {
       operation.complete(Outcome.newBuilder().setScan(page).build());
     }
   }
 
   /**
-   * Whether the call arrived before {@code deadline}. If not, it waits for the reaper and is
-   * admitted again.
+   * Whether no key was due when the call arrived. Otherwise it waits for the reaper and is admitted
+   * again.
    */
-  private boolean isBefore(OpenGroup group, PendingOperation operation, long deadline) {
+  private boolean isCurrent(OpenGroup group, PendingOperation operation, Deadlines deadlines)
+      throws StoreDamage {
     Optional<Long> arrival = timeFor(group, operation).map(now -> atArrival(operation, now));
     // SAFETY scans-see-no-due-key: the reaper may be behind
-    if (arrival.isPresent() && deadline <= arrival.get()) {
+    if (arrival.isPresent() && deadlines.anyDue(arrival.get())) {
       int gid = group.raft().id().gid();
       waits.add(
           group,
@@ -232,15 +291,15 @@ final class ExpiryGate {
 
   /** The look has just fetched its rows, in this step. */
   private boolean isLookCurrent(OpenGroup group, PendingOperation operation) throws StoreDamage {
-    long first = ShardTime.NEVER;
+    Deadlines deadlines = new Deadlines(group.machine());
     for (ByteString key : keysOf(operation.request())) {
       int shard = KeySlot.shard(key, operation.request().getShardCount());
       ShardState state = group.machine().shard(shard);
       if (state.phase().serves() && state.tally().time().hasDeadlines()) {
-        first = Math.min(first, group.machine().reads().deadline(shard, key));
+        deadlines.addKey(shard, key);
       }
     }
-    return first == ShardTime.NEVER || isBefore(group, operation, first);
+    return deadlines.isEmpty() || isCurrent(group, operation, deadlines);
   }
 
   private static Collection<ByteString> keysOf(Operation request) {

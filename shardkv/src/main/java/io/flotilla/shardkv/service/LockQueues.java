@@ -6,6 +6,7 @@ import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
@@ -36,6 +37,7 @@ public final class LockQueues {
   private final EventLoop loop;
   private final Meter meter;
   private final Writes.Admission admission;
+  private final ExpiryGate expiry;
   private final ParkedCalls parked;
   private final TreeMap<Place, KeyUses> queued = new TreeMap<>();
   private final TreeSet<Place> changed = new TreeSet<>();
@@ -50,7 +52,8 @@ public final class LockQueues {
 
   private boolean isReviewing;
 
-  LockQueues(EventLoop loop, Meter meter, Writes.Admission admission) {
+  LockQueues(EventLoop loop, Meter meter, Writes.Admission admission, ExpiryGate expiry) {
+    this.expiry = expiry;
     this.loop = loop;
     this.meter = meter;
     this.admission = admission;
@@ -70,7 +73,7 @@ public final class LockQueues {
     group
         .raft()
         .propose(
-            KvCommandCodec.encode(settle),
+            KvCommandCodec.encode(expiry.dated(Now.UNKNOWN, settle)),
             result -> {
               freed.forEach(resolving::remove);
               then.onResult(result);

@@ -59,8 +59,8 @@ public final class Operations {
     this.gate = new ShardGate(parkedCalls, this::map);
     this.traffic = new Traffic(loop);
     this.stats = new OperationStats(loop::nanoTime, meter);
-    this.expiry = new ExpiryGate(loop, time, meter, this::admit);
-    this.locks = new LockQueues(loop, meter, this::admit);
+    this.expiry = new ExpiryGate(loop, time, level, meter, this::admit);
+    this.locks = new LockQueues(loop, meter, this::admit, expiry);
     this.lockedReads = new LockedReads(loop, meter);
     this.reads = new Reads(loop, gate, expiry, traffic, lockedReads);
     this.writes = new Writes(loop, expiry, this::admit, locks, meter);

@@ -13,6 +13,7 @@ public final class PendingOperation {
   private final long deadlineNanos;
   private final Caller caller;
   private final OperationStats stats;
+  private boolean needsTime;
   private short lockQueues;
   private short lockShard = -1;
   private long admittedNanos = RoundTiming.NEVER;
@@ -86,6 +87,15 @@ public final class PendingOperation {
   /** In how many queues the call has waited for a lock. */
   int lockQueues() {
     return lockQueues;
+  }
+
+  /** The call has met a lifetime, so its next command must carry the time. */
+  void metLifetime() {
+    needsTime = true;
+  }
+
+  boolean needsTime() {
+    return needsTime;
   }
 
   boolean isRefused() {

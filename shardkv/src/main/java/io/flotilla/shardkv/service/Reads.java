@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Lock;
@@ -162,7 +163,7 @@ final class Reads {
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
-    Part part = TransactionIntake.part(operation.request(), TransactionIntake.UNTIMED);
+    Part part = TransactionIntake.part(operation.request(), Now.UNKNOWN);
     LockIndex locks = group.machine().transactions().index();
     List<Lock> writers =
         part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();

@@ -75,27 +75,21 @@ final class Writes {
   /** A plain put replaces its key, due or not. */
   private void propose(OpenGroup group, PendingOperation operation) {
     Operation request = operation.request();
-    if (TimedCalls.isTimed(request)) {
+    if (request.hasPut()) {
+      propose(group, operation, Intake.command(request));
+    } else {
       expiry
-          .timeFor(group, operation)
-          .map(now -> new Change.Timed(now, TimedCalls.action(request)))
-          .ifPresent(change -> propose(group, operation, Intake.command(request, change)));
-    } else if (request.hasPut() || expiry.clear(group, operation)) {
-      if (TransactionIntake.isTimed(request)) {
-        expiry
-            .timeFor(group, operation)
-            .ifPresent(now -> propose(group, operation, command(operation, now)));
-      } else {
-        propose(group, operation, command(operation, TransactionIntake.UNTIMED));
-      }
+          .timeOfWrite(group, operation)
+          .ifPresent(now -> propose(group, operation, expiry.dated(now, command(operation, now))));
     }
   }
 
-  private void propose(OpenGroup group, PendingOperation operation, KvCommand command) {
+  private void propose(OpenGroup group, PendingOperation operation, KvCommand dated) {
+    KvCommand command = dated.bare();
     if (!operation.request().hasLease() && !locks.pass(group, operation, command)) {
       return;
     }
-    ByteString entry = KvCommandCodec.encode(command);
+    ByteString entry = KvCommandCodec.encode(dated);
     if (command instanceof KvCommand.Prepare prepare) {
       Runnable unreserve = locks.reserve(group, prepare);
       group
@@ -114,6 +108,9 @@ final class Writes {
 
   private static KvCommand command(PendingOperation operation, Now now) {
     Operation request = operation.request();
+    if (TimedCalls.isTimed(request)) {
+      return Intake.command(request, new Change.Timed(now, TimedCalls.action(request)));
+    }
     if (request.hasDecide()) {
       return TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
     }
@@ -147,7 +144,10 @@ final class Writes {
     } else if (result instanceof KvResult.Refused refused) {
       operation.complete(Refusals.refused(refused.reason()));
     } else {
-      // It met a freeze or a lock and had no effect, so it waits like later calls.
+      // It met a freeze, a lock or a lifetime and had no effect, so it waits like later calls.
+      if (result instanceof KvResult.NeedsTime) {
+        operation.metLifetime();
+      }
       operation.joined(Optional.empty());
       admission.admit(operation, true);
     }

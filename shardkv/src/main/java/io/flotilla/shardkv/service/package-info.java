@@ -12,6 +12,7 @@
  * ├ LockQueues, KeyUses        hold writes that meet a lock
  * ├ LockedReads                holds reads that meet a lock
  * ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile
+ * │ └ Deadlines                tells due keys from those that a lock keeps alive
  * ├ Traffic                    counts calls by shard
  * └ OperationStats             measures calls; reports each SlowOperation
  * TaskLimiter, Pace            limit concurrent tasks; limit a byte rate

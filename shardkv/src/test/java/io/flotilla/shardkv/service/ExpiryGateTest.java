@@ -8,7 +8,12 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.TimedAction;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Expiry;
@@ -72,6 +77,44 @@ final class ExpiryGateTest {
                 .getPutIfVersion()
                 .getStored())
         .isTrue();
+  }
+
+  @Test
+  void writeThatIsProposedBeforeALifetimeIsAppliedFindsTheKeyAbsent() {
+    level = FeatureLevel.FOURTH;
+    millis += 61_000;
+    call(Operation.newBuilder().setGet(GetRequest.newBuilder().setKey(KEY)));
+    simulation.runFor(2_000 * MILLI);
+    group.commit();
+    assertThat(group.machine().hasDeadlines()).isFalse();
+
+    // The tail of an earlier leader's log: it is applied after the increment is proposed.
+    TimedAction put = TimedAction.put(TimedAction.Term.ofTtl(10), ByteString.copyFromUtf8("5"));
+    KvCommand old =
+        new KvCommand.Mutate(0, OpId.NONE, KEY, new Change.Timed(new Now(millis, millis), put));
+    group.propose(KvCommandCodec.encode(old), result -> {});
+    millis += 10;
+
+    IncrementRequest.Builder increment = IncrementRequest.newBuilder().setKey(KEY).setDelta(1);
+    assertThat(call(Operation.newBuilder().setIncrement(increment)).getIncrement().getValue())
+        .isEqualTo(1);
+  }
+
+  @Test
+  void commandsAreNotDatedBelowTheFourthLevel() {
+    operations.execute(
+        Operation.newBuilder()
+            .setIncrement(IncrementRequest.newBuilder().setKey(KEY))
+            .setGroup(1)
+            .setShardCount(1)
+            .build(),
+        loop.nanoTime() + MILLI,
+        outcome -> {});
+
+    assertThat(group.uncommitted())
+        .map(entry -> KvCommandCodec.decode(entry).orElseThrow())
+        .singleElement()
+        .isInstanceOf(KvCommand.Mutate.class);
   }
 
   @Test

@@ -26,9 +26,6 @@ import java.util.function.Function;
 
 /** Validates the calls of transactions and converts them to commands. Pure. */
 public final class TransactionIntake {
-  /** The time for a call without lifetimes, or for one that is not proposed. */
-  public static final Now UNTIMED = new Now(0, 0);
-
   private TransactionIntake() {}
 
   /** Whether the call is one of a transaction whose command carries the time. */

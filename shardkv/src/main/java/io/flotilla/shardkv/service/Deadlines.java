@@ -1,0 +1,61 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The deadlines that one call has met. Used within one step of the loop. */
+final class Deadlines {
+  /** What ends at a deadline: a key, or a lease with all its keys. */
+  private record Owner(int shard, ByteString key, long lease) {}
+
+  private final KvMachine machine;
+  private final LinkedHashMap<Owner, Long> found = new LinkedHashMap<>();
+
+  Deadlines(KvMachine machine) {
+    this.machine = machine;
+  }
+
+  /** Adds the lifetime that a key of a served shard has now. */
+  void addKey(int shard, ByteString key) throws StoreDamage {
+    add(shard, key, Lifetime.of(machine.reads().get(shard, key)));
+  }
+
+  /** Returns the deadline; 0 if the lifetime has none. */
+  long add(int shard, ByteString key, Lifetime lifetime) throws StoreDamage {
+    long lease = lifetime.lease();
+    long deadline = lease == 0 ? lifetime.expiresAt() : machine.reads().leaseDeadline(shard, lease);
+    if (deadline != 0) {
+      found.put(new Owner(shard, lease == 0 ? key : ByteString.EMPTY, lease), deadline);
+    }
+    return deadline;
+  }
+
+  boolean isEmpty() {
+    return found.isEmpty();
+  }
+
+  /** Whether a key must be removed before the call is answered. */
+  boolean anyDue(long millis) throws StoreDamage {
+    return anyPast(millis, false);
+  }
+
+  /** Whether a key has outlived its deadline because of a lock. */
+  boolean anyHeldBack(long millis) throws StoreDamage {
+    return anyPast(millis, true);
+  }
+
+  private boolean anyPast(long millis, boolean isHeld) throws StoreDamage {
+    for (Map.Entry<Owner, Long> each : found.entrySet()) {
+      Owner owner = each.getKey();
+      if (each.getValue() <= millis
+          && machine.isHeld(owner.shard(), owner.key(), owner.lease()) == isHeld) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
