@@ -79,6 +79,11 @@ public interface StateMachine<R> {
     return false;
   }
 
+  /** The size of the checkpoint's files. A node's quota leaves room to write them once more. */
+  default long fileBytes() {
+    return 0;
+  }
+
   /** A machine's free memory. */
   enum Room {
     /** No backpressure. */

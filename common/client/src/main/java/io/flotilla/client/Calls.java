@@ -263,10 +263,7 @@ final class Calls {
         retry(call, isHinted);
       }
       case SESSION_EXPIRED -> sessionExpired(call);
-      case BUSY -> {
-        call.refused(Code.BUSY);
-        retryLater(call);
-      }
+      case BUSY -> busy(call, refusal);
       case UNSUPPORTED -> {
         // A node of a new or just upgraded cluster learns the level within moments.
         call.refused(Code.UNSUPPORTED);
@@ -280,6 +277,19 @@ final class Calls {
       }
       default -> retryLater(call);
     }
+  }
+
+  /** Space does not return within a deadline, so a call that lacks it fails at once. */
+  private void busy(PendingCall call, Refusal refusal) {
+    // SAFETY no-space-means-no-effect: an attempt without an answer may arrive when there is space
+    if (refusal.getNoSpace() && !call.mayHaveHappened()) {
+      fail(
+          call,
+          new FlotillaException(Code.NO_SPACE, refusal.getMessage() + "; nothing was changed"));
+      return;
+    }
+    call.refused(Code.BUSY);
+    retryLater(call);
   }
 
   /**

@@ -33,7 +33,12 @@ public final class FlotillaException extends RuntimeException {
      */
     TOO_OLD,
     /** A watch was to start at a version or token that the cluster has not reached. */
-    FUTURE_VERSION
+    FUTURE_VERSION,
+    /**
+     * The write adds data, and a disk is above its quota. It did not take effect. Reads and deletes
+     * are still served.
+     */
+    NO_SPACE
   }
 
   private final Code code;

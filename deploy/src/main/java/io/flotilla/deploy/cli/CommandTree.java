@@ -318,6 +318,7 @@ public final class CommandTree implements Commands {
       case TOO_OLD -> "read again with 'scan --watch-token', and watch from that token";
       case FUTURE_VERSION -> "use a version or token that this cluster has returned";
       case BUSY -> "nothing was changed: try again later";
+      case NO_SPACE -> "delete data, add a node, or free space on that disk";
       case UNSUPPORTED -> "upgrade all nodes first";
       case LEASE_EXPIRED -> "nothing was changed: grant a new lease";
       case SESSION_EXPIRED -> "nothing was changed: try again";

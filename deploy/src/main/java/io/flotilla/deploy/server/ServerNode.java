@@ -18,6 +18,7 @@ import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
+import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
@@ -209,7 +210,9 @@ public final class ServerNode implements AutoCloseable {
                 config.raft(),
                 WalConfig.DEFAULT)
             .withClusterName(config.cluster())
-            .withFeatureLevel(config.featureLevel());
+            .withFeatureLevel(config.featureLevel())
+            .withQuota(
+                new DiskQuota(config.dir().toAbsolutePath().toString(), DiskQuota.MARGIN_BYTES));
     Node node = new Node(seams, told, ServerRoles.roles(config, monitoring, users), new Listener());
     running = Optional.of(node);
     node.start();

@@ -13,7 +13,7 @@ public final class Exit {
   /** Usage, bad input, or missing credentials or rights; nothing happened. */
   public static final int USAGE = 2;
 
-  /** Not reachable, busy or deadline passed; it never took effect. */
+  /** Not reachable, busy, out of space or deadline passed; it never took effect. */
   public static final int UNAVAILABLE = 3;
 
   /** It may or may not have taken effect. */
@@ -30,7 +30,7 @@ public final class Exit {
       case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED, FUTURE_VERSION -> USAGE;
       case TOO_OLD -> NO;
 
-      case UNAVAILABLE, BUSY, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
+      case UNAVAILABLE, BUSY, NO_SPACE, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
       case LEASE_EXPIRED -> NO;
       case UNKNOWN_OUTCOME -> UNKNOWN;
     };

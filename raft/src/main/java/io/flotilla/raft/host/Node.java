@@ -274,8 +274,7 @@ public final class Node {
             directory,
             seams.meter(),
             new RefusalLog(seams.loop(), listener::noticed));
-    RaftHost started =
-        new RaftHost(identity.node(), seams, config.raft(), log.wal(), links, log.groups());
+    RaftHost started = new RaftHost(config, seams, log.wal(), links, log.groups());
     host = Optional.of(started);
     if (config.featureLevel() > FeatureLevel.FIRST) {
       startGuard(new GuardedNode(boot, nonce, log.wal(), started, links, listener));

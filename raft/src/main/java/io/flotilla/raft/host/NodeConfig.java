@@ -4,6 +4,7 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.wal.WalConfig;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The configuration of a node.
@@ -20,6 +21,7 @@ import java.util.List;
  * @param featureLevel the highest {@link FeatureLevel} it announces and supports; lower for a
  *     simulated node of an older release
  * @param clusterName the only cluster it may join; empty for any
+ * @param quota empty if the node may fill its disk
  */
 public record NodeConfig(
     int node,
@@ -32,9 +34,38 @@ public record NodeConfig(
     RaftConfig raft,
     WalConfig wal,
     int featureLevel,
-    String clusterName) {
+    String clusterName,
+    Optional<DiskQuota> quota) {
   public NodeConfig {
     controllers = List.copyOf(controllers);
+  }
+
+  /** A node without a quota. */
+  public NodeConfig(
+      int node,
+      String clientAddress,
+      String peerAddress,
+      String zone,
+      List<String> controllers,
+      boolean isController,
+      boolean holdsData,
+      RaftConfig raft,
+      WalConfig wal,
+      int featureLevel,
+      String clusterName) {
+    this(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        clusterName,
+        Optional.empty());
   }
 
   /** A node of this release. */
@@ -87,7 +118,8 @@ public record NodeConfig(
         raft,
         wal,
         level,
-        clusterName);
+        clusterName,
+        quota);
   }
 
   /** The same node, configured for the cluster {@code name}. */
@@ -103,6 +135,24 @@ public record NodeConfig(
         raft,
         wal,
         featureLevel,
-        name);
+        name,
+        quota);
+  }
+
+  /** The same node with a quota. */
+  public NodeConfig withQuota(DiskQuota limit) {
+    return new NodeConfig(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        clusterName,
+        Optional.of(limit));
   }
 }

@@ -54,6 +54,7 @@ public final class RaftHost {
   private final TickWheel ticks;
   private final WriteDelay delay = new WriteDelay();
   private final LogBudget budget;
+  private final DiskSpace space;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
@@ -70,19 +71,17 @@ public final class RaftHost {
   private boolean isLatched;
 
   /**
-   * @param node this node's id
    * @param recovered what the log holds of each group
    */
   RaftHost(
-      int node,
+      NodeConfig settings,
       Seams seams,
-      RaftConfig config,
       Wal wal,
       PeerLinks links,
       Collection<RecoveredGroup> recovered) {
-    this.node = node;
+    this.node = settings.node();
     this.seams = seams;
-    this.config = config;
+    this.config = settings.raft();
     this.coreConfig = CoreConfig.from(config);
     this.snapshotLoops = new SnapshotLoops(seams.loop(), seams.fileLoop());
     this.wal = wal;
@@ -98,6 +97,7 @@ public final class RaftHost {
             promises,
             (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
     this.budget = new LogBudget(config.checkpointLogBytes());
+    this.space = new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer));
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, (int) (config.electionMinNanos() / tickNanos));
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
@@ -130,6 +130,7 @@ public final class RaftHost {
     byId.put(spec.id(), runner);
     peers = Optional.empty();
     quiescent.turned(runner);
+    space.opened();
     runner.repair(recovery);
     return runner.group();
   }
@@ -161,7 +162,7 @@ public final class RaftHost {
         snapshotLoops,
         seams.meter(),
         new Lease(config.leaseNanos(), seams.loop()::nanoTime),
-        new LeaderPlacement(spec.home(), delay, links, config.heartbeatNanos() / 2),
+        new LeaderPlacement(spec.home(), delay, links, space::disksOf, config.heartbeatNanos() / 2),
         new StallGuard(
             config,
             config.heartbeatNanos() / 2,
@@ -262,6 +263,11 @@ public final class RaftHost {
   /** Whether the log waits for disk space. */
   public boolean isDiskFull() {
     return budget.isDiskFull();
+  }
+
+  /** How full the disks of this node and of its peers are. */
+  public DiskSpace space() {
+    return space;
   }
 
   /** How long writes wait for the log, averaged over a few seconds. */
@@ -416,6 +422,9 @@ public final class RaftHost {
   private void tick(long nowNanos) {
     delay.tick(seams.loop().nanoTime());
     links.report(delay.millis());
+    if (space.tick(runners.values())) {
+      peers().forEach(links::pulse);
+    }
     quiescent.tick(nowNanos);
     seams.meter().gauge("flotilla_raft_groups_asleep", quiescent.count());
     if (!turns.isTurnComing()) {

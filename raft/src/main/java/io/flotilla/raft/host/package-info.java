@@ -18,6 +18,8 @@
  * ├ HostObserver                  elections and transfers of all replicas
  * ├ ClosedReplicas                log state of replicas that are not open
  * ├ TickWheel, QuiescentReplicas  ticks; which replicas need none
+ * ├ DiskSpace                     reports a full disk; hands leaderships over
+ * │ └ DiskQuota, QuotaRules       when a disk is above its quota
  * ├ TurnQueue                     replicas with work for the next turn
  * ├ LoopTurn                      the order of send, persist and apply
  * │ └ Promises                    holds votes and acknowledgements until the fsync

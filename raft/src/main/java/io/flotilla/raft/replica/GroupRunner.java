@@ -126,6 +126,11 @@ public final class GroupRunner<R>
     return isClosed() ? 0 : checkpoints.logBytes();
   }
 
+  /** The size of its files after the next checkpoint, at most. */
+  public long storedBytes() {
+    return machine.fileBytes() + logBytes();
+  }
+
   /** The change of {@link #logBytes} since the last call. */
   public long logGrowth() {
     long before = reportedLogBytes;

@@ -1,9 +1,11 @@
 package io.flotilla.raft.replica;
 
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.Membership;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.transport.PeerLinks;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Tracks how long a replica has led, and checks for a better leader. Owned by the loop. */
 public final class LeaderPlacement {
@@ -15,6 +17,7 @@ public final class LeaderPlacement {
   private final int home;
   private final WriteDelay own;
   private final PeerLinks links;
+  private final Function<Membership, GroupDisks> disks;
   private final long tickNanos;
   private long term;
   private long ticksLed;
@@ -26,11 +29,18 @@ public final class LeaderPlacement {
    * @param home the preferred leader's node, 0 for none
    * @param own this node's write delay
    * @param links provide the peers' write delays
+   * @param disks provides how full the members' disks are
    */
-  public LeaderPlacement(int home, WriteDelay own, PeerLinks links, long tickNanos) {
+  public LeaderPlacement(
+      int home,
+      WriteDelay own,
+      PeerLinks links,
+      Function<Membership, GroupDisks> disks,
+      long tickNanos) {
     this.home = home;
     this.own = own;
     this.links = links;
+    this.disks = disks;
     this.tickNanos = tickNanos;
   }
 
@@ -55,7 +65,7 @@ public final class LeaderPlacement {
             own.millis(),
             ticksLed * tickNanos / MILLI,
             term == termAskedFor ? 0 : home,
-            core.successors().stream()
+            disks.apply(status.membership()).fitToLead(status.leader(), core.successors()).stream()
                 .map(node -> new LeaderChoice.Candidate(node, links.writeDelayMillisOf(node)))
                 .toList());
     // A failed transfer blocks writes briefly, so the next one waits the full time again.

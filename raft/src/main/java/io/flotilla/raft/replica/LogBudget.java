@@ -26,6 +26,7 @@ public final class LogBudget {
   private final long keptBytesMax;
   private long bytes;
   private long keptBytes;
+  private long allowedBytes = Long.MAX_VALUE;
   private boolean isDiskFull;
 
   /** A replica whose log counts against the budget. */
@@ -50,6 +51,11 @@ public final class LogBudget {
   /** Only checkpoints free space on a full disk, so then every replica writes one. */
   public void diskFull(boolean isFull) {
     isDiskFull = isFull;
+  }
+
+  /** Starts checkpoints already above {@code logBytes}, because the disk has little room. */
+  public void allow(long logBytes) {
+    allowedBytes = logBytes;
   }
 
   public boolean isDiskFull() {
@@ -83,7 +89,7 @@ public final class LogBudget {
 
   /** Starts checkpoints if needed; only then does it iterate over {@code replicas}. */
   public void tick(Collection<? extends Member> replicas) {
-    long enough = isDiskFull ? 0 : bytesMax / 2;
+    long enough = isDiskFull ? 0 : Math.min(allowedBytes, bytesMax / 2);
     if (bytes > enough) {
       checkpointLargest(replicas, enough);
     }

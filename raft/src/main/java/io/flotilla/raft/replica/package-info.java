@@ -19,6 +19,7 @@
  *   ├ LogBudget                       bounds the log of all replicas together
  *   ├ StallGuard                      reports and deposes a leader without progress
  *   └ LeaderPlacement, LeaderChoice   when and where leadership should move
+ *     ├ GroupDisks                    what the members' disks allow
  *     └ WriteDelay                    the write latency of the node's log
  * </pre>
  */

@@ -15,8 +15,9 @@ import java.util.Optional;
  * @param header sender and receiver
  * @param items the messages, in order
  * @param stamps the history of both data directories
+ * @param disk how full the sender's disk is
  */
-public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
+public record Frame(FrameHeader header, List<Item> items, Stamps stamps, DiskReport disk) {
   /** First bytes of every frame: a name and the format's version. */
   static final int MAGIC = 0x464c5435; // "FLT5"
 
@@ -24,7 +25,7 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
 
   /** A frame without stamps. */
   public Frame(FrameHeader header, List<Item> items) {
-    this(header, items, Stamps.NONE);
+    this(header, items, Stamps.NONE, DiskReport.ROOM);
   }
 
   /**
@@ -76,16 +77,18 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps) {
       }
       List<Item> items = new ArrayList<>();
       Stamps stamps = Stamps.NONE;
+      DiskReport disk = DiskReport.ROOM;
       while (!in.isAtEnd()) {
         GroupId group = new GroupId(in.readInt32(), in.readInt64());
         Item item = new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in));
         if (item.from() == Stamps.NO_REPLICA) {
           stamps = stamps.with(item);
+          disk = DiskReport.of(item).orElse(disk);
         } else {
           items.add(item);
         }
       }
-      return Optional.of(new Frame(header, items, stamps));
+      return Optional.of(new Frame(header, items, stamps, disk));
     } catch (IOException malformed) {
       return Optional.empty();
     }

@@ -5,6 +5,7 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.raft.core.message.Message;
@@ -39,6 +40,11 @@ public final class PeerLinks {
   private LinkObserver observer = LinkObserver.NONE;
   private final TreeMap<Integer, Integer> writeDelays = new TreeMap<>();
   private int writeDelayMillis;
+  private DiskReport disk = DiskReport.ROOM;
+
+  /** The last reports of the peers that have no room. */
+  private final TreeMap<Integer, DiskReport> shortDisks = new TreeMap<>();
+
   private FrameGate gate = FrameGate.OPEN;
 
   /** The highest life number received from a peer's store. */
@@ -104,6 +110,21 @@ public final class PeerLinks {
   /** Sets the write latency that outgoing frames report. */
   public void report(int millis) {
     writeDelayMillis = millis;
+  }
+
+  /** Sets what outgoing frames say about this node's disk. */
+  public void report(DiskReport own) {
+    disk = own;
+  }
+
+  /** The last report on the disk of {@code node}, which may be this node. */
+  public DiskReport diskOf(int node) {
+    return node == self.from() ? disk : shortDisks.getOrDefault(node, DiskReport.ROOM);
+  }
+
+  /** Whether this node and all that it has heard from are below their quotas. */
+  public boolean haveAllDisksRoom() {
+    return disk.state() == DiskState.ROOM && shortDisks.isEmpty();
   }
 
   /** The last write latency that {@code node} reported; 0 if none. */
@@ -183,6 +204,7 @@ public final class PeerLinks {
     if (due != null) {
       due.forEach(probe -> probe.addTo(frame));
     }
+    disk.addTo(frame);
     Optional<NodeAddress> peer = directory.find(to);
     // Stamped last: the stamp must cover everything that the messages promise.
     peer.ifPresent(known -> gate.stampsFor(known.store()).addTo(frame));
@@ -212,12 +234,21 @@ public final class PeerLinks {
     receiver.onFrame(header.from(), !now.equals(before));
     observer.onFrame(header.from(), !now.equals(before));
     writeDelays.put(header.from(), header.writeDelayMillis());
+    learn(header.from(), frame.orElseThrow().disk());
     for (Frame.Item item : frame.orElseThrow().items()) {
       if (ReplicaNumber.node(item.from()) == header.from()) {
         receiver.onMessage(item.group(), item.from(), item.to(), item.message());
       } else {
         LinkProbe.of(item).ifPresent(probe -> observer.onProbe(header.from(), probe));
       }
+    }
+  }
+
+  private void learn(int node, DiskReport report) {
+    if (report.state() == DiskState.ROOM) {
+      shortDisks.remove(node);
+    } else {
+      shortDisks.put(node, report);
     }
   }
 

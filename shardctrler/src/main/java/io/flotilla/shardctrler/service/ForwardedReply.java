@@ -31,7 +31,7 @@ final class ForwardedReply implements RpcReply {
     switch (failure.code()) {
       case INVALID_ARGUMENT, UNIMPLEMENTED, UNAUTHENTICATED, PERMISSION_DENIED ->
           send(ControllerAnswer.newBuilder().setInvalid(failure.message()));
-      case BUSY -> send(ControllerAnswer.newBuilder().setBusy(failure.message()));
+      case BUSY, NO_SPACE -> send(ControllerAnswer.newBuilder().setBusy(failure.message()));
       case UNSENT, UNAVAILABLE -> {
         if (backend.leads()) {
           send(ControllerAnswer.newBuilder().setUnavailable(failure.message()));

@@ -232,6 +232,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   @Override
+  public long fileBytes() {
+    return isClosed ? 0 : store.stats().diskBytes();
+  }
+
+  @Override
   public SnapshotSource openSnapshot() {
     return store.openSnapshot();
   }

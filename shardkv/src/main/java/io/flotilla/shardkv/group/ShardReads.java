@@ -5,8 +5,10 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.LeaseRows;
+import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.PieceBuilder;
 import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.KvStore;
@@ -63,6 +65,13 @@ public final class ShardReads {
       return true;
     }
     return store.read(state.namespace(shard), RowKind.DATA, key, reader);
+  }
+
+  /** Whether an operation of a served shard may have been executed, and will not be again. */
+  public boolean isOver(int shard, OpId id) throws StoreDamage {
+    ShardState state = states.get().get(shard);
+    return id.block() < state.tally().expireBefore()
+        || guard.ask(() -> SessionRows.isOver(rows, state.namespace(shard), id));
   }
 
   /** When a lease ends unless it is kept alive; in the past if it is gone. */

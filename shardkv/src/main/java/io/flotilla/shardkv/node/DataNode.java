@@ -50,7 +50,13 @@ public final class DataNode {
     ClientConfig clientConfig = ClientConfig.of(controllers);
     ControllerCalls calls = new ControllerCalls(seams, controllers);
     VoterClocks clocks = new VoterClocks(node, clock);
-    this.operations = new Operations(seams.loop(), seams.meter(), node.level()::value, clocks);
+    this.operations =
+        new Operations(
+            seams.loop(),
+            seams.meter(),
+            node.level()::value,
+            clocks,
+            node.host().space()::shortage);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(

@@ -40,6 +40,12 @@ public final class SessionRows {
     return decoded;
   }
 
+  /** Whether the operation has been executed, or has been given up by its client. */
+  public static boolean isOver(ShardRows rows, Namespace namespace, OpId id) throws StoreDamage {
+    SessionRow row = new SessionRows(rows).get(namespace, id.session()).orElse(SessionRow.NEW);
+    return id.seq() < row.firstIncomplete() || row.answer(id.seq()).isPresent();
+  }
+
   void put(Namespace namespace, long session, SessionRow row) {
     rows.put(namespace, RowKind.SESSION, key(session), Row.of(row.encode(), 0));
   }

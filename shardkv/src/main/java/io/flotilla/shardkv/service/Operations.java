@@ -52,7 +52,13 @@ public final class Operations {
     this(loop, meter, level, GroupTime.of(() -> loop.nanoTime() / 1_000_000));
   }
 
+  /** Admits writes however full the disks are. */
   public Operations(EventLoop loop, Meter meter, IntSupplier level, GroupTime time) {
+    this(loop, meter, level, time, Shortages.NONE);
+  }
+
+  public Operations(
+      EventLoop loop, Meter meter, IntSupplier level, GroupTime time, Shortages shortages) {
     this.level = level;
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
@@ -63,7 +69,7 @@ public final class Operations {
     this.locks = new LockQueues(loop, meter, this::admit, expiry);
     this.lockedReads = new LockedReads(loop, meter);
     this.reads = new Reads(loop, gate, expiry, traffic, lockedReads);
-    this.writes = new Writes(loop, expiry, this::admit, locks, meter);
+    this.writes = new Writes(loop, expiry, this::admit, locks, shortages, meter);
   }
 
   /** A replica was opened here. */

@@ -33,9 +33,17 @@ final class Writes {
   private final ExpiryGate expiry;
   private final Admission admission;
   private final LockQueues locks;
+  private final SpaceGate space;
   private final Meter meter;
 
-  Writes(EventLoop loop, ExpiryGate expiry, Admission admission, LockQueues locks, Meter meter) {
+  Writes(
+      EventLoop loop,
+      ExpiryGate expiry,
+      Admission admission,
+      LockQueues locks,
+      Shortages shortages,
+      Meter meter) {
+    this.space = new SpaceGate(shortages, admission, meter);
     this.locks = locks;
     this.meter = meter;
     this.brake = new WriteBrake(loop);
@@ -48,7 +56,7 @@ final class Writes {
    */
   void write(OpenGroup group, PendingOperation operation, boolean mayDelay) {
     if (!mayDelay || !isDelayed(group, operation)) {
-      propose(group, operation);
+      space.pass(group, operation, () -> propose(group, operation));
     }
   }
 
@@ -90,6 +98,7 @@ final class Writes {
       return;
     }
     ByteString entry = KvCommandCodec.encode(dated);
+    space.began(operation.request());
     if (command instanceof KvCommand.Prepare prepare) {
       Runnable unreserve = locks.reserve(group, prepare);
       group
@@ -118,6 +127,7 @@ final class Writes {
   }
 
   private void proposed(PendingOperation operation, ProposeResult<KvResult> result) {
+    space.ended(operation.request());
     if (result instanceof ProposeResult.Applied<KvResult> applied) {
       applied(operation, applied.result());
     } else if (result instanceof ProposeResult.NotLeader<KvResult> refused) {

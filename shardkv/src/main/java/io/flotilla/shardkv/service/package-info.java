@@ -9,6 +9,7 @@
  * ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
  * ├ Reads, Scans               serve gets and pages
  * ├ Writes, WriteBrake         propose; slow writes during an export
+ * ├ SpaceGate, Shortages       refuse new data above a disk's quota
  * ├ LockQueues, KeyUses        hold writes that meet a lock
  * ├ LockedReads                holds reads that meet a lock
  * ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile

@@ -90,7 +90,7 @@ final class FailureStatus {
       case UNIMPLEMENTED -> Status.UNIMPLEMENTED;
       case UNSENT, UNAVAILABLE -> Status.UNAVAILABLE;
       case TOO_OLD, FUTURE_VERSION -> Status.OUT_OF_RANGE;
-      case BUSY -> Status.RESOURCE_EXHAUSTED;
+      case BUSY, NO_SPACE -> Status.RESOURCE_EXHAUSTED;
       case LEASE_EXPIRED -> Status.NOT_FOUND;
       case SESSION_EXPIRED -> Status.FAILED_PRECONDITION;
       case UNAUTHENTICATED -> Status.UNAUTHENTICATED;

@@ -34,7 +34,9 @@ public record RpcFailure(Code code, String message) {
     /** A watch needs changes that are no longer kept. */
     TOO_OLD,
     /** A watch was to start at a version that does not exist yet. */
-    FUTURE_VERSION
+    FUTURE_VERSION,
+    /** The write adds data, and a disk is above its quota; no effect. */
+    NO_SPACE
   }
 
   /** Whether the caller's credentials or rights were refused, so that a retry does not help. */

@@ -49,7 +49,9 @@ final class UnaryCalls {
     return switch (refusal.getCode()) {
       case NOT_LEADER -> unavailable("the leader of the shard's group has just changed");
       case WRONG_OWNER -> unavailable("the shard has just moved");
-      case BUSY -> new RpcFailure(RpcFailure.Code.BUSY, message);
+      case BUSY ->
+          new RpcFailure(
+              refusal.getNoSpace() ? RpcFailure.Code.NO_SPACE : RpcFailure.Code.BUSY, message);
       case INVALID_ARGUMENT -> new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, message);
       case LEASE_EXPIRED -> new RpcFailure(RpcFailure.Code.LEASE_EXPIRED, message);
       case SESSION_EXPIRED -> new RpcFailure(RpcFailure.Code.SESSION_EXPIRED, message);

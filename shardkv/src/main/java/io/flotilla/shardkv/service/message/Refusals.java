@@ -28,7 +28,18 @@ public final class Refusals {
   }
 
   public static Outcome busy() {
-    return of(Refusal.Code.BUSY, "a limit of this node is reached");
+    return busy("a limit of this node is reached");
+  }
+
+  public static Outcome busy(String message) {
+    return of(Refusal.Code.BUSY, message);
+  }
+
+  /** It has no code of its own, because released clients take an unknown code for "unknown". */
+  public static Outcome noSpace(String disk) {
+    return Outcome.newBuilder()
+        .setRefusal(busy(disk).getRefusal().toBuilder().setNoSpace(true))
+        .build();
   }
 
   public static Outcome invalid(String message) {

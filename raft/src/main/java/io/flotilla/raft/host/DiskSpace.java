@@ -1,0 +1,173 @@
+package io.flotilla.raft.host;
+
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.DiskState;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.Membership;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.raft.replica.GroupDisks;
+import io.flotilla.raft.replica.GroupRunner;
+import io.flotilla.raft.replica.LogBudget;
+import io.flotilla.raft.transport.DiskReport;
+import io.flotilla.raft.transport.PeerLinks;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/**
+ * Watches this node's free space, reports it to the peers, and hands leaderships to nodes with more
+ * room. A node without a {@link DiskQuota} measures nothing, and notices only a log that waits for
+ * space. Owned by the loop.
+ */
+public final class DiskSpace {
+  private static final long SECOND = 1_000_000_000L;
+
+  /** With less headroom than this many margins, the space is measured at every tick. */
+  private static final int MARGINS_NEAR = 64;
+
+  /**
+   * Nodes that hold the same data fill within moments of each other. So a leader waits this long
+   * before it believes that another has more room, and again after each attempt to hand over.
+   */
+  private static final long HAND_OVER_NANOS = 2 * SECOND;
+
+  /** Free space that limits nothing and cannot overflow. */
+  private static final long AMPLE_BYTES = Long.MAX_VALUE / 2;
+
+  private final int node;
+  private final Seams seams;
+  private final Optional<DiskQuota> quota;
+  private final QuotaRules rules;
+  private final PeerLinks links;
+  private final LogBudget budget;
+  private final IntPredicate isReachable;
+  private DiskState state = DiskState.ROOM;
+  private long changedNanos;
+  private long surveyNanos;
+  private long handOverNanos;
+  private long freeBytes = AMPLE_BYTES;
+  private long workBytes;
+  private boolean isMeasuring;
+
+  DiskSpace(
+      NodeConfig config, Seams seams, PeerLinks links, LogBudget budget, IntPredicate isReachable) {
+    this.node = config.node();
+    this.seams = seams;
+    this.quota = config.quota();
+    this.rules =
+        new QuotaRules(
+            config.wal().spareBytes() + config.wal().aheadBytes(),
+            quota.map(DiskQuota::marginBytes).orElse(0L));
+    this.links = links;
+    this.budget = budget;
+    this.isReachable = isReachable;
+    this.surveyNanos = seams.loop().nanoTime();
+  }
+
+  /** How full this node's disk is. */
+  public DiskState state() {
+    return state;
+  }
+
+  /** The distance to the quota; negative above it. */
+  public long headroomBytes() {
+    return rules.headroom(usage());
+  }
+
+  /** Names this node's disk, for operators. */
+  public String name() {
+    return nameOf(node, quota.map(DiskQuota::directory).orElse(""));
+  }
+
+  /** Why a group that is led here must take no more data; empty if its disks have room. */
+  public Optional<String> shortage(RaftGroup<?> group) {
+    if (quota.isEmpty() || links.haveAllDisksRoom()) {
+      return Optional.empty();
+    }
+    return disksOf(group.status().membership()).bottleneck().map(this::describe);
+  }
+
+  GroupDisks disksOf(Membership members) {
+    return new GroupDisks(members, member -> links.diskOf(member).state(), isReachable);
+  }
+
+  /** A replica has opened. Its size counts from the next tick on. */
+  void opened() {
+    surveyNanos = seams.loop().nanoTime();
+  }
+
+  /** Returns whether the state has changed. */
+  boolean tick(Collection<GroupRunner<?>> replicas) {
+    long now = seams.loop().nanoTime();
+    if (quota.isPresent()) {
+      survey(now, replicas);
+      budget.allow(rules.logAllowance(usage()));
+    }
+    DiskState next = rules.next(state, now - changedNanos, usage());
+    boolean hasChanged = next != state;
+    if (hasChanged) {
+      state = next;
+      changedNanos = now;
+      handOverNanos = now + HAND_OVER_NANOS;
+      links.report(new DiskReport(next, quota.map(DiskQuota::directory).orElse("")));
+    } else if (state != DiskState.ROOM && now - handOverNanos >= 0) {
+      handOverNanos = now + HAND_OVER_NANOS;
+      replicas.forEach(this::handOver);
+    }
+    return hasChanged;
+  }
+
+  private QuotaRules.Usage usage() {
+    return new QuotaRules.Usage(freeBytes, budget.bytes(), workBytes, budget.isDiskFull());
+  }
+
+  private void survey(long now, Collection<GroupRunner<?>> replicas) {
+    boolean isDue = now - surveyNanos >= 0;
+    if (isDue) {
+      surveyNanos = now + SECOND;
+      workBytes =
+          rules.workBytes(
+              replicas.stream().mapToLong(GroupRunner::storedBytes).summaryStatistics());
+    }
+    if (!isMeasuring && (isDue || headroomBytes() < MARGINS_NEAR * rules.marginBytes())) {
+      isMeasuring = true;
+      seams.readLoop().execute(this::measure);
+    }
+  }
+
+  /** On the read loop, which never waits for writes. */
+  private void measure() {
+    try {
+      long measured = Math.min(AMPLE_BYTES, seams.disk().freeSpace());
+      seams.loop().execute(() -> freeBytes = measured);
+    } catch (DiskException unknown) {
+      // The last measurement stays. The next write reports the fault.
+    }
+    seams.loop().execute(() -> isMeasuring = false);
+  }
+
+  /** Quiescent leaders hand over too: they could not write the checkpoint for a backup. */
+  private void handOver(GroupRunner<?> replica) {
+    GroupStatus status = replica.status();
+    List<Integer> roomier =
+        status.isLeader()
+            ? disksOf(status.membership()).roomier(node, replica.successors())
+            : List.of();
+    if (!roomier.isEmpty()) {
+      // Spreads the groups over the nodes.
+      int turn = Math.floorMod(replica.id().gid(), roomier.size());
+      replica.group().transferLeader(roomier.get(turn), result -> {});
+    }
+  }
+
+  private String describe(int member) {
+    DiskReport report = links.diskOf(member);
+    return nameOf(member, report.directory())
+        + (report.state() == DiskState.ABOVE_QUOTA ? " is above its quota" : " is full");
+  }
+
+  private static String nameOf(int member, String directory) {
+    return "the disk of node " + member + (directory.isEmpty() ? "" : " (" + directory + ")");
+  }
+}

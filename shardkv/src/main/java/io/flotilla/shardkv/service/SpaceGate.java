@@ -1,0 +1,112 @@
+package io.flotilla.shardkv.service;
+
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import io.flotilla.base.Meter;
+import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.TransactRequest;
+import io.flotilla.v1.Write;
+import java.util.Optional;
+
+/**
+ * Refuses writes that add data while a disk of their group is above its quota. Owned by the loop.
+ *
+ * <p>A write with an id may be a retry. It is refused only if no earlier attempt has taken effect
+ * or waits in the log. The check writes nothing, so refused calls cannot fill the disk.
+ */
+final class SpaceGate {
+  private final Shortages shortages;
+  private final Writes.Admission admission;
+  private final Meter meter;
+
+  /** The shards of the writes that add data, from their proposal until its result. */
+  private final Multiset<Integer> proposed = LinkedHashMultiset.create();
+
+  SpaceGate(Shortages shortages, Writes.Admission admission, Meter meter) {
+    this.shortages = shortages;
+    this.admission = admission;
+    this.meter = meter;
+  }
+
+  /** Runs {@code write} now or later, or answers the call. */
+  void pass(OpenGroup group, PendingOperation operation, Runnable write) {
+    Operation request = operation.request();
+    Optional<String> shortage = addsData(request) ? shortages.of(group.raft()) : Optional.empty();
+    if (shortage.isEmpty()) {
+      write.run();
+    } else if (request.getOp().getSession() == 0) {
+      refuse(operation, shortage.get());
+      // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
+    } else if (proposed.contains(request.getShard())) {
+      operation.complete(Refusals.busy(shortage.get()));
+    } else {
+      // An earlier attempt may have been committed by another leader.
+      group.raft().readIndex(read -> confirmed(read, group, operation, write, shortage.get()));
+    }
+  }
+
+  /** The write was proposed. */
+  void began(Operation request) {
+    if (addsData(request)) {
+      proposed.add(request.getShard());
+    }
+  }
+
+  /** The proposal has its result. */
+  void ended(Operation request) {
+    if (addsData(request)) {
+      proposed.remove(request.getShard());
+    }
+  }
+
+  private void confirmed(
+      ReadResult read, OpenGroup group, PendingOperation operation, Runnable write, String why) {
+    if (read instanceof ReadResult.NotLeader refused) {
+      operation.complete(Refusals.notLeader(refused.leader()));
+    } else if (read instanceof ReadResult.Busy) {
+      operation.complete(Refusals.busy(why));
+    } else if (!group.machine().shard(operation.request().getShard()).phase().serves()) {
+      admission.admit(operation, false);
+      // SAFETY executed-writes-get-no-no-space: the caller would believe that nothing was changed
+    } else if (isOver(group, operation.request())) {
+      write.run();
+    } else {
+      refuse(operation, why);
+    }
+  }
+
+  /** A damaged replica cannot know. It executes nothing either, so the write may go on. */
+  private static boolean isOver(OpenGroup group, Operation request) {
+    OpId id = new OpId(request.getOp().getSession(), request.getOp().getSeq(), 0);
+    try {
+      return group.machine().reads().isOver(request.getShard(), id);
+    } catch (StoreDamage damage) {
+      return true;
+    }
+  }
+
+  private void refuse(PendingOperation operation, String why) {
+    meter.count("flotilla_shard_no_space_total", 1);
+    operation.complete(Refusals.noSpace(why));
+  }
+
+  /** A touch adds nothing, and it can free space by giving a key a deadline. */
+  private static boolean addsData(Operation request) {
+    return switch (request.getRequestCase()) {
+      case PUT, PUT_WITH, APPEND, COMPARE_AND_SET, PUT_IF_VERSION, INCREMENT -> true;
+      case LEASE -> request.getLease().hasGrantTtlMs();
+      case PREPARE -> addsData(request.getPrepare().getPart());
+      case DECIDE -> addsData(request.getDecide().getPart());
+      case DELETE, DELETE_IF_VERSION, TOUCH, GET, SCAN, LOOK, REQUEST_NOT_SET -> false;
+    };
+  }
+
+  private static boolean addsData(TransactRequest part) {
+    return !part.getThenList().stream().allMatch(Write::hasDelete)
+        || !part.getOtherwiseList().stream().allMatch(Write::hasDelete);
+  }
+}
