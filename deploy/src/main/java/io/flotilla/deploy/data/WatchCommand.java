@@ -1,5 +1,7 @@
 package io.flotilla.deploy.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
@@ -8,14 +10,18 @@ import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.SignalStop;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,6 +53,13 @@ public final class WatchCommand extends ClientCommand {
   @Option(names = "--limit", paramLabel = "N", description = "Exit after N changes.")
   private long limit = Long.MAX_VALUE;
 
+  @Option(
+      names = "--progress",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      description = "After each TIME without a change, print a line with only a fresh token.")
+  private Optional<Duration> progress = Optional.empty();
+
   public WatchCommand(Shell shell) {
     super(shell);
   }
@@ -56,19 +69,33 @@ public final class WatchCommand extends ClientCommand {
     if (limit < 1) {
       throw CommandFailure.usage("--limit must be at least 1, not %d", limit);
     }
+    if (progress.filter(time -> time.toMillis() < 1).isPresent()) {
+      throw CommandFailure.usage("--progress must be at least 1ms");
+    }
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {
       if (!isShared()) {
         signals.arm();
       }
       try (Watch watch = await(client.watch(spec()))) {
         for (long left = limit; left > 0; ) {
-          List<KeyChange> changes = Await.end(watch.next());
+          List<KeyChange> changes = Await.end(next(watch));
+          if (changes.isEmpty()) {
+            shell().out().write(("{\"token\":\"" + watch.token() + "\"}\n").getBytes(UTF_8));
+          }
           print(changes.subList(0, (int) Math.min(left, changes.size())));
           left -= changes.size();
         }
       }
     }
     return Exit.DONE;
+  }
+
+  /** The next changes; none if a progress line is due first. */
+  private CompletableFuture<List<KeyChange>> next(Watch watch) {
+    CompletableFuture<List<KeyChange>> next = watch.next();
+    return progress
+        .map(time -> next.completeOnTimeout(List.of(), time.toMillis(), TimeUnit.MILLISECONDS))
+        .orElse(next);
   }
 
   private void print(List<KeyChange> changes) throws IOException {

@@ -6,6 +6,7 @@ import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,33 @@ final class WatchCommandTest {
     assertThat(node.run("watch", "--prefix=k", "--from", token, "--limit=1").out())
         .contains("deleted");
     assertThat(node.run("watch", "k", "--from-version=2", "--limit=1").out()).contains("deleted");
+  }
+
+  @Test
+  void aQuietWatchPrintsTokensThatResumeIt(@TempDir Path own) throws IOException {
+    try (SingleNode quiet = new SingleNode(own.resolve("node"))) {
+      String token = own.resolve("token").toString();
+      List<String> lines = List.of();
+      // The expiry ends the watch. A slow machine needs a longer silence before it.
+      for (int ttl = 250; lines.size() < 3 && ttl < 60_000; ttl *= 2) {
+        quiet.run("scan", "--watch-token", token).succeeded();
+        quiet.run("put", "brief", "v", "--ttl", ttl + "ms").succeeded();
+        String from = Files.readString(Path.of(token));
+        lines =
+            quiet
+                .run("watch", "brief", "--from", from, "--progress=20ms", "--limit=2")
+                .succeeded()
+                .out()
+                .lines()
+                .dropWhile(line -> !line.contains("brief"))
+                .toList();
+      }
+
+      assertThat(lines.get(1)).matches("\\{\"token\":\"w1[\\w-]+\"}");
+      String last = lines.get(lines.size() - 2).split("\"")[3];
+      assertThat(quiet.run("watch", "brief", "--from", last, "--limit=1").out())
+          .contains("expired");
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.WatchSink;
@@ -31,14 +32,19 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
   /** The least time between responses that only advance the token. */
   private static final long PROGRESS_NANOS = 250_000_000L;
 
+  /** The longest silence of a healthy stream. It lets the caller detect a frozen node. */
+  private static final long SILENCE_NANOS_MAX = 5_000_000_000L;
+
   private final EventLoop loop;
   private final RpcStream stream;
   private final Watchers watchers;
   private final WatchStats stats;
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<WatchToken> unsent = Optional.empty();
+  private Optional<Timeout> silence = Optional.empty();
   private ByteString key = ByteString.EMPTY;
   private String sentToken = "";
+  private long sentNanos;
   private boolean isProgressQueued;
   private boolean hasAsked;
 
@@ -74,6 +80,7 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
   @Override
   public void started(WatchToken token) {
     send(List.of(), token);
+    breakSilence();
   }
 
   @Override
@@ -151,14 +158,32 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
     unsent.ifPresent(token -> send(List.of(), token));
   }
 
+  /** Repeats the last token whenever the stream has been silent for too long. */
+  private void breakSilence() {
+    if (watcher.isEmpty()) {
+      return;
+    }
+    long leftNanos = sentNanos + SILENCE_NANOS_MAX - loop.nanoTime();
+    if (leftNanos <= 0 && hasRoom()) {
+      respond(List.of());
+    }
+    silence =
+        Optional.of(
+            loop.schedule(leftNanos > 0 ? leftNanos : SILENCE_NANOS_MAX, this::breakSilence));
+  }
+
   private void send(List<KeyChange> changes, WatchToken token) {
     unsent = Optional.empty();
     String text = token.toString();
-    if (text.equals(sentToken)) {
-      return;
+    if (!text.equals(sentToken)) {
+      sentToken = text;
+      respond(changes);
     }
-    sentToken = text;
-    WatchKeysResponse.Builder response = WatchKeysResponse.newBuilder().setToken(text);
+  }
+
+  private void respond(List<KeyChange> changes) {
+    sentNanos = loop.nanoTime();
+    WatchKeysResponse.Builder response = WatchKeysResponse.newBuilder().setToken(sentToken);
     for (KeyChange change : changes) {
       response.addChanges(
           KeyEvent.newBuilder()
@@ -182,6 +207,7 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
   }
 
   private void close() {
+    silence.ifPresent(Timeout::cancel);
     if (watcher.isPresent()) {
       watcher.get().close();
       watcher = Optional.empty();

@@ -51,6 +51,28 @@ final class PlainWatchTest extends WatchScene {
   }
 
   @Test
+  void anIdleStreamRepeatsItsTokenEveryFiveSeconds() {
+    Stream<WatchKeysResponse> stream = watch(1);
+
+    scene.pass(20 * SECOND);
+
+    assertThat(stream.frames).hasSize(5).containsOnly(stream.frames.get(0));
+  }
+
+  @Test
+  void theLastTokenOfAQuietPrefixOutlivesTheHistory() {
+    request.setPrefix(OF_PREFIX.key());
+    Stream<WatchKeysResponse> stream = watch(1);
+    overflowHistory();
+    scene.pass(5 * SECOND);
+
+    request.setToken(stream.frames.get(stream.frames.size() - 1).getToken());
+    put(KEY, "1");
+
+    assertThat(values(watch(2))).containsExactly("1");
+  }
+
+  @Test
   void nothingPilesUpForACallerThatStopsReading() {
     Stream<WatchKeysResponse> stream = watch(1);
     stream.isReading = false;
