@@ -78,6 +78,7 @@ final class HistoryRead {
   }
 
   private void passTo(long address, long version) {
+    // SAFETY gap-needs-the-previous-version: otherwise the key has changed in the gap
     if (poll.hasSeen(history.page(address).previous((int) address), version)) {
       poll.raise(0, version - 1);
     }

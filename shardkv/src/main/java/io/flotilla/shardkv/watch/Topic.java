@@ -23,6 +23,7 @@ final class Topic {
 
   void changed(long version) {
     if (versions.size() == VERSIONS_MAX) {
+      // SAFETY list-starts-after-dropped: a watcher behind the list would skip the dropped version
       listedAfter = versions.get(0);
       versions.removeFirst(1);
     }

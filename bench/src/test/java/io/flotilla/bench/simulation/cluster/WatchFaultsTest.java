@@ -50,6 +50,22 @@ final class WatchFaultsTest extends WatchScene {
   }
 
   @Test
+  void aClientThatIsCutOffDuringItsSearchIsNotTooOld() {
+    long version = put(KEY, "0");
+    put(KEY, "1");
+    scene.moveTo(SHARD, 1);
+    scene.nodes(4, 6).forEach(node -> node.pause(6 * SECOND));
+    WatchReader reader = read(OF_KEY.afterVersion(version));
+    scene.pass(SECOND);
+
+    scene.simulation().network().isolate(machine);
+    scene.pass(30 * SECOND);
+    scene.simulation().network().heal();
+
+    expect(reader, KEY + "=1");
+  }
+
+  @Test
   void overlappingHistoriesOfSeveralNodesAreDeliveredOnce() {
     long version = put(KEY, "0");
     put(KEY, "1");

@@ -63,8 +63,8 @@ final class HistorySearch {
   }
 
   private void conclude() {
+    // SAFETY too-old-needs-the-leader: a client that is cut off learns nothing from silence
     if (!isMissingAtLeader) {
-      // This client may be the one that is cut off, so the silence of others proves nothing.
       watcher.later(rounds, () -> watcher.follow(shards));
 
     } else if (isMissingEverywhere || isLastRound) {

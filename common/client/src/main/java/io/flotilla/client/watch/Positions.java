@@ -41,7 +41,7 @@ final class Positions {
   List<KeyChange> advance(List<Integer> shards, PollResponse response) {
     List<KeyChange> changes = new ArrayList<>(response.getChangesCount());
     for (KeyEvent event : response.getChangesList()) {
-      // A watch may resume from the middle of a response.
+      // SAFETY token-of-each-change: a watch may resume from the middle of a response
       raise(KeySlot.shard(event.getKey(), shardCount), event.getVersion());
       Optional<ByteString> value =
           event.getDeleted() ? Optional.empty() : Optional.of(event.getValue());
