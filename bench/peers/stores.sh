@@ -105,9 +105,9 @@ for ((round = 1; round <= rounds; round++)); do
   esac
 done
 
-echo "part  load outstanding protocol   a second   p50 us   p99 us   errors   processor us an operation"
+echo "part  load outstanding protocol   a second   p50 us   p99 us   processor us an operation"
 cut -d ' ' -f 1-4 "$scratch/loads" | sort -u -k 1,2 -k 3,3n -k 4 | while read -r -a row; do
   of() { grep "^${row[*]} " "$scratch/loads" | median "$1"; }
-  printf '%-5s %-4s %11s %-8s %10.0f %8.0f %8.0f %8d   %s + %s\n' "${row[@]}" "$(of ops_s)" "$(of p50_us)" \
-    "$(of p99_us)" $(($(of errors) + $(of unknown))) "$(of server_cpu_us_op)" "$(of client_cpu_us_op)"
+  printf '%-5s %-4s %11s %-8s %10.0f %8.0f %8.0f   %s + %s\n' "${row[@]}" "$(of ops_s)" "$(of p50_us)" \
+    "$(of p99_us)" "$(of server_cpu_us_op)" "$(of client_cpu_us_op)"
 done

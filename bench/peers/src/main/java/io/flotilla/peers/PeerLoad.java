@@ -1,6 +1,7 @@
 package io.flotilla.peers;
 
 import io.flotilla.bench.load.LoadConfig;
+import io.flotilla.bench.load.LoadReport;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Target;
@@ -56,13 +57,16 @@ public final class PeerLoad implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Target target =
         protocol.equals("redis") ? new RedisTarget(endpoints) : new RheaTarget(endpoints);
-    LoadRun.runOn(
+    List<LoadReport> reports =
+        LoadRun.runOn(
             List.of(target),
             concurrencies.stream().map(this::load).toList(),
             !skipsPreload,
-            Progress.NONE)
-        .forEach(report -> System.out.println(report.json()));
-    return 0;
+            Progress.NONE);
+    reports.forEach(report -> System.out.println(report.json()));
+    Optional<String> problem = LoadReport.problem(reports);
+    problem.ifPresent(System.err::println);
+    return problem.isPresent() ? 1 : 0;
   }
 
   private LoadConfig load(int concurrency) {

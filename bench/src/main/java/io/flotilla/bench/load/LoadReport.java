@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import java.util.Optional;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,6 +16,7 @@ import java.util.Locale;
  * @param unknown operations that may have taken effect
  * @param missed operations of an open loop that never started, because all slots were busy
  * @param cpu CPU time per acknowledged operation
+ * @param failures errors and unknown outcomes, with those of the warm-up
  */
 public record LoadReport(
     String workload,
@@ -28,7 +30,20 @@ public record LoadReport(
     long errors,
     long unknown,
     long missed,
-    ProcessorTime cpu) {
+    ProcessorTime cpu,
+    Failures failures) {
+  /**
+   * Operations that were not acknowledged. Those of the warm-up count, because one that waits for
+   * its deadline can occupy its slot through the whole measurement.
+   */
+  public record Failures(long count, String firstReason) {
+    public static final Failures NONE = new Failures(0, "");
+
+    Failures and(String reason) {
+      return new Failures(count + 1, count == 0 ? reason : firstReason);
+    }
+  }
+
 
   private static final String HEAD =
       String.format(
@@ -46,6 +61,16 @@ public record LoadReport(
           "errors",
           "unknown",
           "cpu us/op");
+
+  /** Why these reports are not a valid measurement; empty if no operation failed. */
+  public static Optional<String> problem(List<LoadReport> reports) {
+    long count = reports.stream().mapToLong(report -> report.failures.count()).sum();
+    return reports.stream()
+        .map(LoadReport::failures)
+        .filter(failures -> failures.count() > 0)
+        .findFirst()
+        .map(first -> count + " operations failed, warm-up included; the first: " + first.firstReason());
+  }
 
   /** Acknowledged operations per second. */
   public double opsPerSecond() {

@@ -1,5 +1,6 @@
 package io.flotilla.bench.load;
 
+import java.util.concurrent.CompletionException;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,16 +165,21 @@ final class Slots {
           inserting = NO_INSERT;
         }
       } else if (caller.isUnknown(failure)) {
-        tally.unknown(begunNanos);
+        tally.unknown(begunNanos, reason(failure));
       } else {
-        tally.failed(begunNanos);
+        tally.failed(begunNanos, reason(failure));
       }
+    }
+
+    private static String reason(Throwable failure) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+      return String.valueOf((cause == null ? failure : cause).getMessage());
     }
 
     void abandon() {
       if (isBusy) {
         caller.abandon();
-        tally.unknown(begunNanos);
+        tally.unknown(begunNanos, "no answer came");
       }
     }
   }

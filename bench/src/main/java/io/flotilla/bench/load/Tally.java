@@ -19,6 +19,7 @@ final class Tally {
   private long errors;
   private long unknown;
   private long answersInAll;
+  private LoadReport.Failures failures = LoadReport.Failures.NONE;
 
   Tally(long fromNanos, long toNanos) {
     this.fromNanos = fromNanos;
@@ -32,11 +33,13 @@ final class Tally {
     }
   }
 
-  synchronized void failed(long begunNanos) {
+  synchronized void failed(long begunNanos, String reason) {
+    failures = failures.and(reason);
     errors += counts(begunNanos) ? 1 : 0;
   }
 
-  synchronized void unknown(long begunNanos) {
+  synchronized void unknown(long begunNanos, String reason) {
+    failures = failures.and(reason);
     unknown += counts(begunNanos) ? 1 : 0;
   }
 
@@ -63,7 +66,8 @@ final class Tally {
         errors,
         unknown,
         missed,
-        spent);
+        spent,
+        failures);
   }
 
   private boolean counts(long begunNanos) {

@@ -19,7 +19,7 @@ class LoadReportTest {
         3,
         1,
         missed,
-        new ProcessorTime(5.25, serverMicros));
+        new ProcessorTime(5.25, serverMicros), LoadReport.Failures.NONE);
   }
 
   @Test

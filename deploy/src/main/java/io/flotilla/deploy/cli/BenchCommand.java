@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     description =
         "Measure throughput and latency: a closed loop with N operations outstanding,"
             + " or an open loop at --rate. Several N are measured one after the other, over"
-            + " the same keys.")
+            + " the same keys. Exit code 1 if any operation failed.")
 final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--workload",
@@ -123,6 +123,11 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--json", description = "Print a line of JSON for each N.")
   private boolean json;
 
+  @Option(
+      names = "--allow-errors",
+      description = "Exit with 0 even if operations failed, as under faults or overload.")
+  private boolean allowsErrors;
+
   BenchCommand(Shell shell) {
     super(shell);
   }
@@ -139,12 +144,24 @@ final class BenchCommand extends EndpointsCommand {
         shell().out().print(LoadReport.table(reports));
       }
       LoadPage.write(loads, reports, sink);
+      judge(reports);
       return Exit.DONE;
     } catch (IOException refused) {
       throw unwritable("--report", refused);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw CommandFailure.of(Exit.UNKNOWN, "the load was interrupted");
+    }
+  }
+
+  private void judge(List<LoadReport> reports) {
+    Optional<String> problem = LoadReport.problem(reports);
+    if (problem.isPresent() && !allowsErrors) {
+      throw CommandFailure.of(Exit.NO, "the measurement is not valid: %s", problem.get());
+    }
+    problem.ifPresent(shell()::warn);
+    if (reports.stream().anyMatch(report -> report.ops() == 0)) {
+      shell().warn("a load measured no operation, so its figures mean nothing");
     }
   }
 

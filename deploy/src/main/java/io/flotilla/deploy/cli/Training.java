@@ -32,6 +32,7 @@ public final class Training {
             "--keys=10000",
             "--concurrency=256",
             "--warmup=0",
+            "--allow-errors",
             "--protocol=" + protocol,
             "--seconds=" + seconds,
             "--endpoints=" + String.join(",", cluster.endpoints()));
