@@ -93,7 +93,7 @@ public final class LeaseCommand extends FlotillaCommand {
         names = "--every",
         paramLabel = "TIME",
         converter = Durations.class,
-        description = "Repeat until this command is stopped or fails.")
+        description = "Repeat until the lease is gone, also through an outage of the cluster.")
     private Optional<Duration> every = Optional.empty();
 
     KeepAlive(Shell shell) {
@@ -107,11 +107,16 @@ public final class LeaseCommand extends FlotillaCommand {
       }
       Lease lease = parse(name);
       requireAlive(await(client.keepAlive(lease)));
-      while (every.isPresent() && !Thread.currentThread().isInterrupted()) {
-        LockSupport.parkNanos(every.get().toNanos());
-        requireAlive(await(client.keepAlive(lease)));
+      if (every.isPresent()) {
+        requireAlive(
+            Renewals.repeat(() -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell()));
       }
       return Exit.DONE;
+    }
+
+    private static boolean pause(Duration time) {
+      LockSupport.parkNanos(time.toNanos());
+      return !Thread.currentThread().isInterrupted();
     }
   }
 
