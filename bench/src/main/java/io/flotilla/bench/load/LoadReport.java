@@ -1,8 +1,8 @@
 package io.flotilla.bench.load;
 
-import java.util.Optional;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The result of a load. Immutable, any thread.
@@ -44,7 +44,6 @@ public record LoadReport(
     }
   }
 
-
   private static final String HEAD =
       String.format(
           Locale.ROOT,
@@ -69,7 +68,9 @@ public record LoadReport(
         .map(LoadReport::failures)
         .filter(failures -> failures.count() > 0)
         .findFirst()
-        .map(first -> count + " operations failed, warm-up included; the first: " + first.firstReason());
+        .map(
+            first ->
+                count + " operations failed, warm-up included; the first: " + first.firstReason());
   }
 
   /** Acknowledged operations per second. */

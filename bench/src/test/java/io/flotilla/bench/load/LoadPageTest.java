@@ -40,7 +40,8 @@ class LoadPageTest {
                         0,
                         0,
                         0,
-                        new ProcessorTime(10, 80), LoadReport.Failures.NONE))
+                        new ProcessorTime(10, 80),
+                        LoadReport.Failures.NONE))
             .toList();
     List<LoadConfig> loads =
         reports.stream()

@@ -19,7 +19,8 @@ class LoadReportTest {
         3,
         1,
         missed,
-        new ProcessorTime(5.25, serverMicros), LoadReport.Failures.NONE);
+        new ProcessorTime(5.25, serverMicros),
+        LoadReport.Failures.NONE);
   }
 
   @Test

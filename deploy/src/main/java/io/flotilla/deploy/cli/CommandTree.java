@@ -291,7 +291,9 @@ public final class CommandTree implements Commands {
       return known.exit();
     }
     if (failure instanceof FlotillaException refused) {
-      shell.say("flotilla: %s; %s", CommandFailure.reasonOf(refused), advice(refused.code()));
+      // The advice for an unknown outcome says this too.
+      String reason = CommandFailure.reasonOf(refused).replace("; it may have taken effect", "");
+      shell.say("flotilla: %s; %s", oneLine(reason), advice(refused.code()));
       return Exit.of(refused.code());
     }
     if (failure instanceof IOException refused) {

@@ -2,11 +2,11 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,7 +26,9 @@ public final class DeleteManyCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     List<ByteString> names = keys.stream().map(Arguments::key).distinct().toList();
-    shell().out().println(Await.end(client.deleteAll(names)));
+    shell()
+        .out()
+        .println(Collections.frequency(ManyWrites.run(names, "deleted", client::delete), true));
     return Exit.DONE;
   }
 }

@@ -9,6 +9,8 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -101,25 +103,32 @@ public final class Importer {
     imported.incrementAndGet();
   }
 
-  /** Waits for the writes in flight, so that the reported count is exact. */
+  /** Waits for the writes in flight, so that the reported counts are exact. */
   private CommandFailure failed(long line, CompletionException failure) {
-    long others = 0;
-    for (Sent sent : inFlight) {
-      others += sent.call().handle((done, bad) -> bad == null).join() ? 1 : 0;
-    }
+    int exit = exitOf(failure);
+    List<Integer> others =
+        inFlight.stream()
+            .map(
+                sent ->
+                    sent.call().handle((done, bad) -> bad == null ? Exit.DONE : exitOf(bad)).join())
+            .toList();
     inFlight.clear();
-    int exit =
-        failure.getCause() instanceof FlotillaException known
-            ? Exit.of(known.code())
-            : Exit.UNKNOWN;
+    int unknown = Collections.frequency(others, Exit.UNKNOWN);
     return CommandFailure.of(
-        exit,
-        "%s:%d: not imported: %s; all %d records before it were, and %d after it",
+        unknown > 0 ? Exit.UNKNOWN : exit,
+        "%s:%d: %s: %s; all %d records before it were imported, and %d after it%s",
         file,
         line,
+        exit == Exit.UNKNOWN ? "not confirmed" : "not imported",
         CommandFailure.reasonOf(failure),
         imported.get(),
-        others);
+        Collections.frequency(others, Exit.DONE),
+        unknown > 0 ? "; " + unknown + " more may be" : "");
+  }
+
+  private static int exitOf(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof FlotillaException known ? Exit.of(known.code()) : Exit.UNKNOWN;
   }
 
   private record Sent(long line, ByteString key, int bytes, CompletableFuture<?> call) {}

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +34,13 @@ public final class PutManyCommand extends ClientCommand {
     for (int i = 0; i < pairs.size(); i += 2) {
       rows.put(Arguments.key(pairs.get(i)), Arguments.bytes(pairs.get(i + 1)));
     }
-    Await.end(client.putAll(rows));
+    if (rows.values().stream().anyMatch(value -> value.size() > KeyLimits.VALUE_BYTES_MAX)) {
+      throw CommandFailure.usage(
+          "a value has at most %d bytes; nothing was changed", KeyLimits.VALUE_BYTES_MAX);
+    }
+    FlotillaClient paced = client.withWindow(ManyWrites.WINDOW);
+    ManyWrites.run(
+        rows.keySet(), "set", key -> paced.put(key, Objects.requireNonNull(rows.get(key))));
     return Exit.DONE;
   }
 }

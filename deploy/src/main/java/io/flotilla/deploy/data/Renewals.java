@@ -23,7 +23,10 @@ final class Renewals {
    * @param pause waits, and returns whether to go on
    */
   static boolean repeat(
-      Supplier<CompletableFuture<Boolean>> renew, Duration every, Predicate<Duration> pause, Shell shell) {
+      Supplier<CompletableFuture<Boolean>> renew,
+      Duration every,
+      Predicate<Duration> pause,
+      Shell shell) {
     Duration retry = every.compareTo(RETRY_PAUSE_MAX) < 0 ? every : RETRY_PAUSE_MAX;
     boolean isFailing = false;
     while (pause.test(isFailing ? retry : every)) {
@@ -41,7 +44,10 @@ final class Renewals {
           throw failure;
         }
         if (!isFailing) {
-          shell.warn("the lease may end, because renewals fail: " + CommandFailure.reasonOf(failure) + "; still trying");
+          shell.warn(
+              "the lease may end, because renewals fail: "
+                  + CommandFailure.reasonOf(failure)
+                  + "; still trying");
         }
         isFailing = true;
       }

@@ -94,6 +94,8 @@ final class UsersTest {
     assertThat(run(ada, "get ada/k").out()).isEqualTo("v");
     assertThat(run(ada, "ctl recover-controller").exit()).isEqualTo(2);
     run(ada, "put ada v").refused("role write on 'ada'");
+    run(ada, "put-many ada/a 1 x 2 ada/b 3").refused("2 of 3 keys were set; 'x' failed");
+    run(ada, "delete-many x ada/a ada/b").refused("2 of 3 keys were deleted", "role write");
     for (String command :
         List.of(
             "status",
