@@ -66,6 +66,29 @@ public interface StateMachine<R> {
     return false;
   }
 
+  /** Whether its files hold enough dead data to be worth a checkpoint and {@link #freeSpace}. */
+  default boolean wastesSpace(Thrift thrift) {
+    return false;
+  }
+
+  /**
+   * Rewrites the newest checkpoint without its dead data, if that is worth it. Checkpoints may be
+   * written meanwhile. At most one at a time; {@code done} is not called after {@link #close}.
+   */
+  default void freeSpace(Thrift thrift, CheckpointDone done) {
+    done.durable();
+  }
+
+  /** How much work disk space is worth. */
+  enum Thrift {
+    /** Little, because requests compete for the disk. */
+    BUSY,
+    /** More, because the group is nearly idle. */
+    QUIET,
+    /** Much, because space is short or an operator has asked. */
+    URGENT
+  }
+
   /** The machine's remaining capacity until its next checkpoint is durable. */
   default Room room() {
     return Room.ENOUGH;

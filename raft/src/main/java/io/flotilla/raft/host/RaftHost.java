@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
@@ -55,6 +56,7 @@ public final class RaftHost {
   private final WriteDelay delay = new WriteDelay();
   private final LogBudget budget;
   private final DiskSpace space;
+  private final SpaceKeeper keeper;
   private final TreeMap<GroupId, GroupRunner<?>> runners = new TreeMap<>();
 
   /** The same replicas for the lookup of each message, where a tree costs many cache misses. */
@@ -98,6 +100,7 @@ public final class RaftHost {
             (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
     this.budget = new LogBudget(config.checkpointLogBytes());
     this.space = new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer));
+    this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, (int) (config.electionMinNanos() / tickNanos));
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
@@ -232,6 +235,7 @@ public final class RaftHost {
   public void forget(GroupId id, Runnable then) {
     Check.that(!runners.containsKey(id), "group %s is open", id);
     closed.take(id);
+    keeper.wake();
     wal.append(List.of(new WalRecord.Removed(id)), seams.loop(), then);
   }
 
@@ -268,6 +272,10 @@ public final class RaftHost {
   /** How full the disks of this node and of its peers are. */
   public DiskSpace space() {
     return space;
+  }
+
+  SpaceKeeper keeper() {
+    return keeper;
   }
 
   /** How long writes wait for the log, averaged over a few seconds. */
@@ -431,6 +439,7 @@ public final class RaftHost {
       links.flush();
     }
     budget.tick(runners.values());
+    keeper.tick(space.state() != DiskState.ROOM);
     seams.meter().gauge("flotilla_raft_log_bytes", (double) budget.bytes());
   }
 
@@ -438,6 +447,7 @@ public final class RaftHost {
     if (!isLatched) {
       now.removeIf(GroupRunner::isClosed);
       turn.run(now);
+      keeper.wake();
       now.removeIf(GroupRunner::isClosed);
       now.forEach(this::turned);
     }

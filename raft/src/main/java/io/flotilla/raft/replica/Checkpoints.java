@@ -6,6 +6,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,6 +46,7 @@ final class Checkpoints {
   private int ticksQuiet;
   private boolean isRunning;
   private int ticksToRetry;
+  private Optional<DiskException> failure = Optional.empty();
 
   /**
    * @param applied the header for a checkpoint written now
@@ -143,6 +145,7 @@ final class Checkpoints {
         new StateMachine.CheckpointDone() {
           @Override
           public void durable() {
+            failure = Optional.empty();
             newest = header.position();
             bytesAtNewest = bytes;
             onDurable.accept(newest);
@@ -150,9 +153,27 @@ final class Checkpoints {
           }
 
           @Override
-          public void failed(DiskException failure) {
+          public void failed(DiskException cause) {
+            failure = Optional.of(cause);
             ticksToRetry = TICKS_BEFORE_RETRY;
             idle();
+          }
+        });
+  }
+
+  /** Has the machine free space. {@code then} also learns if the last checkpoint has failed. */
+  void freeSpace(StateMachine.Thrift thrift, Consumer<Optional<DiskException>> then) {
+    machine.freeSpace(
+        thrift,
+        new StateMachine.CheckpointDone() {
+          @Override
+          public void durable() {
+            then.accept(failure);
+          }
+
+          @Override
+          public void failed(DiskException cause) {
+            then.accept(Optional.of(cause));
           }
         });
   }
@@ -164,6 +185,7 @@ final class Checkpoints {
 
   /** A received snapshot has become the newest checkpoint. */
   void installed(LogPosition position) {
+    failure = Optional.empty();
     newest = position;
     bytesAtNewest = applier.bytesApplied();
     bytesAtLast = bytesAtNewest;

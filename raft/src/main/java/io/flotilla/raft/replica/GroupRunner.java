@@ -1,6 +1,7 @@
 package io.flotilla.raft.replica;
 
 import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
@@ -18,6 +19,7 @@ import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.wal.RecoveredGroup;
 import io.flotilla.raft.wal.WalRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -41,6 +43,7 @@ public final class GroupRunner<R>
   private final TurnRecords records;
   private final StallGuard stalls;
   private long reportedLogBytes;
+  private long reportedAppliedBytes;
   private boolean isSuspect;
   private boolean isDirty;
 
@@ -136,6 +139,31 @@ public final class GroupRunner<R>
     long before = reportedLogBytes;
     reportedLogBytes = logBytes();
     return reportedLogBytes - before;
+  }
+
+  /** The log bytes that were applied since the last call. */
+  public long takeAppliedBytes() {
+    long before = reportedAppliedBytes;
+    reportedAppliedBytes = applier.bytesApplied();
+    return reportedAppliedBytes - before;
+  }
+
+  /** See {@link StateMachine#wastesSpace}. */
+  public boolean wastesSpace(StateMachine.Thrift thrift) {
+    return machine.wastesSpace(thrift);
+  }
+
+  /**
+   * Writes a checkpoint, and then frees the space of dead data, even if the checkpoint has failed.
+   * {@code then} receives a failure of either, unless the replica is closed first.
+   */
+  public void freeSpace(StateMachine.Thrift thrift, Consumer<Optional<DiskException>> then) {
+    handle.checkpoint(
+        () -> {
+          if (!isClosed()) {
+            checkpoints.freeSpace(thrift, then);
+          }
+        });
   }
 
   /** Writes a checkpoint now, if there is anything new. */

@@ -54,6 +54,11 @@ final class EntryRuns {
     return runs.stream().anyMatch(run -> run.segment == segment);
   }
 
+  /** Length of the records that hold live entries. */
+  long bytes() {
+    return runs.stream().mapToLong(Run::bytes).sum();
+  }
+
   /** Length of the records in {@code segment} that hold live entries. */
   long bytesIn(Segment segment) {
     return runs.stream().filter(run -> run.segment == segment).mapToLong(Run::bytes).sum();

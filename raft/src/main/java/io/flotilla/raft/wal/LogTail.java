@@ -203,6 +203,36 @@ final class LogTail {
     }
   }
 
+  /** The space that the log's files take. */
+  long fileBytes() {
+    return segments.stream().mapToLong(Segment::claimed).sum()
+        + uninitialized.map(Segment::claimed).orElse(0)
+        + (long) files.reusable() * config.segmentBytes();
+  }
+
+  /** Deletes the files that are kept for later segments. */
+  void deleteUnused() throws DiskException {
+    files.giveBackBelow(Long.MAX_VALUE);
+    if (uninitialized.isPresent()) {
+      files.deleteUninitialized();
+      uninitialized.get().close();
+      uninitialized = Optional.empty();
+    }
+  }
+
+  /**
+   * Ends the current segment early, and claims {@code bytes} in a new file. This may take the spare
+   * space, because it serves to free more.
+   */
+  void rollOverEarly(int bytes) throws DiskException {
+    deleteUnused();
+    files.leave((long) bytes + config.aheadBytes());
+    Segment next = files.createUninitialized(current().id() + 1, 0);
+    uninitialized = Optional.of(next);
+    next.claim(bytes, config.aheadBytes(), config.segmentBytes());
+    rollOverTo(next);
+  }
+
   void close() {
     segments.forEach(Segment::close);
     uninitialized.ifPresent(Segment::close);

@@ -119,6 +119,16 @@ final class SegmentFiles {
     giveBackBelow(spare);
   }
 
+  /** The number of files that are kept for reuse. */
+  int reusable() {
+    return old.size();
+  }
+
+  /** Deletes the file of a closed segment from {@link #createUninitialized}. */
+  void deleteUninitialized() throws DiskException {
+    disk.delete(path(UNINITIALIZED));
+  }
+
   boolean isFreeSpaceBelow(long bytes) throws DiskException {
     return disk.freeSpace() < bytes;
   }

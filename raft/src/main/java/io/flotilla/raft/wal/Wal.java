@@ -44,6 +44,7 @@ public final class Wal {
   private final EntryReader reader;
   private final WalCleaner cleaner;
   private final FullDiskCompaction compaction;
+  private final LogTrim trim;
   private final Batch batch;
   private final AppendQueue appends;
 
@@ -83,6 +84,7 @@ public final class Wal {
     this.reader = reader;
     this.cleaner = new WalCleaner(config, reader);
     this.compaction = new FullDiskCompaction(config, cleaner);
+    this.trim = new LogTrim(config, tail, index, cleaner);
     this.batch = new Batch(config.maxBatchBytes());
     this.appends = new AppendQueue(config.maxRecordBytes());
   }
@@ -153,6 +155,24 @@ public final class Wal {
           if (!latched) {
             index.find(group).ifPresent(known -> known.keepAfter(last));
             tail.unpinned();
+            queueFlush();
+          }
+        });
+  }
+
+  /**
+   * Gives back the space that a busy log keeps; see {@link LogTrim}. {@code then} is called on
+   * {@code replyTo}, with a failure if space was lacking. One at a time. Any loop.
+   *
+   * @param isUrgent whether even a small gain is worth it
+   */
+  public void trim(boolean isUrgent, EventLoop replyTo, Consumer<Optional<DiskException>> then) {
+    Consumer<Optional<DiskException>> reply = result -> replyTo.execute(() -> then.accept(result));
+    logLoop.execute(
+        () -> {
+          if (isFull) {
+            reply.accept(Optional.of(new DiskException.Full("the log waits for space")));
+          } else if (!latched && trim.request(isUrgent, reply)) {
             queueFlush();
           }
         });
@@ -258,13 +278,16 @@ public final class Wal {
   }
 
   private void fill() throws DiskException {
-    cleaner.addTo(batch, tail, index);
+    if (!trim.addTo(batch)) {
+      cleaner.addTo(batch, tail, index);
+    }
     int carried = batch.isEmpty() ? 0 : batch.length();
     appends.stage(batch, index);
     cleaner.earn(batch.isEmpty() ? 0 : batch.length() - carried);
   }
 
   private void waitForSpace() {
+    trim.end(Optional.of(new DiskException.Full("the log waits for space")));
     try {
       if (!tail.isStalled()) {
         compaction.run(appends.records(), tail, index);
@@ -308,6 +331,9 @@ public final class Wal {
       isShortSinceOpen = isShortSinceOpen && tail.isShortOfSpace();
       tail.claimAhead();
       tail.deleteUnneeded();
+      if (trim.goesOn()) {
+        queueFlush();
+      }
       awaitIdle();
       full(false);
       meter.gauge("flotilla_wal_segments", tail.segmentCount());

@@ -31,10 +31,14 @@ final class WalCleaner {
 
   /** Puts live records of the oldest segment into {@code batch}, which must be empty. */
   void addTo(Batch batch, LogTail tail, LogIndex index) throws DiskException {
-    if (tail.segmentCount() <= config.maxSegments()) {
-      return;
+    if (tail.segmentCount() > config.maxSegments() && credit > 0) {
+      drain(tail.oldest(), batch, index);
+      credit -= batch.isEmpty() ? 0 : batch.length();
     }
-    Segment oldest = tail.oldest();
+  }
+
+  /** Puts the next live records of {@code oldest} into {@code batch}, which must be empty. */
+  void drain(Segment oldest, Batch batch, LogIndex index) throws DiskException {
     if (target != oldest.id()) {
       target = oldest.id();
       cold.clear();
@@ -44,10 +48,9 @@ final class WalCleaner {
         }
       }
     }
-    while (!cold.isEmpty() && credit > 0 && carry(cold.peek(), oldest, batch)) {
+    while (!cold.isEmpty() && carry(cold.peek(), oldest, batch)) {
       cold.remove();
     }
-    credit -= batch.isEmpty() ? 0 : batch.length();
   }
 
   /** Puts all that is live in {@code segment} into {@code batch}; false if it does not fit. */

@@ -12,6 +12,7 @@
  * ├ LogIndex, GroupIndex, EntryRuns     where the live records are
  * ├ EntryReader                         reads entries and checks their checksums
  * ├ WalCleaner                          copies live records out of the oldest segment
+ * ├ LogTrim                             shrinks the files of a quiet log
  * └ FullDiskCompaction                  frees segments on a full disk
  * WalRecovery                           opens the log at a start
  * ├ LogReading                          reads the whole log and changes nothing

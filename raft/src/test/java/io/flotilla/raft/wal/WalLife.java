@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 
 /**
  * A seeded workload for a log: appends, conflicts, compactions, resets and removals of a few hot
- * groups, and cold groups that are written once and must be carried forward.
+ * groups, trims, and cold groups that are written once and must be carried forward.
  *
  * <p>Records every state of the log. After a crash the log must be in one of them, and not in one
  * before the last acknowledgement.
@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 final class WalLife {
   private static final int HOT = 3;
   private static final int COLD = 2;
+  private static final int TURNS_PER_TRIM = 45;
 
   final WalStore store;
 
@@ -33,6 +34,7 @@ final class WalLife {
   private WalModel model = new WalModel();
   private int acknowledged;
   private long term = 1;
+  private boolean isTrimming;
 
   WalLife(long seed) {
     this(seed, FaultPlan.NONE);
@@ -66,6 +68,9 @@ final class WalLife {
         model.apply(records.get(records.size() - 1), states);
       }
       submit(records);
+      if (i % TURNS_PER_TRIM == TURNS_PER_TRIM - 1) {
+        trim();
+      }
       if (random.nextInt(3) > 0) {
         store.settle();
       }
@@ -87,7 +92,15 @@ final class WalLife {
     begin(found);
   }
 
+  private void trim() {
+    if (store.node.isAlive() && !isTrimming) {
+      isTrimming = true;
+      store.onLoop(() -> store.wal().trim(true, store.loop(), failure -> isTrimming = false));
+    }
+  }
+
   private void begin(List<RecoveredGroup> found) {
+    isTrimming = false;
     model = WalModel.of(found);
     states.clear();
     states.add(found);

@@ -222,6 +222,16 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   @Override
+  public boolean wastesSpace(Thrift thrift) {
+    return store.wastesSpace(thrift, new TalliedRows(() -> states));
+  }
+
+  @Override
+  public void freeSpace(Thrift thrift, CheckpointDone done) {
+    store.freeSpace(thrift, new TalliedRows(() -> states), done);
+  }
+
+  @Override
   public Room room() {
     return store.room();
   }

@@ -7,6 +7,7 @@
  * ├ KvCommandCodec, MoveMessages      commands as log bytes and wire messages
  * ├ Prefetch, RowWalks, CommandQueue  load rows from files before the apply
  * ├ StoreRows                         the store as the rules see it
+ * ├ TalliedRows                       tells the store how much of it is live
  * ├ ShardReads, ScanPage              read keys, pages and pieces
  * ├ PinnedGroup, ReplayedRows         a fixed state; rows changed after it
  * ├ DamageGuard                       stops the machine when the store is damaged

@@ -7,6 +7,8 @@ import io.flotilla.base.runtime.SealedFile;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.client.ShardMaps;
 import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.store.SortedFileStore;
+import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.v1.GroupMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,22 +112,19 @@ final class GroupFile {
   }
 
   /** Deletes a group's files, starting with the members file that marks its existence. */
-  void delete(GroupId id) throws DiskException {
+  void delete(GroupId id, StoreSeams stores) throws DiskException {
     String directory = directory(id);
     if (!disk.exists(directory)) {
       return;
     }
     disk.delete(directory + "/" + NAME);
     disk.dirSync(directory);
-    deleteAll(directory + "/" + STORE);
+    SortedFileStore.delete(stores, storeOf(id));
     deleteAll(directory);
     disk.dirSync(GROUPS);
   }
 
   private void deleteAll(String directory) throws DiskException {
-    if (!disk.exists(directory)) {
-      return;
-    }
     for (String name : disk.list(directory)) {
       disk.delete(directory + "/" + name);
     }

@@ -300,12 +300,13 @@ final class LocalGroups {
       listener.closed(id.gid());
       node.host().close(id);
     }
-    node.seams().fileLoop().execute(() -> deleteFiles(id));
+    // Reads that have begun must end first, because deleting cuts the files that they map.
+    stores.readLoop().execute(() -> stores.fileLoop().execute(() -> deleteFiles(id)));
   }
 
   private void deleteFiles(GroupId id) {
     try {
-      files.delete(id);
+      files.delete(id, stores);
       node.seams().loop().execute(() -> removed(id));
     } catch (DiskException failure) {
       count("flotilla_shard_groups_not_removed_total");

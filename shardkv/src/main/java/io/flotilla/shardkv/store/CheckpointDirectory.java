@@ -28,6 +28,7 @@ final class CheckpointDirectory {
   private static final int MANIFEST_BYTES_MAX = 256 << 20;
 
   private final Disk disk;
+  private final MappedFiles mapped;
   private final String path;
   private final AtomicLong diskBytes = new AtomicLong();
   private final TreeMap<String, Integer> uses = new TreeMap<>();
@@ -37,8 +38,9 @@ final class CheckpointDirectory {
   private long restores;
   private boolean isClosed;
 
-  CheckpointDirectory(Disk disk, String path) {
-    this.disk = disk;
+  CheckpointDirectory(StoreSeams seams, String path) {
+    this.disk = seams.disk();
+    this.mapped = seams.mapped();
     this.path = path;
   }
 
@@ -125,6 +127,9 @@ final class CheckpointDirectory {
     try (AppendFile file = create(MANIFEST_DRAFT)) {
       file.append(bytes.toByteArray(), 0, bytes.size());
       file.finish();
+    } catch (DiskException.Full full) {
+      disk.delete(path + "/" + MANIFEST_DRAFT);
+      throw full;
     }
     // SAFETY names-before-manifest: a manifest lists only durable files
     disk.dirSync(path);
@@ -170,6 +175,10 @@ final class CheckpointDirectory {
     }
   }
 
+  long freeBytes() throws DiskException {
+    return disk.freeSpace();
+  }
+
   /** Keeps the files of a checkpoint until it is released. */
   void retain(Checkpoint checkpoint) {
     for (TableEntry table : checkpoint.manifest().tables()) {
@@ -198,22 +207,10 @@ final class CheckpointDirectory {
   void discard(long number) {
     for (String name : List.of(TableEntry.tableName(number), TableEntry.valuesName(number))) {
       try {
-        delete(path + "/" + name);
+        mapped.deleteUnread(path + "/" + name);
       } catch (DiskException e) {
         return;
       }
-    }
-  }
-
-  /** Truncates first, because a deleted file keeps its space while it is mapped. */
-  private void delete(String file) throws DiskException {
-    if (disk.exists(file)) {
-      try (DiskFile open = disk.open(file)) {
-        open.truncate(0);
-      } catch (DiskException.Full full) {
-        // A full copy-on-write file system may fail to truncate a file and still delete it.
-      }
-      disk.delete(file);
     }
   }
 
@@ -251,7 +248,7 @@ final class CheckpointDirectory {
       OptionalLong number = TableEntry.numberOf(name);
       lastNumber = Math.max(lastNumber, number.orElse(0));
       if (name.equals(MANIFEST_DRAFT) || (number.isPresent() && !named.contains(name))) {
-        disk.delete(path + "/" + name);
+        mapped.deleteLeftover(path, name);
         isDeleted = true;
       }
     }

@@ -18,11 +18,16 @@ final class CheckpointWriter {
    *
    * @param heading the new checkpoint's position and metadata; empty for a merge
    * @param base the checkpoint that holds the layers to merge
-   * @param sources the inputs of the new layer
+   * @param sources the inputs of the new layer; its older layers are left out if space is short
+   * @param freshBytes the size of the changes from memory
    * @param begunAfter the restore count at the start; another restore cancels the plan
    */
   record Plan(
-      Optional<Heading> heading, Checkpoint base, LayerWriter.Sources sources, long begunAfter) {}
+      Optional<Heading> heading,
+      Checkpoint base,
+      LayerWriter.Sources sources,
+      long freshBytes,
+      long begunAfter) {}
 
   /** A checkpoint's log position and the state machine's opaque metadata. */
   record Heading(SnapshotHeader header, ByteString meta) {}
@@ -41,33 +46,64 @@ final class CheckpointWriter {
 
   private final CheckpointDirectory directory;
   private final EventLoop fileLoop;
+  private final MergeSpace space;
   private final Plan plan;
+  private final LayerWriter.Sources sources;
+  private final long promisedBytes;
   private final Listener listener;
   private final LayerWriter writer;
 
   private CheckpointWriter(
-      CheckpointDirectory directory, EventLoop fileLoop, Plan plan, Listener listener) {
+      CheckpointDirectory directory, StoreSeams seams, Plan plan, int layers, Listener listener) {
     this.directory = directory;
-    this.fileLoop = fileLoop;
+    this.fileLoop = seams.fileLoop();
+    this.space = seams.space();
     this.plan = plan;
+    this.sources = plan.sources().newest(layers);
+    this.promisedBytes =
+        plan.freshBytes() + sources.layers().stream().mapToLong(each -> each.entry().size()).sum();
     this.listener = listener;
-    this.writer = new LayerWriter(directory, plan.sources());
+    this.writer = new LayerWriter(directory, sources);
   }
 
   /** Begins to write; called on the loop that knows {@code plan.base()} to be retained. */
-  static void begin(
-      CheckpointDirectory directory, EventLoop fileLoop, Plan plan, Listener listener) {
-    fileLoop.execute(
-        () -> {
-          directory.retain(plan.base());
-          new CheckpointWriter(directory, fileLoop, plan, listener).run();
-        });
+  static void begin(CheckpointDirectory directory, StoreSeams seams, Plan plan, Listener listener) {
+    seams
+        .fileLoop()
+        .execute(
+            () -> {
+              try {
+                int layers = fitting(plan, seams.space().room());
+                new CheckpointWriter(directory, seams, plan, layers, listener).start();
+              } catch (DiskException failure) {
+                listener.failed(failure);
+              }
+            });
+  }
+
+  /**
+   * How many of the plan's layers are rewritten. Finding that out by trying would fill the disk.
+   */
+  private static int fitting(Plan plan, long roomBytes) throws DiskException {
+    int wanted = plan.sources().layers().size();
+    int count =
+        MergeRules.fitting(plan.base().manifest().layers(), wanted, roomBytes - plan.freshBytes());
+    if (plan.heading().isEmpty() && count < Math.min(wanted, MergeRules.DELTAS_MAX - 1)) {
+      throw new DiskException.Full("no space to merge " + wanted + " layers");
+    }
+    return count;
+  }
+
+  private void start() {
+    directory.retain(plan.base());
+    space.promise(promisedBytes);
+    run();
   }
 
   /** Writes one slice and schedules the next. */
   private void run() {
     if (directory.isClosed()) {
-      writer.discard();
+      end();
       return;
     }
     // SAFETY restored-is-not-overwritten: an older checkpoint never replaces a snapshot
@@ -105,7 +141,7 @@ final class CheckpointWriter {
   private Checkpoint next() {
     Manifest now = directory.current().manifest();
     Heading heading = plan.heading().orElse(new Heading(now.header(), now.meta()));
-    List<Layer> layers = directory.current().replaced(plan.sources().layers(), writer.layer());
+    List<Layer> layers = directory.current().replaced(sources.layers(), writer.layer());
     return new Checkpoint(heading.header(), heading.meta(), layers);
   }
 
@@ -113,11 +149,11 @@ final class CheckpointWriter {
     try {
       directory.commitDraft(next, writer.numbers());
     } catch (DiskException e) {
-      directory.release(plan.base());
+      release();
       listener.failed(e);
       return;
     }
-    directory.release(plan.base());
+    release();
     listener.written(next);
   }
 
@@ -129,6 +165,11 @@ final class CheckpointWriter {
   /** Discards the new files. The current checkpoint stays. */
   private void end() {
     writer.discard();
+    release();
+  }
+
+  private void release() {
+    space.promise(-promisedBytes);
     directory.release(plan.base());
   }
 }

@@ -5,9 +5,7 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
-import io.flotilla.shardkv.store.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
-import io.flotilla.shardkv.store.memory.Overlay;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
@@ -25,34 +23,29 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/**
- * The on-disk part of a store: the newest checkpoint, the one being written, and background merges,
- * which run concurrently with checkpoints. On the group's loop.
- */
+/** The on-disk part of a store: the newest checkpoint and the reads of it. On the group's loop. */
 final class FiledRows {
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
   private final FileReads reads;
+  private final Rewrites rewrites;
   private final AtomicReference<Optional<Checkpoint>> committed =
       new AtomicReference<>(Optional.empty());
   private Checkpoint newest;
   private Consumer<StoreDamage> onDamage = damage -> {};
-  private long restores;
 
   /** The heads that the last {@link #read} of heads found in {@link #newest}. */
   private Map<RowKey, Optional<RowHead>> heads = Collections.emptyMap();
-
-  /** The number of oldest layers that a running merge has reserved. */
-  private int merging;
 
   private boolean isClosed;
 
   /** Reads all files once. Blocks: on the file loop. */
   FiledRows(StoreSeams seams, String path) throws DiskException, StoreDamage {
     this.seams = seams;
-    this.directory = new CheckpointDirectory(seams.disk(), path);
+    this.directory = new CheckpointDirectory(seams, path);
     this.reads = new FileReads(seams, this::damaged);
     this.newest = directory.open();
+    this.rewrites = new Rewrites(seams, directory, this);
   }
 
   /** Starts the scrubber and sets the listener for all damage found. */
@@ -227,73 +220,36 @@ final class FiledRows {
     return directory.diskBytes();
   }
 
-  /** Writes a checkpoint of the changes, merged with the smallest layers. */
-  void checkpoint(Heading heading, Overlay changes, Consumer<Optional<DiskException>> ended) {
-    List<Layer> layers = newest.layers();
-    long bytes = changes.liveBytes() + seams.sizes().smallBytes();
-    int absorbed =
-        changes.namespaces().isEmpty()
-            ? 0
-            : MergeRules.absorbed(newest.manifest().layers(), bytes, merging);
-    LayerWriter.Sources sources =
-        new LayerWriter.Sources(
-            changes,
-            layers.subList(0, absorbed),
-            absorbed == layers.size(),
-            seams.sizes().fileBytes());
-    write(Optional.of(heading), sources, "flotilla_store_checkpoint", ended);
-  }
-
-  /**
-   * Starts a merge if one is due. Concurrent checkpoints add their layers on top. A failed merge is
-   * retried after the next checkpoint.
-   */
-  void maybeMerge() {
-    List<Layer> layers = newest.layers();
-    int due = merging > 0 ? 0 : MergeRules.due(newest.manifest().layers());
-    if (due > 0) {
-      merging = layers.size();
-      LayerWriter.Sources sources =
-          new LayerWriter.Sources(
-              new Overlay(seams.memory()),
-              layers.subList(0, due),
-              due == layers.size(),
-              seams.sizes().fileBytes());
-      long begunAfter = restores;
-      write(
-          Optional.empty(),
-          sources,
-          "flotilla_store_merge",
-          failure -> merging = restores == begunAfter ? 0 : merging);
-    }
-  }
-
-  private void write(
-      Optional<Heading> heading,
-      LayerWriter.Sources sources,
-      String metric,
-      Consumer<Optional<DiskException>> ended) {
-    CheckpointWriter.begin(
-        directory,
-        seams.fileLoop(),
-        new CheckpointWriter.Plan(heading, newest, sources, restores),
-        new Writing(metric, ended));
+  /** Writes the next checkpoints. */
+  Rewrites rewrites() {
+    return rewrites;
   }
 
   SnapshotSource openSnapshot() {
     Checkpoint pinned = newest;
-    seams.fileLoop().execute(() -> directory.retain(pinned));
     return new CheckpointSource(
-        pinned,
-        damage -> seams.loop().execute(() -> damaged(damage)),
-        () -> seams.fileLoop().execute(() -> directory.release(pinned)));
+        pinned, damage -> seams.loop().execute(() -> damaged(damage)), pin(pinned));
   }
 
   PinnedRows pin() {
-    Checkpoint pinned = newest;
-    seams.fileLoop().execute(() -> directory.retain(pinned));
-    return new PinnedCheckpoint(
-        pinned, () -> seams.fileLoop().execute(() -> directory.release(pinned)));
+    return new PinnedCheckpoint(newest, pin(newest));
+  }
+
+  /** Keeps a checkpoint readable, even if the store is deleted, until the result is run. */
+  private Runnable pin(Checkpoint checkpoint) {
+    seams
+        .fileLoop()
+        .execute(
+            () -> {
+              directory.retain(checkpoint);
+              seams.mapped().pin(directory.path());
+            });
+    Runnable unpin =
+        () -> {
+          directory.release(checkpoint);
+          seams.mapped().unpin(directory.path());
+        };
+    return () -> seams.fileLoop().execute(unpin);
   }
 
   SnapshotSink beginRestore(SnapshotHeader header, long length) {
@@ -307,8 +263,7 @@ final class FiledRows {
   /** Switches to the checkpoint that a sink has committed. */
   void restored() {
     takeOver(committed.getAndSet(Optional.empty()).orElseThrow());
-    restores++;
-    merging = 0;
+    rewrites.restored();
   }
 
   void close() {
@@ -317,73 +272,28 @@ final class FiledRows {
     seams.fileLoop().execute(directory::close);
   }
 
-  private void takeOver(Checkpoint checkpoint) {
+  /** Switches to a checkpoint that was committed and retained. */
+  void takeOver(Checkpoint checkpoint) {
     Checkpoint before = newest;
     newest = checkpoint;
     heads = Collections.emptyMap();
     release(before);
   }
 
-  /** Goes through the read loop, so that earlier reads of the checkpoint finish first. */
-  private void release(Checkpoint checkpoint) {
-    seams.readLoop().execute(() -> seams.fileLoop().execute(() -> directory.release(checkpoint)));
+  /** Releases a checkpoint once the earlier reads of it have finished. */
+  void release(Checkpoint checkpoint) {
+    afterReads(() -> directory.release(checkpoint));
+  }
+
+  /** Runs {@code task} on the file loop, after the reads and releases that have begun. */
+  void afterReads(Runnable task) {
+    seams.readLoop().execute(() -> seams.fileLoop().execute(task));
   }
 
   /** Reports damage. */
   void damaged(StoreDamage damage) {
     if (!isClosed) {
       onDamage.accept(damage);
-    }
-  }
-
-  /** Adopts a written checkpoint, unless a restore superseded it, and reports the result. */
-  private final class Writing implements CheckpointWriter.Listener {
-    private final long startNanos = seams.loop().nanoTime();
-    private final long begunAfter = restores;
-    private final String metric;
-    private final Consumer<Optional<DiskException>> ended;
-
-    Writing(String metric, Consumer<Optional<DiskException>> ended) {
-      this.metric = metric;
-      this.ended = ended;
-    }
-
-    @Override
-    public void written(Checkpoint checkpoint) {
-      seams.loop().execute(() -> taken(checkpoint));
-    }
-
-    private void taken(Checkpoint checkpoint) {
-      seams.meter().observe(metric + "_seconds", (seams.loop().nanoTime() - startNanos) / 1e9);
-      if (restores == begunAfter) {
-        takeOver(checkpoint);
-      } else {
-        release(checkpoint);
-      }
-      end(Optional.empty());
-    }
-
-    @Override
-    public void failed(DiskException failure) {
-      seams
-          .loop()
-          .execute(
-              () -> {
-                seams.meter().count(metric + "_failures_total", 1);
-                end(Optional.of(failure));
-              });
-    }
-
-    @Override
-    public void damaged(StoreDamage damage) {
-      failed(new DiskException.Broken(damage.file() + " is damaged", damage));
-      seams.loop().execute(() -> FiledRows.this.damaged(damage));
-    }
-
-    private void end(Optional<DiskException> failure) {
-      if (!isClosed) {
-        ended.accept(failure);
-      }
     }
   }
 }

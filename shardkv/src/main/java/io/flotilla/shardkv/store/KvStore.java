@@ -176,6 +176,26 @@ public interface KvStore {
     return false;
   }
 
+  /** Counts the live data rows exactly, which the store could do only by reading its files. */
+  interface LiveRows {
+    /** How many a namespace has. */
+    long rows(Namespace namespace);
+
+    /** The bytes of their keys and values. */
+    long bytes(Namespace namespace);
+  }
+
+  /** See {@link StateMachine#wastesSpace}. */
+  default boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live) {
+    return false;
+  }
+
+  /** See {@link StateMachine#freeSpace}. */
+  default void freeSpace(
+      StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done) {
+    done.durable();
+  }
+
   /** See {@link StateMachine#room}. */
   default StateMachine.Room room() {
     return StateMachine.Room.ENOUGH;

@@ -25,6 +25,7 @@ final class Layer {
   private final LayerEntry entry;
   private final List<TableFile> tables;
   private final TreeSet<Namespace> hidden = new TreeSet<>();
+  private volatile long overheadBytes;
 
   Layer(LayerEntry entry, List<TableFile> tables) {
     this.entry = entry;
@@ -32,6 +33,34 @@ final class Layer {
     entry.namespaces().stream()
         .filter(NamespaceEntry::hidesBelow)
         .forEach(each -> hidden.add(each.namespace()));
+  }
+
+  /** A new layer; empty if it has no content. */
+  static Optional<Layer> of(
+      List<TableFile> tables, List<NamespaceEntry> namespaces, long overheadBytes) {
+    List<NamespaceEntry> telling =
+        namespaces.stream()
+            .filter(entry -> entry.hidesBelow() || entry.rows() + entry.removed() > 0)
+            .toList();
+    if (telling.isEmpty()) {
+      return Optional.empty();
+    }
+    Layer layer =
+        new Layer(new LayerEntry(tables.stream().map(TableFile::entry).toList(), telling), tables);
+    layer.measured(overheadBytes);
+    return Optional.of(layer);
+  }
+
+  /**
+   * The {@link MergeRules#size} of the entries that are not live data of clients, and that a sweep
+   * would still keep. It is not stored, so it is 0 after a start until a sweep has measured it.
+   */
+  long overheadBytes() {
+    return overheadBytes;
+  }
+
+  void measured(long bytes) {
+    overheadBytes = bytes;
   }
 
   LayerEntry entry() {
@@ -57,6 +86,12 @@ final class Layer {
   boolean mayContain(byte[] tableKey, long fingerprint) {
     int table = tableOf(tableKey);
     return table >= 0 && tables.get(table).mayContain(fingerprint);
+  }
+
+  /** Whether the layer has a row or a removal marker for the key. */
+  boolean has(byte[] tableKey, long fingerprint) throws StoreDamage {
+    int table = tableOf(tableKey);
+    return table >= 0 && tables.get(table).find(tableKey, fingerprint).isPresent();
   }
 
   /** Walks the entries of a namespace and kind, from a {@link Direction#start}. */

@@ -25,7 +25,12 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
    * @param bytes bytes of the keys and values of its rows
    */
   record NamespaceEntry(
-      Namespace namespace, boolean hidesBelow, long rows, long removed, long bytes) {}
+      Namespace namespace, boolean hidesBelow, long rows, long removed, long bytes) {
+    NamespaceEntry plus(long moreRows, long moreRemoved, long moreBytes) {
+      return new NamespaceEntry(
+          namespace, hidesBelow, rows + moreRows, removed + moreRemoved, bytes + moreBytes);
+    }
+  }
 
   /** Bytes of its files. */
   long fileBytes() {
@@ -35,6 +40,12 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
   /** Bytes of the keys and values of its rows. */
   long rowBytes() {
     return namespaces.stream().mapToLong(NamespaceEntry::bytes).sum();
+  }
+
+  /** The {@link MergeRules#size} of its entries. */
+  long size() {
+    long entries = namespaces.stream().mapToLong(entry -> entry.rows() + entry.removed()).sum();
+    return MergeRules.size(entries, rowBytes());
   }
 
   /** The same with other tables. */

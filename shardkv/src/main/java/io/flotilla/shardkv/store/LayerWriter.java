@@ -8,7 +8,6 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.table.TableWriter;
@@ -40,6 +39,8 @@ final class LayerWriter {
   private final List<Long> numbers = new ArrayList<>();
   private Optional<TableWriter> writer = Optional.empty();
   private Optional<LayerWalk> walk = Optional.empty();
+  private long tableBytesMax;
+  private long indexBytes;
 
   /**
    * The inputs of a new layer.
@@ -52,6 +53,12 @@ final class LayerWriter {
   record Sources(Overlay overlay, List<Layer> layers, boolean isOldest, long tableBytesMax) {
     Sources {
       layers = List.copyOf(layers);
+    }
+
+    /** The same with only the newest {@code count} layers. */
+    Sources newest(int count) {
+      return new Sources(
+          overlay, layers.subList(0, count), isOldest && count == layers.size(), tableBytesMax);
     }
 
     private boolean hidesBelow(Namespace namespace) {
@@ -115,14 +122,7 @@ final class LayerWriter {
 
   /** The written layer; empty if it has no content. */
   Optional<Layer> layer() {
-    List<TableEntry> entries = tables.stream().map(TableFile::entry).toList();
-    List<NamespaceEntry> telling =
-        namespaces.stream()
-            .filter(entry -> entry.hidesBelow() || entry.rows() + entry.removed() > 0)
-            .toList();
-    return telling.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Layer(new LayerEntry(entries, telling), tables));
+    return Layer.of(tables, namespaces, indexBytes);
   }
 
   /** The numbers of the files that were begun. */
@@ -149,31 +149,26 @@ final class LayerWriter {
     if (slot.row().isEmpty() && sources.isOldest()) {
       return 0;
     }
-    if (writer.isPresent() && writer.get().bytes() >= sources.tableBytesMax()) {
+    if (writer.isPresent() && writer.get().bytes() >= tableBytesMax) {
       finishTable();
     }
     if (writer.isEmpty()) {
+      tableBytesMax = MergeRules.tableBytes(sources.tableBytesMax(), directory.freeBytes());
       long number = directory.nextNumber();
       numbers.add(number);
       writer = Optional.of(directory.createTable(number));
     }
     writer.get().put(TableKey.of(part.namespace(), part.kind(), key), slot);
-    return count(key, slot);
+    return count(part.kind(), key, slot);
   }
 
-  private long count(ByteString key, Slot slot) {
+  private long count(RowKind kind, ByteString key, Slot slot) {
     int last = namespaces.size() - 1;
     NamespaceEntry entry = namespaces.get(last);
     long bytes = slot.row().isPresent() ? key.size() + slot.row().get().value().size() : 0;
     int rows = slot.row().isPresent() ? 1 : 0;
-    namespaces.set(
-        last,
-        new NamespaceEntry(
-            entry.namespace(),
-            entry.hidesBelow(),
-            entry.rows() + rows,
-            entry.removed() + 1 - rows,
-            entry.bytes() + bytes));
+    namespaces.set(last, entry.plus(rows, 1 - rows, bytes));
+    indexBytes += kind == RowKind.EXPIRY ? MergeRules.size(rows, bytes) : 0;
     return bytes;
   }
 

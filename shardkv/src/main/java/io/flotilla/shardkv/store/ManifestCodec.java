@@ -26,7 +26,7 @@ final class ManifestCodec {
 
   private static final long MAGIC = 0x464c_4f54_434b_5054L;
   private static final int BODY_BYTES_MAX = KvStore.META_BYTES_MAX + (32 << 20);
-  private static final int LAYERS_MAX = 1 << 4;
+  static final int LAYERS_MAX = 1 << 4;
   private static final int TABLES_MAX = 1 << 16;
   private static final int NAMESPACES_MAX = 1 << 18;
 

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import java.util.List;
@@ -23,7 +24,68 @@ final class MergeRules {
   /** All layers are merged when one in this many rows of the oldest may be stale. */
   private static final int STALE_SHARE = 4;
 
+  /** A disk that is too full for merges leaves up to this many layers. */
+  static final int LAYERS_WITHOUT_SPACE_MAX = 12;
+
+  /** What a table takes for an entry, beside its key and value. */
+  private static final int ENTRY_BYTES = 32;
+
+  /** A table takes at most this part of the free space, so that a sweep has room for its copy. */
+  private static final int TABLE_SHARE = 32;
+
+  /** When space is short, dead entries are worth copying this multiple of live ones. */
+  private static final int COPIED_PER_DEAD_MAX = 32;
+
   private MergeRules() {}
+
+  /** The estimated size in tables of entries whose keys and values have {@code bytes} in all. */
+  static long size(long entries, long bytes) {
+    return entries * ENTRY_BYTES + bytes;
+  }
+
+  /** The size at which the next table ends. */
+  static long tableBytes(long bytesMax, long freeBytes) {
+    return Math.min(bytesMax, Math.max(DELTA_BYTES_MIN, freeBytes / TABLE_SHARE));
+  }
+
+  /**
+   * How many of the newest {@code wanted} layers can be rewritten within {@code roomBytes}. A layer
+   * below a page always can, because that takes less than a file of its own.
+   */
+  static int fitting(List<LayerEntry> layers, int wanted, long roomBytes) {
+    int count = 0;
+    long bytes = 0;
+    while (count < wanted) {
+      bytes += layers.get(count).size();
+      boolean isTooLarge = bytes > Math.max(roomBytes, TableFile.PAGE_BYTES);
+      // SAFETY layers-are-bounded: a manifest with too many layers is unreadable
+      if (isTooLarge && layers.size() - count < LAYERS_WITHOUT_SPACE_MAX) {
+        break;
+      }
+      count++;
+    }
+    return count;
+  }
+
+  /** Whether a manifest has room for a checkpoint on top of so many reserved layers. */
+  static boolean mayReserve(int layers) {
+    return layers < ManifestCodec.LAYERS_MAX;
+  }
+
+  /** Whether a sweep is due. Under load it is rare, because checkpoints then bring on merges. */
+  static boolean isWasteful(long deadBytes, long liveBytes, Thrift thrift, StoreSizes sizes) {
+    return deadBytes
+        > switch (thrift) {
+          case BUSY -> Math.max(liveBytes, sizes.fileBytes());
+          case QUIET -> Math.max(liveBytes / 2, 16 * sizes.smallBytes());
+          case URGENT -> Math.max(liveBytes / COPIED_PER_DEAD_MAX, sizes.smallBytes());
+        };
+  }
+
+  /** Whether a sweep replaces a table. */
+  static boolean isWorthACopy(long deadBytes, long keptBytes) {
+    return deadBytes * COPIED_PER_DEAD_MAX > keptBytes;
+  }
 
   /**
    * How many of {@code layers}, newest first, the next checkpoint absorbs.

@@ -60,26 +60,17 @@ final class Scrubber {
       start();
       return;
     }
-    Pass pass = new Pass(checkpoint, next.get());
-    seams
-        .fileLoop()
-        .execute(
-            () -> {
-              directory.retain(checkpoint);
-              pass.run();
-            });
+    seams.fileLoop().execute(new Pass(next.get())::run);
   }
 
   /** One table and its values file being read, as if they were one. On the file loop. */
   private final class Pass {
-    private final Checkpoint checkpoint;
     private final TableEntry entry;
     private final TableChecksum table = new TableChecksum();
     private final CRC32C values = new CRC32C();
     private long position;
 
-    Pass(Checkpoint checkpoint, TableEntry entry) {
-      this.checkpoint = checkpoint;
+    Pass(TableEntry entry) {
       this.entry = entry;
     }
 
@@ -89,17 +80,16 @@ final class Scrubber {
       }
       boolean isOver = true;
       try {
-        isOver = readPiece();
+        // A table that was replaced meanwhile is left, so that its space returns at once.
+        isOver = !directory.current().manifest().tables().contains(entry) || readPiece();
       } catch (DiskException failure) {
         // The file could not be opened, perhaps for lack of descriptors. That is no damage.
         seams.meter().count("flotilla_store_scrub_failures_total", 1);
       } catch (StoreDamage damage) {
-        directory.release(checkpoint);
         seams.loop().execute(() -> onDamage.accept(damage));
         return;
       }
       if (isOver) {
-        directory.release(checkpoint);
         seams.loop().execute(Scrubber.this::start);
       } else {
         seams.fileLoop().schedule(REST_NANOS, this::run);

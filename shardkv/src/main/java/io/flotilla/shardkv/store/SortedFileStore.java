@@ -29,16 +29,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The durable store: recent changes in memory, over an immutable checkpoint of at most five layers
- * of sorted files.
+ * The durable store: recent changes in memory, over an immutable checkpoint of a few layers of
+ * sorted files.
  *
  * <p>A checkpoint freezes the changes, merges them with the smallest layers into a new layer on the
  * file loop, and commits it by renaming a manifest. A failure loses nothing. When much of the
- * oldest layer is stale, all layers are merged in the background; see {@link MergeRules}. On the
- * group's loop.
+ * oldest layer is stale, all layers are merged in the background; see {@link MergeRules}. A {@link
+ * Sweeper} frees the space that this leaves. On the group's loop.
  */
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
@@ -52,6 +53,12 @@ public final class SortedFileStore implements KvStore {
 
   /** File bytes of dropped namespaces, if they are enough to trigger a merge; otherwise 0. */
   private long goneBytes;
+
+  /** The session rows that were removed since the last checkpoint began. */
+  private long removedSessions;
+
+  /** Starts the sweep that waits for the end of a checkpoint or merge. */
+  private Optional<Runnable> wantedSweep = Optional.empty();
 
   private boolean isClosed;
 
@@ -88,6 +95,17 @@ public final class SortedFileStore implements KvStore {
     new LostMark(disk, path).write(promised);
     disk.delete(path + "/" + CheckpointDirectory.MANIFEST);
     disk.dirSync(path);
+  }
+
+  /**
+   * Deletes the store in {@code path}. Pinned checkpoints stay readable, and keep its space.
+   * Blocks; on the file loop, with no store open and no read of one pending.
+   */
+  public static void delete(StoreSeams seams, String path) throws DiskException {
+    for (String name : seams.disk().list(path)) {
+      seams.mapped().deleteLeftover(path, name);
+    }
+    seams.disk().delete(path);
   }
 
   @Override
@@ -239,6 +257,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void remove(Namespace namespace, RowKind kind, ByteString key) {
     recent.put(namespace, kind, key, Slot.REMOVED);
+    removedSessions += kind == RowKind.SESSION ? 1 : 0;
   }
 
   @Override
@@ -307,6 +326,50 @@ public final class SortedFileStore implements KvStore {
         && (goneBytes >= worthIt || seams.memory().isCheckpointDue(recent.activeBytes()));
   }
 
+  /** What is in the files and is neither live data nor known overhead counts as dead. */
+  @Override
+  public boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live) {
+    long filedBytes = MergeRules.size(removedSessions, 0);
+    TreeSet<Namespace> namespaces = new TreeSet<>();
+    for (Layer layer : files.newest().layers()) {
+      filedBytes += layer.entry().size() - layer.overheadBytes();
+      layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
+    }
+    long liveBytes = 0;
+    for (Namespace namespace : namespaces) {
+      liveBytes += MergeRules.size(live.rows(namespace), live.bytes(namespace));
+    }
+    return !namespaces.isEmpty()
+        && MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
+  }
+
+  @Override
+  public void freeSpace(
+      StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done) {
+    Consumer<Optional<DiskException>> ended =
+        failure -> failure.ifPresentOrElse(done::failed, done::durable);
+    wantedSweep =
+        Optional.of(
+            () -> {
+              // The checkpoint or merge before may have done the work.
+              if (wastesSpace(thrift, live)) {
+                files.rewrites().sweep(ended);
+              } else {
+                files.afterReads(() -> seams.loop().execute(done::durable));
+              }
+            });
+    maybeSweep();
+  }
+
+  private void maybeSweep() {
+    // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
+    if (!isCheckpointing && !files.rewrites().isMerging()) {
+      Optional<Runnable> sweep = wantedSweep;
+      wantedSweep = Optional.empty();
+      sweep.ifPresent(Runnable::run);
+    }
+  }
+
   @Override
   public StateMachine.Room room() {
     return seams.memory().room();
@@ -317,22 +380,27 @@ public final class SortedFileStore implements KvStore {
     Check.that(!isCheckpointing && !isClosed, "a second checkpoint at a time, or one after close");
     Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
     isCheckpointing = true;
-    files.checkpoint(
-        new Heading(header, meta),
-        recent.freeze(),
-        failure -> {
-          isCheckpointing = false;
-          if (failure.isPresent()) {
-            recent.notWritten();
-            goneBytes = muchGoneBytes();
-            done.failed(failure.get());
-          } else {
-            recent.written();
-            goneBytes = muchGoneBytes();
-            files.maybeMerge();
-            done.durable();
-          }
-        });
+    removedSessions = 0;
+    files
+        .rewrites()
+        .checkpoint(
+            new Heading(header, meta),
+            recent.freeze(),
+            failure -> {
+              isCheckpointing = false;
+              if (failure.isPresent()) {
+                recent.notWritten();
+                goneBytes = muchGoneBytes();
+                maybeSweep();
+                done.failed(failure.get());
+              } else {
+                recent.written();
+                goneBytes = muchGoneBytes();
+                files.rewrites().maybeMerge(this::maybeSweep);
+                maybeSweep();
+                done.durable();
+              }
+            });
   }
 
   @Override

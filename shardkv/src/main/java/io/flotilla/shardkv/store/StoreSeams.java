@@ -15,6 +15,8 @@ import io.flotilla.shardkv.store.memory.TableMemory;
  * @param sizes memory and file sizes
  * @param memory the budget for in-memory tables
  * @param backlog bounds the rows between the read loop and {@code loop}
+ * @param space shares the disk's free space among merges
+ * @param mapped deletes files
  * @param meter receives metrics
  */
 public record StoreSeams(
@@ -25,6 +27,8 @@ public record StoreSeams(
     StoreSizes sizes,
     TableMemory memory,
     ReadBacklog backlog,
+    MergeSpace space,
+    MappedFiles mapped,
     Meter meter) {
   /** Creates the memory budget from {@code sizes}. */
   public StoreSeams(
@@ -42,6 +46,8 @@ public record StoreSeams(
         sizes,
         new TableMemory(sizes.memoryBytes()),
         new ReadBacklog(loop),
+        new MergeSpace(disk),
+        new MappedFiles(disk),
         meter);
   }
 }

@@ -15,9 +15,12 @@
  * ├ FiledRows, FileReads                   the rows in files; reads on the read loop
  * ├ ReadBacklog                            bounds the rows that were read and not yet taken
  * │ ├ Checkpoint, PinnedCheckpoint, Layer  immutable layers of sorted tables
- * │ ├ CheckpointWriter, LayerWriter        write a checkpoint; write its layer
- * │ ├ MergeRules                           when layers merge
+ * │ ├ Rewrites                             starts checkpoints, merges and sweeps
+ * │ │ ├ CheckpointWriter, LayerWriter      write a checkpoint; write its layer
+ * │ │ ├ Sweeper, TableSweep                take dead entries out of all tables; of one
+ * │ │ └ MergeRules, MergeSpace             when layers merge; the free space for that
  * │ ├ CheckpointDirectory                  the files of one store
+ * │ │ ├ MappedFiles                        deletes files so that their space returns
  * │ │ ├ Manifest, LayerEntry               list the files of a checkpoint
  * │ │ └ ManifestCodec, HeaderCodec         that list as bytes
  * │ ├ CheckpointSource, CheckpointSink     send and receive a snapshot

@@ -164,7 +164,11 @@ final class CheckpointDamageTest {
         TableFile.open(
             world.disk(),
             "s",
-            new CheckpointDirectory(world.disk(), "s").open().manifest().tables().get(0));
+            new CheckpointDirectory(world.seams(StoreScript.SIZES), "s")
+                .open()
+                .manifest()
+                .tables()
+                .get(0));
     UncheckedTables tables = new UncheckedTables(expected.keySet());
     SplittableRandom random = new SplittableRandom(2);
     int damaged = 0;

@@ -134,6 +134,12 @@ public final class TableFile {
     return mayContain(fingerprint) ? guarded(() -> search.find(key)) : Optional.empty();
   }
 
+  /** Walks all pairs. */
+  public Iterator<Map.Entry<byte[], byte[]>> walkAll() throws StoreDamage {
+    // A shard number is not negative, so every key sorts before this one.
+    return walk(firstKey, new byte[] {(byte) 0xff});
+  }
+
   /** Walks the pairs from {@code from} on that lie before {@code to}. */
   public Iterator<Map.Entry<byte[], byte[]>> walk(byte[] from, byte[] to) throws StoreDamage {
     return guarded(() -> map.entryIterator(from, true, to, false));

@@ -33,6 +33,20 @@ public final class TableKey {
     return ByteString.copyFrom(tableKey, PREFIX_BYTES, tableKey.length - PREFIX_BYTES);
   }
 
+  /** The length of that part. */
+  public static int keyBytes(byte[] tableKey) {
+    return tableKey.length - PREFIX_BYTES;
+  }
+
+  public static Namespace namespaceOf(byte[] tableKey) {
+    ByteBuffer prefix = ByteBuffer.wrap(tableKey);
+    return new Namespace(prefix.getInt(), prefix.getLong() ^ Long.MIN_VALUE);
+  }
+
+  public static RowKind kindOf(byte[] tableKey) {
+    return RowKind.ofCode(tableKey[PREFIX_BYTES - 1]);
+  }
+
   private static void writePrefix(byte[] bytes, Namespace namespace, byte kind) {
     ByteBuffer.wrap(bytes)
         .putInt(namespace.shard())
