@@ -255,13 +255,31 @@ public final class CommandTree implements Commands {
       failure.printStackTrace(shell.err());
     }
     CommandSpec command = failure.getCommandLine().getCommandSpec();
-    String what = CommandFailure.reasonOf(failure).lines().findFirst().orElse("wrong usage");
+    Optional<String> unknown = unknownCommand(failure);
+    String what =
+        unknown
+            .map(word -> "there is no command '" + word + "'")
+            .or(() -> CommandFailure.reasonOf(failure).lines().findFirst())
+            .orElse("wrong usage");
     String hint =
         likeAnOption(failure, arguments)
             .map(each -> "'" + each + "' was taken for an option: write -- before it, or ")
+            .or(
+                () ->
+                    unknown
+                        .flatMap(word -> Suggestions.of(word, failure.getCommandLine()))
+                        .map(each -> "try '" + each + "', or "))
             .orElse("");
-    shell.say("flotilla: %s; %ssee %s --help", what, hint, command.qualifiedName());
+    shell.say("flotilla: %s; %ssee %s --help", oneLine(what), hint, command.qualifiedName());
     return Exit.USAGE;
+  }
+
+  /** The first word that no command of this level knows, if it is not an option. */
+  private static Optional<String> unknownCommand(ParameterException failure) {
+    return failure instanceof UnmatchedArgumentException unmatched
+            && !failure.getCommandLine().getSubcommands().isEmpty()
+        ? unmatched.getUnmatched().stream().findFirst().filter(word -> !word.startsWith("-"))
+        : Optional.empty();
   }
 
   /** A key or value that begins with a dash is taken for an option, and is then missing. */

@@ -4,15 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Which known word a misspelt one is nearest to. */
-final class Spelling {
+public final class Spelling {
   private Spelling() {}
 
-  static String nearest(String word, List<String> known) {
+  /** The first of the known words with the least distance. */
+  public static String nearest(String word, List<String> known) {
     return known.stream().min(Comparator.comparingInt(each -> distance(word, each))).orElse("");
   }
 
   /** Insertions, deletions and replacements that make one word of the other. */
-  static int distance(String left, String right) {
+  public static int distance(String left, String right) {
     int[] above = new int[right.length() + 1];
     for (int j = 0; j <= right.length(); j++) {
       above[j] = j;
