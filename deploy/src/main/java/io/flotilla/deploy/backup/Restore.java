@@ -5,6 +5,7 @@ import io.flotilla.base.text.TextLines;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.data.Importer;
 import io.flotilla.deploy.data.JsonLinesReader;
+import io.flotilla.deploy.data.RecordReader;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
@@ -13,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Writes the records of a verified backup into a cluster. One thread. */
 final class Restore {
   private final FlotillaClient client;
   private final Path directory;
   private final Shell shell;
+  private long expired;
 
   /** The records of the backup replace those in the cluster. */
   Restore(FlotillaClient client, Path directory, Shell shell) {
@@ -34,6 +37,14 @@ final class Restore {
     } else {
       importFiles(checksums);
     }
+    Importer.reportExpired(expired, shell);
+  }
+
+  private long put(String source, RecordReader records, LongConsumer progress) throws IOException {
+    Importer importer = new Importer(client, source);
+    long written = importer.run(records, progress);
+    expired += importer.expired();
+    return written;
   }
 
   /** Writes only the newest record of each key, so the cluster never holds an outdated one. */
@@ -45,8 +56,10 @@ final class Restore {
       double part = shard.getKey() / (index.shards().lastKey() + 1.0);
       try (SavedRecords saved = new SavedRecords(directory, shard.getValue())) {
         records +=
-            new Importer(client, directory + ", shard " + shard.getKey())
-                .run(saved, done -> progress.at(before + done, part));
+            put(
+                directory + ", shard " + shard.getKey(),
+                saved,
+                done -> progress.at(before + done, part));
       }
     }
     progress.end("restored", records);
@@ -71,10 +84,10 @@ final class Restore {
       long bytesBefore = bytes;
       try (CountingInputStream in = new CountingInputStream(Files.newInputStream(file))) {
         records +=
-            new Importer(client, file.toString())
-                .run(
-                    new JsonLinesReader(TextLines.of(in)),
-                    done -> progress.at(recordsBefore + done, (bytesBefore + in.getCount()) / all));
+            put(
+                file.toString(),
+                new JsonLinesReader(TextLines.of(in)),
+                done -> progress.at(recordsBefore + done, (bytesBefore + in.getCount()) / all));
       }
       bytes += Files.size(file);
     }

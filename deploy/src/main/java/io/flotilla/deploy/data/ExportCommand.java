@@ -2,14 +2,24 @@ package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.ClientCommand;
+import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Destination;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Progress;
 import io.flotilla.deploy.shell.Shell;
+import io.flotilla.deploy.shell.TypedPath;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
@@ -27,16 +37,55 @@ public final class ExportCommand extends ClientCommand {
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that start with P.")
   private String prefix = "";
 
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Write to FILE, which only you can read. It is replaced when all is written.")
+  private String file = "-";
+
   public ExportCommand(Shell shell) {
     super(shell);
   }
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    Progress progress = new Progress(shell(), "records");
+    long records;
+    if (file.equals("-")) {
+      records = write(client, shell().out(), progress);
+    } else {
+      records = save(client, TypedPath.of(file), progress);
+    }
+    progress.end("exported", records);
+    if (file.equals("-") && shell().destination() == Destination.PUBLIC_FILE) {
+      shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");
+    }
+    return Exit.DONE;
+  }
+
+  private long save(FlotillaClient client, Path named, Progress progress) throws IOException {
+    if (Files.exists(named) && !Files.isRegularFile(named)) {
+      throw CommandFailure.usage("%s: is not a regular file; leave --file out for a pipe", named);
+    }
+    Path target = Files.exists(named) ? named.toRealPath() : named.toAbsolutePath();
+    // Only its owner can read a temporary file.
+    Path part = Files.createTempFile(target.resolveSibling(""), ".flotilla-export-", "");
+    part.toFile().deleteOnExit();
+    try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+      long records =
+          write(client, new BufferedOutputStream(Channels.newOutputStream(channel)), progress);
+      channel.force(true);
+      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+      return records;
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private long write(FlotillaClient client, OutputStream out, Progress progress)
+      throws IOException {
     ScanRequest.Builder scan =
         ScanRequest.newBuilder().setPrefix(Arguments.key(prefix)).setLimit(PAGE_ROWS);
-    Progress progress = new Progress(shell(), "records");
-    PrintStream out = shell().out();
     long records = 0;
     CompletableFuture<ScanResponse> next = client.scan(scan.build());
     boolean more = true;
@@ -57,7 +106,6 @@ public final class ExportCommand extends ClientCommand {
       records += page.getRowsCount();
       progress.at(records, 0);
     }
-    progress.end("exported", records);
-    return Exit.DONE;
+    return records;
   }
 }

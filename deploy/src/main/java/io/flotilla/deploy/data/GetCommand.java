@@ -4,13 +4,17 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.deploy.shell.ClientCommand;
+import io.flotilla.deploy.shell.Destination;
 import io.flotilla.deploy.shell.Exit;
+import io.flotilla.deploy.shell.Printable;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.TypedPath;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.v1.GetResponse;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,6 +50,7 @@ public final class GetCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
+    Optional<Path> target = file.equals("-") ? Optional.empty() : Optional.of(TypedPath.of(file));
     ByteString name = Arguments.key(key);
     GetResponse row =
         await(client.getResponse(name, isStale ? ReadLevel.STALE : ReadLevel.LINEARIZABLE));
@@ -53,10 +58,13 @@ public final class GetCommand extends ClientCommand {
       return Exit.NO;
     }
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
-    if (file.equals("-")) {
-      result.writeTo(shell().out());
+    if (target.isPresent()) {
+      Files.write(target.get(), result.toByteArray());
+    } else if (shell().destination() == Destination.SCREEN && !Printable.isHarmless(result)) {
+      shell().warn("the value is not plain text and is shown with \\xHH; --file saves its bytes");
+      shell().out().println(Printable.escaped(result));
     } else {
-      Files.write(TypedPath.of(file), result.toByteArray());
+      result.writeTo(shell().out());
     }
     return Exit.DONE;
   }

@@ -38,7 +38,7 @@ public final class GetManyCommand extends ClientCommand {
   protected int run(FlotillaClient client) throws IOException {
     List<ByteString> names = keys.stream().map(Arguments::key).distinct().toList();
     Map<ByteString, VersionedValue> rows = Await.end(client.getAll(names));
-    RowPrinter printer = new RowPrinter(shell().out(), format);
+    RowPrinter printer = new RowPrinter(shell(), format);
     for (Map.Entry<ByteString, VersionedValue> row : rows.entrySet()) {
       printer.row(row.getKey(), row.getValue().value());
     }

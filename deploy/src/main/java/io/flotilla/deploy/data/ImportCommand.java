@@ -11,6 +11,7 @@ import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.SignalStop;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -21,10 +22,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description =
-        "Put every record of FILE (- is standard input). tsv: key, tab, value. jsonl:"
+        "Put every record of FILE (- is standard input). tsv and csv: key and value. jsonl:"
             + " {\"key\":..,\"value\":..} with key_b64 and value_b64 for bytes that are not"
             + " UTF-8. The whole file is checked first: with a bad line nothing is stored.")
 public final class ImportCommand extends ClientCommand {
+  /** This is the year 1973 in milliseconds, and the year 5138 in seconds. */
+  private static final long DEADLINE_MILLIS_MIN = 100_000_000_000L;
+
   @Mixin private ImportOptions options = new ImportOptions();
 
   @Parameters(paramLabel = "FILE")
@@ -49,12 +53,13 @@ public final class ImportCommand extends ClientCommand {
 
   /** Reads the whole file and counts its records. Each kind of warning is given once. */
   private long check(InputFile file, InputStream in) throws IOException {
-    Map<TsvWarning, Long> firstLines = new LinkedHashMap<>();
+    Map<RowWarning, Long> firstLines = new LinkedHashMap<>();
     long total = 0;
     try (SignalStop stop = new SignalStop(shell(), () -> interrupted(file), Exit.UNKNOWN)) {
       stop.arm();
       RecordReader records = options.reader(file, in, firstLines::putIfAbsent);
-      while (records.next().isPresent()) {
+      for (var next = records.next(); next.isPresent(); next = records.next()) {
+        refuseSeconds(next.get().expiresAt(), records.line());
         total++;
       }
     } catch (TextException bad) {
@@ -62,6 +67,17 @@ public final class ImportCommand extends ClientCommand {
     }
     firstLines.forEach((warning, line) -> shell().warn(file + ":" + line + ": " + warning.text()));
     return total;
+  }
+
+  /** Read as milliseconds, such a deadline has passed, so the record would delete its key. */
+  private static void refuseSeconds(long expiresAt, long line) throws TextException {
+    if (expiresAt != 0 && expiresAt < DEADLINE_MILLIS_MIN) {
+      throw new TextException(
+          line,
+          "'expires_at_ms' is "
+              + Instant.ofEpochMilli(expiresAt)
+              + "; it takes milliseconds since 1970, not seconds or a TTL");
+    }
   }
 
   private void store(FlotillaClient client, InputFile file, RecordReader records, long total)
@@ -73,6 +89,7 @@ public final class ImportCommand extends ClientCommand {
       Progress progress = new Progress(shell(), "records");
       long imported = importer.run(records, done -> progress.at(done, (double) done / total));
       progress.end("imported", imported);
+      Importer.reportExpired(importer.expired(), shell());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.base.text.TextLines;
+import io.flotilla.deploy.data.RowLayout.Cells;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.InputFile;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
 final class ImportOptions {
   @Option(
       names = "--format",
-      paramLabel = "tsv|jsonl",
+      paramLabel = "tsv|csv|jsonl",
       description = "Format of the file (default: by its extension).")
   private Optional<RecordFormat> format = Optional.empty();
 
@@ -24,7 +25,7 @@ final class ImportOptions {
       description = "Encoding of a file without a byte order mark, as in windows-1252.")
   private Optional<String> encoding = Optional.empty();
 
-  @Option(names = "--header", description = "tsv: skip the first row.")
+  @Option(names = "--header", description = "tsv, csv: skip the first row.")
   private boolean hasHeader;
 
   @Option(names = "--quoted", description = "tsv: cells may be quoted, as spreadsheets do it.")
@@ -33,31 +34,63 @@ final class ImportOptions {
   @Option(names = "--raw", description = "tsv: keep every byte but LF, and give no warnings.")
   private boolean isRaw;
 
+  @Option(names = "--escaped", description = "tsv: read \\\\ and \\xHH as scan writes them.")
+  private boolean isEscaped;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHAR",
+      description =
+          "csv: what separates the columns (default: the comma, semicolon or tab of the first row).")
+  private Optional<Character> delimiter = Optional.empty();
+
   /** Ends the command if the options do not fit together or do not fit the file. */
   void check(InputFile file) {
-    if (format(file) != RecordFormat.TSV && (hasHeader || isQuoted || isRaw)) {
-      throw CommandFailure.usage("--header, --quoted and --raw are for tsv only");
+    if (format(file) == RecordFormat.JSONL && (hasHeader || isQuoted)) {
+      throw CommandFailure.usage("--header and --quoted are for tsv and csv only");
+    }
+    if (format(file) != RecordFormat.TSV && (isRaw || isEscaped)) {
+      throw CommandFailure.usage("--raw and --escaped are for tsv only");
+    }
+    if (isEscaped && isQuoted) {
+      throw CommandFailure.usage("give --escaped or --quoted, not both");
+    }
+    if (delimiter.isPresent()
+        && (format(file) != RecordFormat.CSV
+            || !delimiter.get().toString().matches("[\\p{Punct}\t&&[^\"]]"))) {
+      throw CommandFailure.usage(
+          "--delimiter is for csv only, and takes a tab or a sign such as ; or |");
     }
     if (charset().isPresent() && isRaw) {
       throw CommandFailure.usage("give --raw or --encoding, not both");
     }
   }
 
-  RecordReader reader(InputFile file, InputStream in, ObjLongConsumer<TsvWarning> warnings)
+  RecordReader reader(InputFile file, InputStream in, ObjLongConsumer<RowWarning> warnings)
       throws IOException {
     if (isRaw) {
-      return new TsvReader(TextLines.raw(in), hasHeader, isQuoted, (warning, line) -> {});
+      return new RowReader(TextLines.raw(in), layout(file), (warning, line) -> {});
     }
     TextLines lines = TextLines.of(in, charset());
-    return format(file) == RecordFormat.TSV
-        ? new TsvReader(lines, hasHeader, isQuoted, warnings)
-        : new JsonLinesReader(lines);
+    return format(file) == RecordFormat.JSONL
+        ? new JsonLinesReader(lines)
+        : new RowReader(lines, layout(file), warnings);
+  }
+
+  private RowLayout layout(InputFile file) {
+    if (format(file) == RecordFormat.CSV) {
+      return new RowLayout(Cells.CSV, delimiter, hasHeader);
+    }
+    if (isQuoted) {
+      return RowLayout.tsv(Cells.QUOTED, hasHeader);
+    }
+    return RowLayout.tsv(isEscaped ? Cells.ESCAPED : Cells.PLAIN, hasHeader);
   }
 
   private RecordFormat format(InputFile file) {
     return format
         .or(() -> RecordFormat.of(file.argument()))
-        .orElseThrow(() -> CommandFailure.usage("%s: give --format tsv or --format jsonl", file));
+        .orElseThrow(() -> CommandFailure.usage("%s: give --format tsv, csv or jsonl", file));
   }
 
   private Optional<Charset> charset() {

@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
+import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -33,6 +34,7 @@ public final class Importer {
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
   private long bytesInFlight;
+  private long expired;
   private final AtomicLong imported = new AtomicLong();
 
   /** Puts every record, overwriting existing keys. */
@@ -71,7 +73,22 @@ public final class Importer {
     return imported.get();
   }
 
+  /** How many records were past their deadline, by this machine's clock. */
+  public long expired() {
+    return expired;
+  }
+
+  /** Warns of records that count as written but cannot be read. */
+  public static void reportExpired(long records, Shell shell) {
+    if (records > 0) {
+      shell.warn(records + " of these records had expired, so their keys are absent now");
+    }
+  }
+
   private void send(long line, ImportRecord found) {
+    if (found.expiresAt() != 0 && found.expiresAt() <= System.currentTimeMillis()) {
+      expired++;
+    }
     CompletableFuture<?> before = keys.get(found.key());
     while (before != null && keys.get(found.key()) == before) {
       takeOldest();

@@ -5,8 +5,11 @@ import java.util.Optional;
 
 /** The record format of a file. */
 enum RecordFormat {
-  /** {@link TsvReader}. */
+  /** {@link RowReader}. */
   TSV,
+
+  /** {@link RowReader}. */
+  CSV,
   /** {@link JsonLinesReader}. */
   JSONL;
 
@@ -16,6 +19,9 @@ enum RecordFormat {
     String name = file.toLowerCase(Locale.ROOT).replaceFirst("\\.(gz|zst|xz|bz2|zip)$", "");
     if (name.endsWith(".tsv")) {
       return Optional.of(TSV);
+    }
+    if (name.endsWith(".csv")) {
+      return Optional.of(CSV);
     }
     boolean isJson = name.endsWith(".jsonl") || name.endsWith(".ndjson");
     return isJson ? Optional.of(JSONL) : Optional.empty();

@@ -1,21 +1,37 @@
 package io.flotilla.deploy.data;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.flotilla.deploy.shell.CommandFailure;
+import io.flotilla.deploy.shell.Destination;
+import io.flotilla.deploy.shell.Exit;
+import io.flotilla.deploy.shell.Printable;
+import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.Table;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.Locale;
+import java.util.regex.Pattern;
 
-/** Prints rows as lines with a tab between key and value, or as a JSON array. */
+/**
+ * Prints rows as lines with a tab between key and value, or as a JSON array. If another program may
+ * read the lines, it warns once where that program would get other bytes.
+ */
 final class RowPrinter {
+  /** What xargs splits at or removes, and what a command takes for an option. */
+  private static final Pattern CHANGED_BY_XARGS = Pattern.compile("^-|[ '\"\\\\]");
+
+  private final Shell shell;
   private final PrintStream out;
   private final boolean isJson;
   private boolean isEmpty = true;
+  private boolean mayWarn;
 
-  RowPrinter(PrintStream out, Table.Format format) {
-    this.out = out;
+  RowPrinter(Shell shell, Table.Format format) {
+    this.shell = shell;
+    this.out = shell.out();
     this.isJson = format == Table.Format.JSON;
+    this.mayWarn = shell.destination() != Destination.SCREEN;
   }
 
   void row(ByteString key, ByteString value) throws IOException {
@@ -23,7 +39,12 @@ final class RowPrinter {
       separate();
       JsonLine.write(out, key, value);
     } else {
-      out.print(printable(key) + "\t" + printable(value) + "\n");
+      String line = Printable.escaped(key) + "\t" + Printable.escaped(value) + "\n";
+      if (line.contains("\\")) {
+        warn(
+            "some bytes are written as \\\\ or \\xHH; 'import --escaped' reads them back, and 'export' needs no escapes");
+      }
+      out.print(line);
     }
   }
 
@@ -38,8 +59,28 @@ final class RowPrinter {
                 json.writeEndObject();
               }));
     } else {
-      out.print(printable(key) + "\n");
+      String line = Printable.escaped(key);
+      if (CHANGED_BY_XARGS.matcher(line).find()) {
+        warn(
+            "some keys would not reach another command unchanged; use 'scan --keys-only --null | xargs -0 flotilla COMMAND --'");
+      }
+      out.print(line + "\n");
     }
+  }
+
+  /** Prints the key's own bytes and a zero byte. */
+  void terminatedKey(ByteString key) throws IOException {
+    if (Bytes.contains(key.toByteArray(), (byte) 0)) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "the list stops before the key '%s', which holds a zero byte; use -o json",
+          Printable.escaped(key));
+    }
+    if (key.byteAt(0) == '-') {
+      warn("a key begins with a dash, so the command that gets it needs -- before its keys");
+    }
+    key.writeTo(out);
+    out.write(0);
   }
 
   void end() {
@@ -53,26 +94,10 @@ final class RowPrinter {
     isEmpty = false;
   }
 
-  private static String printable(ByteString bytes) {
-    StringBuilder text = new StringBuilder();
-    if (bytes.isValidUtf8()) {
-      bytes.toStringUtf8().codePoints().forEach(point -> appendPoint(text, point));
-    } else {
-      for (byte each : bytes.toByteArray()) {
-        appendPoint(text, each >= ' ' && each < 0x7f ? each : -(each & 0xff));
-      }
-    }
-    return text.toString();
-  }
-
-  /** Appends a character, escaped if needed. A negative value is a raw byte. */
-  private static void appendPoint(StringBuilder text, int point) {
-    if (point == '\\') {
-      text.append("\\\\");
-    } else if (point <= 0 || Character.isISOControl(point)) {
-      text.append(String.format(Locale.ROOT, "\\x%02x", Math.abs(point)));
-    } else {
-      text.appendCodePoint(point);
+  private void warn(String warning) {
+    if (mayWarn) {
+      shell.warn(warning);
+      mayWarn = false;
     }
   }
 }

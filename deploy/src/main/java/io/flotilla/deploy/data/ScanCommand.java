@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     name = "scan",
     description =
         "List keys and values in order of unsigned bytes, a tab between them; bytes that are not"
-            + " printable are shown as \\xHH.")
+            + " printable are shown as \\xHH, and a backslash as \\\\.")
 public final class ScanCommand extends ClientCommand {
   private static final int PAGE_ROWS = 1_000;
 
@@ -36,6 +36,11 @@ public final class ScanCommand extends ClientCommand {
 
   @Option(names = "--keys-only", description = "Leave the values out.")
   private boolean isKeysOnly;
+
+  @Option(
+      names = "--null",
+      description = "With --keys-only: write each key unchanged and a zero byte, for xargs -0.")
+  private boolean isNull;
 
   @Option(
       names = "--limit-bytes",
@@ -72,8 +77,11 @@ public final class ScanCommand extends ClientCommand {
     if (limitBytes < 1) {
       throw CommandFailure.usage("--limit-bytes must be at least 1, not %d", limitBytes);
     }
+    if (isNull && (!isKeysOnly || format == Table.Format.JSON)) {
+      throw CommandFailure.usage("--null needs --keys-only, and does not go with -o json");
+    }
     Range range = isReverse ? keys.range().reverse() : keys.range();
-    RowPrinter printer = new RowPrinter(shell().out(), format);
+    RowPrinter printer = new RowPrinter(shell(), format);
     print(client, isKeysOnly ? range.keysOnly() : range, printer);
     printer.end();
     return Exit.DONE;
@@ -112,7 +120,9 @@ public final class ScanCommand extends ClientCommand {
           return;
         }
         rows++;
-        if (isKeysOnly) {
+        if (isNull) {
+          printer.terminatedKey(row.key());
+        } else if (isKeysOnly) {
           printer.key(row.key());
         } else {
           printer.row(row.key(), row.value().value());

@@ -5,17 +5,21 @@
  * GetCommand, ScanCommand       read keys
  * PutCommand, AppendCommand     write a key
  * CasCommand, DeleteCommand     compare and set; delete
+ * ManyWrites                    put-many and delete-many, with an account of each key
+ * RowPrinter                    rows as lines or JSON
  * Arguments                     keys and values on the command line
  * TxnCommand                    run a transaction
  * └ TransactionFile             its JSON
  *   └ TransactionItem           a condition, write or key in it
  * TouchCommand, LeaseCommand    change a lifetime; manage leases
+ * └ Renewals                    keep-alive --every
  * LifetimeOptions               --ttl and --lease
  * ImportCommand, ImportOptions  import a file
  * ├ RereadableInput             lets a pipe be read twice
  * ├ RecordFormat, RecordReader  the file's format and its reader
  * │ ├ JsonLinesReader           JSON lines
- * │ ├ TsvReader, TsvWarning     tab-separated lines; suspicious ones
+ * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
+ * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord, BadRecord   a valid record; an invalid line
  * └ Importer                    puts many records at a time
  * ExportCommand, JsonLine       export all records; one record as JSON

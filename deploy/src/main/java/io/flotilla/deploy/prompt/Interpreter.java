@@ -37,7 +37,14 @@ final class Interpreter {
     this.client = client;
     PrintStream out = new PrintStream(output, false, StandardCharsets.UTF_8);
     this.commands =
-        commands.apply(new Shell(new NoInput(), out, shell.err(), shell.env(), shell.terminal()));
+        commands.apply(
+            new Shell(
+                new NoInput(),
+                out,
+                shell.err(),
+                shell.env(),
+                shell.terminal(),
+                shell.destination()));
   }
 
   static boolean isExit(String line) {

@@ -18,10 +18,22 @@ import java.util.Map;
  * @param err progress and errors
  * @param env the environment
  * @param terminal whether standard error is a terminal, so that progress may be drawn
+ * @param destination where standard output goes
  */
 public record Shell(
-    InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean terminal) {
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    Map<String, String> env,
+    boolean terminal,
+    Destination destination) {
   private static final int OUT_BUFFER_BYTES = 1 << 16;
+
+  /** A shell whose output goes to another program. */
+  public Shell(
+      InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean terminal) {
+    this(in, out, err, env, terminal, Destination.OTHER);
+  }
 
   /**
    * The shell of this process. The start script sets a property if standard error is a terminal.
@@ -35,7 +47,13 @@ public record Shell(
             StandardCharsets.UTF_8);
     PrintStream err =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-    return new Shell(System.in, out, err, System.getenv(), Boolean.getBoolean("flotilla.terminal"));
+    return new Shell(
+        System.in,
+        out,
+        err,
+        System.getenv(),
+        Boolean.getBoolean("flotilla.terminal"),
+        Destination.real());
   }
 
   /** Prints one line to standard error. Quoted arguments keep their original bytes. */

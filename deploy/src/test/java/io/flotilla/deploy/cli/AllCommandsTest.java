@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -65,6 +70,29 @@ final class AllCommandsTest {
     run("put k -hello").refused("'-hello' was taken for an option: write -- before it");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "set k v,put",
+    "DEL k,delete",
+    "GET k,get",
+    "keys *,scan",
+    "sacn,scan",
+    "status,ctl status",
+    "ctl stauts,status"
+  })
+  void anUnknownCommandGetsASuggestion(String line, String meant) throws IOException {
+    run(line).refused("there is no command", "try '" + meant + "'");
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CommandResult shell =
+          CommandResult.run(
+              Map.of(),
+              line.getBytes(StandardCharsets.UTF_8),
+              "shell",
+              "--endpoints=127.0.0.1:" + silent.getLocalPort());
+      assertThat(shell.err()).contains("try '" + meant + "'");
+    }
+  }
+
   @Test
   void helpNeverRunsItsCommand() {
     assertThat(run("help put k --").succeeded().out()).contains("Usage: flotilla put");
@@ -106,8 +134,17 @@ final class AllCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"import --format tsv", "txn", "check", "put k --file", "append k --file"})
-  void inputsRefuseUrls(String command) {
+  @ValueSource(
+      strings = {
+        "import --format tsv",
+        "txn",
+        "check",
+        "get k --file",
+        "export --file",
+        "put k --file",
+        "append k --file"
+      })
+  void filesThatMayBeADashRefuseUrls(String command) {
     run(command, "s3://bucket/x").refused("not a URL");
   }
 

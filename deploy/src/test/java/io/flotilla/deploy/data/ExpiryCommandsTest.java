@@ -84,7 +84,8 @@ final class ExpiryCommandsTest {
     String lease = grant("leased");
     node.run("put", "leased", "v".repeat(5_000), "--lease", lease).succeeded();
     node.run("put", "touched", "v").succeeded();
-    importWithTime("past", "1000").succeeded();
+    assertThat(importWithTime("past", "1000000000000").succeeded().err())
+        .contains("1 of these records had expired");
     importWithTime("future", "99000000000000").succeeded();
     Path series = temp.resolve("series");
     node.run("ctl", "backup", "--into", series.toString(), "--keep", "1").succeeded();
@@ -103,6 +104,14 @@ final class ExpiryCommandsTest {
           .succeeded();
       assertThat(target.run("export").out()).isEqualTo(exported);
     }
+  }
+
+  @Test
+  void aDeadlineInSecondsIsRefusedAndDeletesNothing() {
+    node.run("put", "seconds", "old").succeeded();
+    importWithTime("seconds", "1900000000").refused(":1:", "1970-01-22", "not seconds");
+    assertThat(node.run("get", "seconds").out()).isEqualTo("old");
+    node.run("delete", "seconds").succeeded();
   }
 
   private static CommandResult importWithTime(String key, String time) {

@@ -101,7 +101,9 @@ final class RecordFormatTest {
 
   private static ImportRecord tsv(byte[] file) throws IOException {
     TextLines lines = TextLines.of(new ByteArrayInputStream(file));
-    return new TsvReader(lines, false, false, (warning, line) -> {}).next().orElseThrow();
+    return new RowReader(lines, RowLayout.tsv(RowLayout.Cells.PLAIN, false), (warning, line) -> {})
+        .next()
+        .orElseThrow();
   }
 
   private static byte[] tabbed(int keyBytes, int valueBytes) {

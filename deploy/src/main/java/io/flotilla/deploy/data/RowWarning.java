@@ -1,13 +1,18 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.deploy.shell.Printable;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A valid TSV record that may not be what the user means. It is stored as it is written. */
-enum TsvWarning {
+/** A valid row of TSV or CSV that the user may have meant differently. */
+enum RowWarning {
   ENCODING("not UTF-8; to convert the text give --encoding, as in --encoding windows-1252"),
   HEADER("looks like a header; to skip the first row give --header"),
+  SKIPPED("this row was skipped as a header"),
+  ESCAPES("\\\\ and \\xHH are stored as written; if scan wrote this file, give --escaped"),
   SWAPPED("looks like a header with the value first; the first column is the key"),
   TITLE("the first row has no value and may be a title; to skip it give --header"),
   QUOTES("a cell begins with a quote; to remove a spreadsheet's quotes give --quoted"),
@@ -24,7 +29,7 @@ enum TsvWarning {
 
   private final String text;
 
-  TsvWarning(String text) {
+  RowWarning(String text) {
     this.text = text;
   }
 
@@ -33,8 +38,8 @@ enum TsvWarning {
   }
 
   /** The warnings about the layout of one row, whose cells have one character for each byte. */
-  static Set<TsvWarning> of(String key, String value, boolean isQuoted) {
-    Set<TsvWarning> found = EnumSet.noneOf(TsvWarning.class);
+  static Set<RowWarning> of(String key, String value, boolean isQuoted) {
+    Set<RowWarning> found = EnumSet.noneOf(RowWarning.class);
     if (KEY_TITLE.matcher(key).matches() && VALUE_TITLE.matcher(value).matches()) {
       found.add(HEADER);
     }
@@ -43,6 +48,9 @@ enum TsvWarning {
     }
     if (!isQuoted && (key.startsWith("\"") || value.startsWith("\""))) {
       found.add(QUOTES);
+    }
+    if (!isQuoted && hasEscapes(key + "\t" + value)) {
+      found.add(ESCAPES);
     }
     if (!isQuoted && value.contains("\t")) {
       found.add(COLUMNS);
@@ -54,6 +62,12 @@ enum TsvWarning {
       found.add(SPACES);
     }
     return found;
+  }
+
+  /** Whether the row has backslashes, and only such as {@code scan} writes. */
+  private static boolean hasEscapes(String row) {
+    return row.contains("\\")
+        && Printable.unescaped(ByteString.copyFrom(row, StandardCharsets.ISO_8859_1)).isPresent();
   }
 
   private static boolean isPadded(String cell) {
