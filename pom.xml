@@ -41,12 +41,12 @@
     <!-- The compiler settings of deploy/bin/flotilla for short runs, and the cheapest collector. -->
     <test.jvm>-XX:FreqInlineSize=60 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=600 -XX:+UseSerialGC -XX:NewSize=256m</test.jvm>
     <checksums>verify</checksums>
+    <sbom.directory>${project.build.outputDirectory}/META-INF/sbom/${project.artifactId}</sbom.directory>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <eclipse-collections.version>10.4.0</eclipse-collections.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
@@ -56,16 +56,17 @@
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
-    <jline.version>3.30.6</jline.version>
+    <jline.version>4.6.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <kotlin.version>1.9.25</kotlin.version>
-    <logback.version>1.5.32</logback.version>
+    <logback.version>1.6.8</logback.version>
+    <lz4.version>1.14.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
     <nullaway.version>0.12.10</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -171,6 +172,23 @@
         <groupId>org.mapdb</groupId>
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
+        <!-- Only the parts of MapDB that Flotilla does not use need the first. The second is
+             abandoned, and lz4-java is its successor with the same classes. -->
+        <exclusions>
+          <exclusion>
+            <groupId>org.eclipse.collections</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>net.jpountz.lz4</groupId>
+            <artifactId>lz4</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <!-- Two dependencies ask for different versions. -->
       <dependency>
@@ -178,27 +196,12 @@
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
       </dependency>
-      <!-- The pom of mapdb asks for version ranges; without these pins every build goes to the
+      <!-- The pom of mapdb asks for version ranges; without this pin every build goes to the
            network to resolve them, and the answer changes with the day. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
         <version>${kotlin.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-api</artifactId>
-        <version>${eclipse-collections.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections</artifactId>
-        <version>${eclipse-collections.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-forkjoin</artifactId>
-        <version>${eclipse-collections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
@@ -237,7 +240,12 @@
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>
-        <artifactId>jline</artifactId>
+        <artifactId>jline-reader</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal-jni</artifactId>
         <version>${jline.version}</version>
       </dependency>
       <dependency>
@@ -424,6 +432,7 @@
           <configuration>
             <outputFormat>json</outputFormat>
             <outputName>sbom.cdx</outputName>
+            <outputDirectory>${sbom.directory}</outputDirectory>
             <skipAttach>true</skipAttach>
           </configuration>
         </plugin>
@@ -452,6 +461,22 @@
                   <argument>${checksums}</argument>
                   <argument>${project.basedir}/libraries.sha256</argument>
                   <classpath/>
+                </arguments>
+              </configuration>
+            </execution>
+            <!-- A module with an SBOM sets the phase, and names this plugin after CycloneDX. -->
+            <execution>
+              <id>embedded</id>
+              <phase>none</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <executable>${java.home}/bin/java</executable>
+                <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>${maven.multiModuleProjectDirectory}/.build/Embedded.java</argument>
+                  <argument>${sbom.directory}/sbom.cdx.json</argument>
                 </arguments>
               </configuration>
             </execution>
@@ -592,6 +617,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>packages</id>
+      <activation>
+        <property>
+          <name>!skipPackages</name>
+        </property>
+      </activation>
+      <modules>
+        <module>deploy/packaging</module>
+      </modules>
+    </profile>
     <profile>
       <!-- The user has chosen how long the seeds run. -->
       <id>long-run</id>

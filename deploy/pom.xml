@@ -13,11 +13,12 @@
 
   <artifactId>flotilla-deploy</artifactId>
   <name>Flotilla deploy</name>
-  <description>The command line, the server process, and the packages.</description>
+  <description>The command line and the server process.</description>
 
   <properties>
     <!-- The servers of the tests inherit this. They end before the optimizing compiler pays off. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm>
+    <sbom.directory>${project.build.directory}</sbom.directory>
   </properties>
 
   <dependencies>
@@ -35,7 +36,12 @@
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
+      <artifactId>jline-reader</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-terminal-jni</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -137,32 +143,13 @@
 
   <profiles>
     <profile>
-      <!-- The plugins run in this order. The .deb and the image are made from the tar.gz. -->
+      <!-- The module deploy/packaging ships this list. -->
       <id>packages</id>
       <activation>
         <property>
           <name>!skipPackages</name>
         </property>
       </activation>
-      <properties>
-        <tarball>${project.build.directory}/flotilla-${project.version}.tar.gz</tarball>
-      </properties>
-      <dependencies>
-        <!-- Only for the build order: the tar.gz contains the client library. -->
-        <dependency>
-          <groupId>io.flotilla</groupId>
-          <artifactId>flotilla-client</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -171,7 +158,7 @@
             <executions>
               <execution>
                 <id>sbom</id>
-                <phase>package</phase>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
@@ -183,103 +170,12 @@
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>tarball</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>single</goal>
-                </goals>
-                <configuration>
-                  <descriptors>
-                    <descriptor>packaging/tarball.xml</descriptor>
-                  </descriptors>
-                  <finalName>flotilla-${project.version}</finalName>
-                  <appendAssemblyId>false</appendAssemblyId>
-                  <attach>false</attach>
-                  <tarLongFileMode>posix</tarLongFileMode>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.vafer</groupId>
-            <artifactId>jdeb</artifactId>
-            <executions>
-              <execution>
-                <id>deb</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>jdeb</goal>
-                </goals>
-                <configuration>
-                  <deb>${project.build.directory}/flotilla_${project.version}_all.deb</deb>
-                  <controlDir>${project.basedir}/packaging/deb</controlDir>
-                  <attach>false</attach>
-                  <dataSet>
-                    <data>
-                      <type>archive</type>
-                      <src>${tarball}</src>
-                      <mapper>
-                        <type>perm</type>
-                        <strip>1</strip>
-                        <prefix>/usr/share/flotilla</prefix>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${project.basedir}/packaging/conf</src>
-                      <conffile>true</conffile>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/etc/flotilla</prefix>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>directory</type>
-                      <src>${project.basedir}/packaging/systemd</src>
-                      <mapper>
-                        <type>perm</type>
-                        <prefix>/usr/lib/systemd/system</prefix>
-                      </mapper>
-                    </data>
-                    <data>
-                      <type>file</type>
-                      <src>${project.basedir}/../LICENSE</src>
-                      <dst>/usr/share/doc/flotilla/copyright</dst>
-                    </data>
-                    <data>
-                      <type>link</type>
-                      <linkName>/usr/bin/flotilla</linkName>
-                      <linkTarget>../share/flotilla/bin/flotilla</linkTarget>
-                    </data>
-                  </dataSet>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
-                <id>image</id>
+                <id>embedded</id>
                 <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>bash</executable>
-                  <arguments>
-                    <argument>packaging/image/build</argument>
-                    <argument>${java.home}</argument>
-                    <argument>${project.build.directory}</argument>
-                    <argument>${project.version}</argument>
-                    <argument>${project.build.outputTimestamp}</argument>
-                  </arguments>
-                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -158,10 +158,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <executions>
@@ -171,9 +167,16 @@
             <goals>
               <goal>makeBom</goal>
             </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/sbom/${project.artifactId}</outputDirectory>
-            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>embedded</id>
+            <phase>prepare-package</phase>
           </execution>
         </executions>
       </plugin>
@@ -300,6 +303,10 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY.md</resource>
+                  <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY.md</file>
                 </transformer>
               </transformers>
             </configuration>

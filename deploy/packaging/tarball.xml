@@ -7,13 +7,13 @@
   <!-- Modes are explicit, so that the builder's umask does not matter. -->
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/bin</directory>
+      <directory>${project.basedir}/../bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}</directory>
+      <directory>${packages}</directory>
       <outputDirectory></outputDirectory>
       <includes>
         <include>lib</include>
@@ -24,7 +24,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}</directory>
+      <directory>${packages}</directory>
       <outputDirectory>lib</outputDirectory>
       <includes>
         <include>flotilla-deploy.jar</include>
@@ -33,7 +33,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/packaging</directory>
+      <directory>${project.basedir}</directory>
       <outputDirectory></outputDirectory>
       <includes>
         <include>conf/**</include>
@@ -43,30 +43,37 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../common/client/src/main/protobuf</directory>
+      <directory>${maven.multiModuleProjectDirectory}/common/client/src/main/protobuf</directory>
       <outputDirectory>proto</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The manual, with every file that it links to. -->
+    <fileSet>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory></outputDirectory>
+      <useDefaultExcludes>false</useDefaultExcludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- These keep their paths, so the commands in the docs work in a package too. -->
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory></outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>*.md</include>
-        <include>docs/**</include>
         <include>deploy</include>
         <include>deploy/compose*.yaml</include>
         <include>deploy/k8s/**</include>
         <include>deploy/monitoring/**</include>
+        <include>deploy/testkit/src/test/java/io/flotilla/recipes/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- maven/ has the layout of a Maven repository. -->
     <fileSet>
-      <directory>${project.basedir}/../common/client/target</directory>
+      <directory>${maven.multiModuleProjectDirectory}/common/client/target</directory>
       <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
       <includes>
         <include>flotilla-client-${project.version}*.jar</include>
@@ -74,18 +81,33 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/deploy/testkit/target</directory>
+      <outputDirectory>maven/io/flotilla/flotilla-testkit/${project.version}</outputDirectory>
+      <includes>
+        <include>flotilla-testkit-${project.version}*.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
-      <source>${project.basedir}/../pom.xml</source>
+      <source>${maven.multiModuleProjectDirectory}/pom.xml</source>
       <outputDirectory>maven/io/flotilla/flotilla/${project.version}</outputDirectory>
       <destName>flotilla-${project.version}.pom</destName>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../common/client/pom.xml</source>
+      <source>${maven.multiModuleProjectDirectory}/common/client/pom.xml</source>
       <outputDirectory>maven/io/flotilla/flotilla-client/${project.version}</outputDirectory>
       <destName>flotilla-client-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/deploy/testkit/pom.xml</source>
+      <outputDirectory>maven/io/flotilla/flotilla-testkit/${project.version}</outputDirectory>
+      <destName>flotilla-testkit-${project.version}.pom</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>
