@@ -44,6 +44,10 @@ public final class CertsCommand extends FlotillaCommand {
     throw CommandFailure.usage("certs needs a command: ca, node or user");
   }
 
+  private static Instant endOf(Path certificate) {
+    return Pem.certificates(certificate).get(0).getNotAfter().toInstant();
+  }
+
   private abstract static class Issuing extends FlotillaCommand {
     @Option(
         names = "--dir",
@@ -80,8 +84,13 @@ public final class CertsCommand extends FlotillaCommand {
     public final Integer call() {
       try {
         TlsFiles files = CertificateDirectory.files(dir, issue());
-        Instant end = Pem.certificates(files.cert()).get(0).getNotAfter().toInstant();
+        Instant end = endOf(files.cert());
         shell().say("wrote %s and %s, valid until %s", files.cert(), files.key(), end);
+        if (!files.cert().equals(files.ca()) && end.equals(endOf(files.ca()))) {
+          shell()
+              .warn(
+                  "the CA ends then, so no certificate of it lasts longer; replace the CA before");
+        }
         return Exit.DONE;
       } catch (IOException failure) {
         throw CommandFailure.usage("%s", CommandFailure.reasonOf(failure));

@@ -54,14 +54,17 @@ final class Issuer {
     KeyPair pair = newKey();
     X500Name name = new X500Name("CN=Flotilla CA " + HexFormat.of().toHexDigits(random.nextInt()));
     X509v3CertificateBuilder draft =
-        draft(name, name, pair)
+        draft(name, name, pair, until)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
             .addExtension(
                 Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
     return new Issued(sign(draft, pair.getPrivate()), pair.getPrivate());
   }
 
-  /** A client certificate, which is also a server certificate if there are {@code hosts}. */
+  /**
+   * A client certificate, and a server certificate if there are {@code hosts}. It ends with its CA
+   * at the latest.
+   */
   Issued leaf(Issued ca, String commonName, List<String> hosts)
       throws GeneralSecurityException, IOException {
     KeyPair pair = newKey();
@@ -70,8 +73,9 @@ final class Issuer {
         hosts.isEmpty()
             ? new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth}
             : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth};
+    Instant caEnd = ca.certificate().getNotAfter().toInstant();
     X509v3CertificateBuilder draft =
-        draft(issuer, new X500Name("CN=" + commonName), pair)
+        draft(issuer, new X500Name("CN=" + commonName), pair, caEnd.isBefore(until) ? caEnd : until)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
             .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
@@ -94,11 +98,12 @@ final class Issuer {
     return text.toString();
   }
 
-  private X509v3CertificateBuilder draft(X500Name issuer, X500Name subject, KeyPair pair)
+  private X509v3CertificateBuilder draft(
+      X500Name issuer, X500Name subject, KeyPair pair, Instant end)
       throws GeneralSecurityException, IOException {
     BigInteger serial = new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE);
     return new JcaX509v3CertificateBuilder(
-            issuer, serial, Date.from(from), Date.from(until), subject, pair.getPublic())
+            issuer, serial, Date.from(from), Date.from(end), subject, pair.getPublic())
         .addExtension(
             Extension.subjectKeyIdentifier,
             false,

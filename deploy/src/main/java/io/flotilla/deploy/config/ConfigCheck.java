@@ -43,8 +43,16 @@ final class ConfigCheck {
     Map<Integer, HostPort> controllers = controllers();
     List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
     requireMatch(node, roles, controllers);
-    Optional<TlsConfig> tls = TlsConfig.read(settings, node);
+    Optional<TlsConfig> tls = TlsConfig.read(settings);
     Listen listen = listen(tls.filter(TlsConfig::isRequired).isPresent());
+    Advertised advertised =
+        new Advertised(
+            advertised(Keys.ADVERTISE_CLIENT, listen.client()),
+            advertised(Keys.ADVERTISE_PEER, listen.peer()),
+            adminHosts());
+    if (tls.isPresent()) {
+      tls.get().check(node, advertised.hosts());
+    }
     return new ServerConfig(
         settings.text(Keys.CLUSTER, ""),
         node,
@@ -53,10 +61,7 @@ final class ConfigCheck {
         roles,
         listen,
         tls,
-        new Advertised(
-            advertised(Keys.ADVERTISE_CLIENT, listen.client()),
-            advertised(Keys.ADVERTISE_PEER, listen.peer()),
-            adminHosts()),
+        advertised,
         controllers,
         placement(),
         users(),

@@ -59,7 +59,14 @@ public record ServerConfig(
       HostPort client, HostPort peer, HostPort admin, LoginLimits limits, boolean hasReflection) {}
 
   /** The two addresses others use, and more host names under which the admin port is opened. */
-  public record Advertised(String client, String peer, List<String> adminHosts) {}
+  public record Advertised(String client, String peer, List<String> adminHosts) {
+    /** The hosts of the two addresses, as a certificate names them. */
+    public List<String> hosts() {
+      return Stream.of(client, peer)
+          .map(address -> HostPort.parse(address).host().replaceAll("%.*|[\\[\\]]", ""))
+          .toList();
+    }
+  }
 
   /** Whether all ports refuse plaintext. */
   public boolean requiresTls() {

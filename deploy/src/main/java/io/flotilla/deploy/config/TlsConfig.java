@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The tls section of a node's configuration.
  *
- * @param files its certificate files, checked
+ * @param files its certificate files
  * @param isRequired false in mode {@code both}, which also accepts plaintext
  */
 public record TlsConfig(TlsFiles files, boolean isRequired) {
@@ -20,7 +20,7 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
   private static final List<Keys> FILES = List.of(Keys.TLS_CA, Keys.TLS_CERT, Keys.TLS_KEY);
 
   /** Empty if no key of the section is set. */
-  static Optional<TlsConfig> read(Settings settings, int node) throws ConfigException {
+  static Optional<TlsConfig> read(Settings settings) throws ConfigException {
     Optional<Setting> any =
         FILES.stream()
             .flatMap(key -> settings.find(key).stream())
@@ -46,12 +46,16 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
             path(settings, Keys.TLS_CA),
             path(settings, Keys.TLS_CERT),
             path(settings, Keys.TLS_KEY));
+    return Optional.of(new TlsConfig(files, mode.equals(REQUIRED)));
+  }
+
+  /** Throws unless others can reach this node at {@code hosts} with these files. */
+  void check(int node, List<String> hosts) throws ConfigException {
     try {
-      files.checkForNode(node);
+      files.checkForNode(node, hosts);
     } catch (TlsFileException unusable) {
       throw new ConfigException("tls: " + unusable.getMessage());
     }
-    return Optional.of(new TlsConfig(files, mode.equals(REQUIRED)));
   }
 
   String mode() {

@@ -86,7 +86,10 @@ public final class ServerNode implements AutoCloseable {
     this.tls =
         config
             .tls()
-            .map(set -> Tls.forNode(set.files(), config.node(), set.isRequired()))
+            .map(
+                set ->
+                    Tls.forNode(
+                        set.files(), config.node(), set.isRequired(), config.advertised().hosts()))
             .orElse(Tls.NONE);
     this.onDeath = onDeath;
     this.monitoring = open(new Monitoring(config));

@@ -12,31 +12,38 @@ import java.util.OptionalInt;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** The content of the three files at one time. A client may have only the CA. */
+/**
+ * The content of the three files at one time. A client may have only the CA.
+ *
+ * @param hosts what a node's certificate must name
+ */
 record Credentials(
     Path ca,
     Optional<TlsFiles> own,
     List<X509Certificate> authorities,
     List<X509Certificate> chain,
-    Optional<PrivateKey> key) {
+    Optional<PrivateKey> key,
+    List<String> hosts) {
   /** The key exchange that the JDK expects for TLS 1.3, where cipher suites name none. */
   private static final String AUTH_TYPE = "UNKNOWN";
 
-  static Credentials read(TlsFiles files) {
+  static Credentials read(TlsFiles files, List<String> hosts) {
     return new Credentials(
         files.ca(),
         Optional.of(files),
         Pem.certificates(files.ca()),
         Pem.certificates(files.cert()),
-        Optional.of(Pem.key(files.key())));
+        Optional.of(Pem.key(files.key())),
+        List.copyOf(hosts));
   }
 
   static Credentials read(Path ca) {
-    return new Credentials(ca, Optional.empty(), Pem.certificates(ca), List.of(), Optional.empty());
+    return new Credentials(
+        ca, Optional.empty(), Pem.certificates(ca), List.of(), Optional.empty(), List.of());
   }
 
   Credentials readAgain() {
-    return own.isPresent() ? read(own.get()) : read(ca);
+    return own.isPresent() ? read(own.get(), hosts) : read(ca);
   }
 
   /** The files of a node, or of a client with a certificate. */
@@ -50,9 +57,15 @@ record Credentials(
 
   /** Throws {@link TlsFileException} unless they suit this node, or a client if it is empty. */
   void check(OptionalInt node) {
-    requireCurrent();
-    key.ifPresent(given -> Pem.requirePair(files().key(), given, chain.get(0)));
-    node.ifPresent(this::checkNode);
+    key.ifPresent(given -> new ChainCheck(this).forClient(given));
+    node.ifPresent(id -> new ChainCheck(this).forNode(id));
+  }
+
+  /** Throws unless the own chain is trusted now, for a client and for a server. */
+  void checkOwnChain() throws GeneralSecurityException, IOException {
+    X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
+    checkClient(presented);
+    validator().checkServerTrusted(presented, AUTH_TYPE);
   }
 
   /** Throws unless a client with this chain is trusted now. */
@@ -71,27 +84,6 @@ record Credentials(
         + chain.get(0).getNotAfter().toInstant()
         + ", trusted authorities: "
         + authorities.size();
-  }
-
-  private void checkNode(int node) {
-    TlsFiles files = files();
-    if (!CertificateNames.nodeOf(chain.get(0)).equals(OptionalInt.of(node))) {
-      throw new TlsFileException(
-          files.cert(),
-          "is issued to "
-              + chain.get(0).getSubjectX500Principal()
-              + ", but this node needs CN="
-              + CertificateNames.node(node));
-    }
-    X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
-    try {
-      checkClient(presented);
-      validator().checkServerTrusted(presented, AUTH_TYPE);
-    } catch (GeneralSecurityException | IOException untrusted) {
-      throw new TlsFileException(
-          files.cert(),
-          "is not signed by a CA in " + files.ca() + " for both server and client use");
-    }
   }
 
   private X509TrustManager validator() throws GeneralSecurityException, IOException {

@@ -25,8 +25,9 @@ public record Expiry(Path file, Instant from, Instant until) {
             .filter(each -> each.getSubjectX500Principal().equals(issuer))
             .map(each -> of(loaded.files().ca(), each))
             .max(Comparator.comparing(Expiry::until));
+    // The CA comes first: a certificate that ends with its CA cannot be renewed by it.
     return Stream.concat(
-            chain.stream().map(each -> of(loaded.files().cert(), each)), authority.stream())
+            authority.stream(), chain.stream().map(each -> of(loaded.files().cert(), each)))
         .min(Comparator.comparing(Expiry::until))
         .orElseThrow();
   }

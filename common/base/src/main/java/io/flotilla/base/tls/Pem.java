@@ -1,9 +1,7 @@
 package io.flotilla.base.tls;
 
-import io.grpc.util.CertificateUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -13,70 +11,116 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Reads and checks PEM files. Every method throws {@link TlsFileException}. */
+/**
+ * Reads and checks PEM files. A file may hold certificates, a key and other text in any order.
+ * Every method throws {@link TlsFileException}.
+ */
 public final class Pem {
   private static final int FILE_BYTES_MAX = 1 << 20;
+  private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
+  private static final String CONVERT =
+      "it is not in PEM format; 'openssl x509' and 'openssl pkey' convert DER,"
+          + " and 'openssl pkcs12 -nodes' converts PKCS #12";
+
+  private record Block(String label, String body) {
+    byte[] bytes() {
+      return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+    }
+  }
 
   private Pem() {}
 
   /** The certificates in a file; at least one. */
   public static List<X509Certificate> certificates(Path file) {
+    List<Block> blocks = blocks(file);
+    List<X509Certificate> found = new ArrayList<>();
     try {
-      List<X509Certificate> found = List.of(CertificateUtils.getX509Certificates(read(file)));
-      if (found.isEmpty()) {
-        throw new TlsFileException(file, "holds no certificate");
+      CertificateFactory parser = CertificateFactory.getInstance("X.509");
+      for (Block block : blocks) {
+        if (block.label().endsWith("CERTIFICATE") || block.label().equals("PKCS7")) {
+          parser
+              .generateCertificates(new ByteArrayInputStream(block.bytes()))
+              .forEach(each -> found.add((X509Certificate) each));
+        }
       }
-      return found;
-    } catch (CertificateException malformed) {
-      throw new TlsFileException(file, "is not a certificate in PEM format");
+    } catch (CertificateException | IllegalArgumentException malformed) {
+      throw new TlsFileException(
+          file, "has a damaged certificate at position " + (found.size() + 1));
     }
+    if (found.isEmpty()) {
+      throw new TlsFileException(file, "is not a certificate: " + contentOf(blocks));
+    }
+    return List.copyOf(found);
   }
 
   /** The private key in a file that other users cannot read. */
   public static PrivateKey key(Path file) {
+    List<Block> blocks = blocks(file);
+    Block block =
+        blocks.stream()
+            .filter(each -> each.label().endsWith("PRIVATE KEY"))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new TlsFileException(
+                        file, "is not a key in PKCS #8, PKCS #1 or SEC1: " + contentOf(blocks)));
+    if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED\n")) {
+      throw new TlsFileException(
+          file, "is an encrypted key; 'openssl pkey -in FILE -out NEW' removes the passphrase");
+    }
     try {
-      PrivateKey key = CertificateUtils.getPrivateKey(read(file));
-      // The group may read it: Kubernetes grants access to a mounted secret that way.
-      PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-      if (view != null
-          && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+      PrivateKey key = PrivateKeys.decode(block.label(), block.bytes());
+      if (isOpenToAll(file)) {
         throw new TlsFileException(
-            file, "is a private key that every user can read; run chmod 600 on it");
+            file,
+            "is a private key that every user can read; run chmod 600 on it,"
+                + " or mount it with mode 0440");
       }
       return key;
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException malformed) {
+    } catch (GeneralSecurityException | IllegalArgumentException unknown) {
       throw new TlsFileException(
-          file,
-          "is not an unencrypted EC or RSA key in PKCS #8 PEM format;"
-              + " 'openssl pkcs8 -topk8 -nocrypt' converts other formats");
+          file, "is damaged, or a key of another type such as Ed25519; " + PrivateKeys.ADVICE);
+    } catch (IOException failure) {
+      throw unreadable(file, failure);
     }
+  }
+
+  /**
+   * Whether every user of the host can read the secret in {@code file}. Its group may, because
+   * Kubernetes grants access that way. A mounted Secret may have any mode, because only its pod
+   * sees it: the kubelet keeps its files in a folder whose name starts with two dots.
+   */
+  public static boolean isOpenToAll(Path file) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+    return view != null
+        && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)
+        && !file.toRealPath().toString().matches(".*/\\.\\.[0-9][0-9_.]*/.+");
   }
 
   /** Requires that the certificate from {@code file} is valid now. */
   public static void requireCurrent(Path file, X509Certificate certificate) {
-    try {
-      certificate.checkValidity();
-    } catch (CertificateExpiredException expired) {
-      throw new TlsFileException(file, "expired at " + certificate.getNotAfter().toInstant());
-    } catch (CertificateNotYetValidException early) {
-      throw new TlsFileException(
-          file,
-          "is not valid before " + certificate.getNotBefore().toInstant() + "; check the clock");
+    Optional<String> defect = defectInTime(certificate);
+    if (defect.isPresent()) {
+      throw new TlsFileException(file, defect.get());
     }
   }
 
   /** Requires that the key from {@code file} belongs to the certificate. */
   public static void requirePair(Path file, PrivateKey key, X509Certificate certificate) {
-    if (!isPair(key, certificate.getPublicKey())) {
+    if (!isPair(key, certificate)) {
       throw new TlsFileException(
           file, "is not the key of the certificate " + certificate.getSubjectX500Principal());
     }
@@ -87,42 +131,77 @@ public final class Pem {
     return key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
   }
 
-  private static boolean isPair(PrivateKey key, PublicKey certified) {
+  /** Why the certificate is not valid now, as the end of a sentence about it. */
+  static Optional<String> defectInTime(X509Certificate certificate) {
+    try {
+      certificate.checkValidity();
+      return Optional.empty();
+    } catch (CertificateExpiredException expired) {
+      return Optional.of("expired at " + certificate.getNotAfter().toInstant());
+    } catch (CertificateNotYetValidException early) {
+      return Optional.of(
+          "is not valid before " + certificate.getNotBefore().toInstant() + "; check the clock");
+    }
+  }
+
+  static boolean isPair(PrivateKey key, X509Certificate certificate) {
     try {
       Signature signature = Signature.getInstance(signatureAlgorithm(key));
       signature.initSign(key);
       byte[] signed = signature.sign();
-      signature.initVerify(certified);
+      signature.initVerify(certificate.getPublicKey());
       return signature.verify(signed);
     } catch (GeneralSecurityException otherAlgorithm) {
       return false;
     }
   }
 
-  private static InputStream read(Path file) {
+  private static String contentOf(List<Block> blocks) {
+    return blocks.isEmpty()
+        ? CONVERT
+        : "it holds only "
+            + String.join(", ", blocks.stream().map(Block::label).distinct().toList());
+  }
+
+  private static List<Block> blocks(Path file) {
+    String text = read(file);
+    if (text.isBlank()) {
+      throw new TlsFileException(file, "is empty");
+    }
+    List<Block> blocks = new ArrayList<>();
+    for (Matcher begin = BEGIN.matcher(text); begin.find(); ) {
+      int end = text.indexOf("-----", begin.end());
+      // A half-written CA file must not count as one with fewer authorities.
+      if (!text.startsWith("-----END " + begin.group(1), end)) {
+        throw new TlsFileException(file, "is cut off: its " + begin.group(1) + " has no END line");
+      }
+      blocks.add(new Block(begin.group(1), text.substring(begin.end(), end)));
+    }
+    return blocks;
+  }
+
+  private static String read(Path file) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new TlsFileException(file, "is not a regular file");
     }
-    try (InputStream in = Files.newInputStream(file)) {
+    try (var in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length > FILE_BYTES_MAX) {
         throw new TlsFileException(file, "is above 1 MiB, too large for a certificate or key");
       }
-      // Editors add byte order marks, indentation and blank lines, which the parsers refuse.
-      String text =
-          new String(bytes, StandardCharsets.UTF_8)
-              .replace("\ufeff", "")
-              .lines()
-              .map(String::strip)
-              .filter(line -> !line.isEmpty())
-              .collect(Collectors.joining("\n"));
-      return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchFileException missing) {
-      throw new TlsFileException(file, "does not exist");
-    } catch (AccessDeniedException denied) {
-      throw new TlsFileException(file, "cannot be read: permission denied");
+      // PEM is ASCII, so this also reads the UTF-16 that PowerShell writes.
+      return new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[\\x00\\r]", "");
     } catch (IOException failure) {
-      throw new TlsFileException(file, "cannot be read: " + failure.getMessage());
+      throw unreadable(file, failure);
     }
+  }
+
+  private static TlsFileException unreadable(Path file, IOException failure) {
+    if (failure instanceof NoSuchFileException) {
+      return new TlsFileException(file, "does not exist");
+    }
+    String reason =
+        failure instanceof AccessDeniedException ? "permission denied" : failure.getMessage();
+    return new TlsFileException(file, "cannot be read: " + reason);
   }
 }

@@ -2,6 +2,7 @@ package io.flotilla.base.tls;
 
 import io.flotilla.base.check.Check;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
@@ -47,7 +48,8 @@ public final class Tls {
    */
   public static Tls forClient(TlsFiles files) {
     return new Tls(
-        Optional.of(TlsContexts.watch(Credentials.read(files), OptionalInt.empty())), true);
+        Optional.of(TlsContexts.watch(Credentials.read(files, List.of()), OptionalInt.empty())),
+        true);
   }
 
   /** The same for a client without a certificate, which needs {@link #withAuthorization}. */
@@ -62,8 +64,14 @@ public final class Tls {
    * @throws TlsFileException if the files cannot be used, or belong to another node
    */
   public static Tls forNode(TlsFiles files, int node, boolean isRequired) {
+    return forNode(files, node, isRequired, List.of());
+  }
+
+  /** The same for a node whose certificate must name {@code hosts}, also after a change. */
+  public static Tls forNode(TlsFiles files, int node, boolean isRequired, List<String> hosts) {
     return new Tls(
-        Optional.of(TlsContexts.watch(Credentials.read(files), OptionalInt.of(node))), isRequired);
+        Optional.of(TlsContexts.watch(Credentials.read(files, hosts), OptionalInt.of(node))),
+        isRequired);
   }
 
   /** A copy whose calls carry this {@code authorization} header. Plaintext must be refused. */

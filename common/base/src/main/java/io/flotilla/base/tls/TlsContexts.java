@@ -2,6 +2,8 @@ package io.flotilla.base.tls;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -16,6 +18,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executors;
@@ -28,6 +31,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,14 +52,15 @@ final class TlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContexts.class);
   private static final long POLL_SECONDS = 1;
 
-  /** A resumed session skips certificate checks. A new server context invalidates all tickets. */
+  /** A resumed session skips certificate checks. New contexts end all sessions. */
   private static final long TICKET_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   private final OptionalInt node;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private final AdvancedTlsX509TrustManager clientTrust;
   private final AdvancedTlsX509TrustManager serverTrust;
-  private final SslContext client;
+  private final SslContext client = new CurrentClient();
+  private volatile Optional<SslContext> newestClient = Optional.empty();
   private volatile Optional<SslContext> loginServer = Optional.empty();
   private volatile Optional<SslContext> server = Optional.empty();
   private volatile Optional<SslContext> httpServer = Optional.empty();
@@ -77,12 +82,6 @@ final class TlsContexts {
             .setSslSocketAndEnginePeerVerifier(new ServerIsNode())
             .build();
     install(first);
-    SslContextBuilder builder =
-        GrpcSslContexts.forClient().protocols(Tls.PROTOCOL).trustManager(serverTrust);
-    this.client = (first.key().isPresent() ? builder.keyManager(keys) : builder).build();
-    if (client.sessionContext() instanceof OpenSslSessionContext sessions) {
-      sessions.setSessionCacheEnabled(false);
-    }
   }
 
   /** Reads the files again every second until the result is garbage. */
@@ -175,7 +174,7 @@ final class TlsContexts {
   private void reload() {
     try {
       if (System.nanoTime() - installedNanos > TICKET_NANOS_MAX) {
-        renewServer();
+        renew(current);
       }
       Credentials found = current.readAgain();
       if (!found.equals(current)) {
@@ -203,12 +202,13 @@ final class TlsContexts {
         .ifPresent(
             key ->
                 keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), key));
-    renewServer();
+    renew(next);
     current = next;
   }
 
-  private void renewServer() throws SSLException {
+  private void renew(Credentials loaded) throws SSLException {
     installedNanos = System.nanoTime();
+    newestClient = Optional.of(newClient(loaded));
     if (isOfNode()) {
       httpServer =
           Optional.of(
@@ -222,12 +222,59 @@ final class TlsContexts {
     }
   }
 
+  private SslContext newClient(Credentials loaded) throws SSLException {
+    SslContextBuilder builder =
+        GrpcSslContexts.forClient().protocols(Tls.PROTOCOL).trustManager(serverTrust);
+    SslContext context = (loaded.key().isPresent() ? builder.keyManager(keys) : builder).build();
+    if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+      sessions.setSessionCacheEnabled(false);
+    }
+    return context;
+  }
+
   private SslContext newServer(ClientAuth certificates) throws SSLException {
     return GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
         .protocols(Tls.PROTOCOL)
         .trustManager(clientTrust)
         .clientAuth(certificates)
         .build();
+  }
+
+  /**
+   * A channel keeps its context for life, and the JDK's provider resumes the sessions of a context.
+   * So channels get this one, which starts each connection in the newest.
+   */
+  private final class CurrentClient extends SslContext {
+    @Override
+    public boolean isClient() {
+      return true;
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+      return newestClient.orElseThrow().cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+      return newestClient.orElseThrow().applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator buffers) {
+      return newestClient.orElseThrow().newEngine(buffers);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator buffers, String host, int port) {
+      return newestClient.orElseThrow().newEngine(buffers, host, port);
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+      return newestClient.orElseThrow().sessionContext();
+    }
   }
 
   /** A CA may also have certified other services on a node's host. */

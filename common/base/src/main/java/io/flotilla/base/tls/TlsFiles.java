@@ -1,6 +1,7 @@
 package io.flotilla.base.tls;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -13,6 +14,11 @@ import java.util.OptionalInt;
 public record TlsFiles(Path ca, Path cert, Path key) {
   /** Throws {@link TlsFileException} unless {@code node} can run with these files. */
   public void checkForNode(int node) {
-    Credentials.read(this).check(OptionalInt.of(node));
+    checkForNode(node, List.of());
+  }
+
+  /** The same for a node that others call at {@code hosts}, which its certificate must name. */
+  public void checkForNode(int node, List<String> hosts) {
+    Credentials.read(this, hosts).check(OptionalInt.of(node));
   }
 }

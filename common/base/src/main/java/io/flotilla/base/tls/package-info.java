@@ -3,7 +3,9 @@
  *
  * <pre>
  * Tls                            what a client or node passes to its connections and ports
- * ├ TlsFiles, Pem, Credentials   the three files, parsed and checked
+ * ├ TlsFiles, Credentials        the three files and their content
+ * ├ Pem, PrivateKeys             read the files
+ * ├ ChainCheck                   names what is wrong with the own certificate
  * ├ CertificateNames             node:ID and user:NAME
  * ├ Expiry                       when they must be renewed
  * └ TlsContexts                  the engines' settings, updated when the files change
