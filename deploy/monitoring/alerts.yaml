@@ -154,6 +154,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses more than 80% of its file descriptors"
           description: Raise the limit of open files.
+      - alert: FlotillaClockJumped
+        expr: flotilla_expiry_clock_step_seconds > 0 or flotilla_expiry_time_ahead_seconds > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} has jumped, or is behind the time of its shards"
+          description: Correct the clocks. Keys end early if most clocks of a group stay ahead for 5 minutes.
       - alert: FlotillaCertificateExpiring
         expr: flotilla_tls_expiry_timestamp_seconds - time() < 14 * 86400
         for: 5m

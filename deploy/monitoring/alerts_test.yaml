@@ -343,6 +343,24 @@ tests:
             exp_annotations:
               summary: a uses more than 80% of its file descriptors
               description: Raise the limit of open files.
+  - name: FlotillaClockJumped
+    interval: 1m
+    input_series:
+      - series: 'flotilla_expiry_clock_step_seconds{job="flotilla",instance="a"}'
+        values: 0x9 86400x4 0x20
+      - series: 'flotilla_expiry_time_ahead_seconds{job="flotilla",instance="a"}'
+        values: 0x19 86400x14
+    alert_rule_test:
+      - {alertname: FlotillaClockJumped, eval_time: 9m, exp_alerts: []}
+      - alertname: FlotillaClockJumped
+        eval_time: 12m
+        exp_alerts: &clock
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The clock of a has jumped, or is behind the time of its shards
+              description: Correct the clocks. Keys end early if most clocks of a group stay ahead for 5 minutes.
+      - {alertname: FlotillaClockJumped, eval_time: 18m, exp_alerts: []}
+      - {alertname: FlotillaClockJumped, eval_time: 22m, exp_alerts: *clock}
   - name: FlotillaCertificateExpiring
     interval: 1m
     input_series:

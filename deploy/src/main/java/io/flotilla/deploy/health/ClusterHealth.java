@@ -155,6 +155,21 @@ public final class ClusterHealth implements JsonText {
     if (report.getDiskFull()) {
       problems.add("the disk of " + node + " is full");
     }
+    if (report.getClockStepMs() > 0) {
+      problems.add(
+          "the clock of "
+              + node
+              + " has jumped ahead by "
+              + report.getClockStepMs() / 1_000
+              + " s");
+    }
+    if (report.getTimeAheadMs() > 0) {
+      problems.add(
+          "a shard's time is "
+              + report.getTimeAheadMs() / 1_000
+              + " s ahead of the clock of "
+              + node);
+    }
     if (report.getDiskSlow()) {
       problems.add("the disk of " + node + " is slow");
     }

@@ -41,6 +41,9 @@ record HealthReporter(
             .addAllLinksDown(host.linksDown())
             .setDiskFull(host.isDiskFull())
             .setTopology(topology(knownMapVersion));
+    data.map(DataNode::time)
+        .ifPresent(
+            time -> report.setClockStepMs(time.stepMillis()).setTimeAheadMs(time.aheadMillis()));
     Set<GroupId> damaged = new TreeSet<>(host.suspects());
     for (GroupId group : host.groups()) {
       report.addReplicas(replica(group).setDamaged(damaged.contains(group)));

@@ -77,6 +77,16 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void wrongTimesAreNamed() {
+    assertThat(
+            judge(node(1, 1).setClockStepMs(90_000), node(2, 1).setTimeAheadMs(70_000), node(3, 1))
+                .problems())
+        .containsExactly(
+            "the clock of node 1 has jumped ahead by 90 s",
+            "a shard's time is 70 s ahead of the clock of node 2");
+  }
+
+  @Test
   void aJointMembershipNeedsBothMajorities() {
     NodeHealth.Builder leader = node(1, 1);
     leader.getReplicasBuilder(0).addAllOutgoing(List.of(1, 3, 5));

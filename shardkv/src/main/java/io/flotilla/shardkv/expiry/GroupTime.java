@@ -16,6 +16,11 @@ public interface GroupTime {
   /** Drops what is known about other clocks. */
   default void forget() {}
 
+  /** The last span in which this node did not run. */
+  default Optional<Downtime> lastPause() {
+    return Optional.empty();
+  }
+
   /** Trusts one clock. */
   static GroupTime of(WallClock clock) {
     return new GroupTime() {

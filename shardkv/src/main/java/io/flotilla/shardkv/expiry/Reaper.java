@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.store.row.Row;
@@ -40,12 +41,13 @@ public final class Reaper {
   private final EventLoop loop;
   private final RaftGroup<KvResult> raft;
   private final KvMachine machine;
-  private final GroupTime time;
+  private final GroupClock clock;
   private final Meter meter;
   private final ArrayDeque<Integer> pass = new ArrayDeque<>();
   private long passTime;
   private long reapedUpTo;
   private long wantedUpTo;
+  private boolean mayBeAhead;
 
   /** The deadline that the timer waits for; 0 if a step follows soon anyway. */
   private long sleepsUntil = ShardTime.NEVER;
@@ -56,11 +58,11 @@ public final class Reaper {
   private int credit;
 
   public Reaper(
-      EventLoop loop, RaftGroup<KvResult> raft, KvMachine machine, GroupTime time, Meter meter) {
+      EventLoop loop, RaftGroup<KvResult> raft, KvMachine machine, GroupClock clock, Meter meter) {
     this.loop = loop;
     this.raft = raft;
     this.machine = machine;
-    this.time = time;
+    this.clock = clock;
     this.meter = meter;
     machine.listen((shard, before, after) -> wake());
     machine.listen((operation, result) -> applied(operation));
@@ -68,20 +70,21 @@ public final class Reaper {
         (shard, key, counter, previous, after, isExpired) -> keyChanged(shard, after, isExpired));
   }
 
-  /** The replica's role or leader has changed. */
-  public void roleChanged() {
-    // A machine that was frozen with both its clocks may notice that in no other way.
-    if (raft.status().isLeader()) {
-      time.forget();
+  /** Looks for deadlines soon. Call it when the replica's role has changed. */
+  public void wake() {
+    if (sleepsUntil != 0 && hasWork()) {
+      stepIn(PAUSE_MILLIS);
     }
+  }
+
+  /** Sets back the time of the shards that are far ahead of the voters' clocks. */
+  public void checkShardTimes() {
+    mayBeAhead = clock.dates();
     wake();
   }
 
-  /** Looks for deadlines soon. */
-  private void wake() {
-    if (sleepsUntil != 0 && machine.hasDeadlines() && raft.status().isLeader()) {
-      stepIn(PAUSE_MILLIS);
-    }
+  private boolean hasWork() {
+    return machine.isOpen() && (machine.hasDeadlines() || mayBeAhead) && raft.status().isLeader();
   }
 
   /** Whether a pass has covered {@code millis}. Until then the reaper works without pauses. */
@@ -124,41 +127,50 @@ public final class Reaper {
   private void step() {
     // The sleep is over. A wake-up must not start a second entry for the same pass.
     sleepsUntil = 0;
-    if (!machine.isOpen() || !raft.status().isLeader() || !machine.hasDeadlines()) {
+    if (hasWork()) {
+      clock
+          .now()
+          .ifPresentOrElse(pass.isEmpty() ? this::plan : this::propose, () -> stepIn(REST_MILLIS));
+    } else {
       pass.clear();
       sleepsUntil = ShardTime.NEVER;
-    } else if (pass.isEmpty()) {
-      time.now(raft).ifPresentOrElse(now -> plan(now.earliest()), () -> stepIn(REST_MILLIS));
-    } else {
-      propose();
     }
   }
 
-  private void plan(long now) {
-    long due = nextDue();
-    if (due > now) {
-      stepIn(Math.min(due - now, SLEEP_MILLIS_MAX));
-      sleepsUntil = due;
-      return;
-    }
-    passTime = now;
-    credit = 0;
+  private void plan(Now now) {
+    passTime = now.earliest();
+    reapedUpTo = Math.min(reapedUpTo, passTime);
     IntStream.range(0, machine.shardBound())
-        .filter(shard -> dueOf(shard) <= now)
+        .filter(shard -> dueOf(shard) <= passTime || (mayBeAhead && isAhead(shard, now)))
         .forEach(pass::add);
-    propose();
+    if (pass.isEmpty()) {
+      mayBeAhead = false;
+      long due = nextDue();
+      stepIn(Math.min(due - passTime, SLEEP_MILLIS_MAX));
+      sleepsUntil = due;
+    } else {
+      credit = 0;
+      propose(now);
+    }
   }
 
-  private void propose() {
+  private boolean isAhead(int shard, Now now) {
+    ShardState state = machine.shard(shard);
+    return state.phase().serves() && state.tally().time().isFarAheadOf(now);
+  }
+
+  private void propose(Now now) {
     pass.removeIf(this::wouldOutrunCopy);
     if (pass.isEmpty()) {
       stepIn(REST_MILLIS);
       return;
     }
     List<Integer> shards = pass.stream().limit(SHARDS_PER_ENTRY).toList();
+    // The clocks may have been set back during the pass.
+    passTime = Math.min(passTime, now.earliest());
     KvCommand reap = new KvCommand.Reap(passTime, ROWS_PER_ENTRY + credit, shards);
     credit = 0;
-    raft.propose(KvCommandCodec.encode(reap), this::proposed);
+    raft.propose(KvCommandCodec.encode(clock.dated(now, reap)), this::proposed);
   }
 
   private void proposed(ProposeResult<KvResult> result) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ClockResponse;
 import io.flotilla.raft.RaftGroup;
@@ -28,18 +27,18 @@ public final class VoterClocks implements GroupTime {
   private static final long MILLI_NANOS = 1_000_000;
   private static final long REFRESH_NANOS = 1_000 * MILLI_NANOS;
   private static final long CALL_NANOS = 2_000 * MILLI_NANOS;
-  private static final long VALID_NANOS = 5_000 * MILLI_NANOS;
+  static final long VALID_NANOS = 5_000 * MILLI_NANOS;
 
   /** If a majority agrees this closely, the other clocks are not awaited. */
   private static final long AGREEMENT_MILLIS = 100;
 
   private final NodeAccess node;
   private final EventLoop loop;
-  private final WallClock clock;
+  private final SteadyClock clock;
   private final ClockWatch watch;
   private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
-  public VoterClocks(NodeAccess node, WallClock clock) {
+  public VoterClocks(NodeAccess node, SteadyClock clock) {
     this.node = node;
     this.loop = node.seams().loop();
     this.clock = clock;
@@ -51,8 +50,18 @@ public final class VoterClocks implements GroupTime {
     server.bind(
         METHOD,
         (call, reply) ->
-            reply.answer(
-                ClockResponse.newBuilder().setNowMs(clock.millis()).build().toByteString()));
+            loop.execute(
+                () ->
+                    reply.answer(
+                        ClockResponse.newBuilder()
+                            .setNowMs(clock.millis())
+                            .build()
+                            .toByteString())));
+  }
+
+  @Override
+  public Optional<Downtime> lastPause() {
+    return clock.lastPause();
   }
 
   @Override

@@ -6,6 +6,8 @@
  * VoterClocks, ClockQuorum  read the voters' wall clocks; their median
  * ClockWatch                notices jumps and pauses of this node's clocks
  * GroupTime                 that time, as the service sees it
+ * SteadyClock               this node's clock, without steps that have not lasted
+ * GroupClock, Downtime      date a group's commands with its time and its outages
  * Reaper                    proposes the removal of a group's due keys
  * </pre>
  */

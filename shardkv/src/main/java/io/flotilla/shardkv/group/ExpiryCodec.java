@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.internal.v1.CommandDate;
@@ -12,8 +13,10 @@ import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.TimedAction;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -89,12 +92,15 @@ final class ExpiryCodec {
 
   /** The length comes first, so that the command is found without parsing the date. */
   private static ByteString date(KvCommand.Dated dated) {
-    ByteString date =
+    CommandDate.Builder message =
         CommandDate.newBuilder()
             .setEarliestMs(dated.now().earliest())
-            .setLatestMs(dated.now().latest())
-            .build()
-            .toByteString();
+            .setLatestMs(dated.now().latest());
+    for (Outage outage : dated.outages()) {
+      message.addOutagesBuilder().setEndMs(outage.end()).setLengthMs(outage.lengthMillis());
+    }
+    Check.that(message.getOutagesCount() <= Outage.COUNT_MAX, "a date does not fit its length");
+    ByteString date = message.build().toByteString();
     return ByteString.copyFrom(new byte[] {(byte) date.size()}).concat(date);
   }
 
@@ -105,8 +111,16 @@ final class ExpiryCodec {
     }
     CommandDate date = CommandDate.parseFrom(body.substring(1, body.size() - bare.size()));
     Now now = new Now(date.getEarliestMs(), date.getLatestMs());
-    return isTime(now.earliest()) && isTime(now.latest())
-        ? KvCommandCodec.decode(bare).map(command -> new KvCommand.Dated(now, command))
+    List<Outage> outages =
+        date.getOutagesList().stream()
+            .map(outage -> new Outage(outage.getEndMs(), outage.getLengthMs()))
+            .toList();
+    boolean isSound =
+        isTime(now.earliest())
+            && isTime(now.latest())
+            && outages.stream().allMatch(each -> isTime(each.end()) && isTime(each.lengthMillis()));
+    return isSound
+        ? KvCommandCodec.decode(bare).map(command -> new KvCommand.Dated(now, outages, command))
         : Optional.empty();
   }
 

@@ -14,6 +14,7 @@ import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.audit.ChainWatch;
 import io.flotilla.shardkv.audit.DigestService;
 import io.flotilla.shardkv.backup.BackupService;
+import io.flotilla.shardkv.expiry.SteadyClock;
 import io.flotilla.shardkv.expiry.VoterClocks;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
@@ -41,6 +42,7 @@ public final class DataNode {
   private final ChainWatch chains;
   private final WatchService watches;
   private final Settler settler;
+  private final TimeCheck time;
 
   private DataNode(
       NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes, WallClock clock) {
@@ -49,7 +51,8 @@ public final class DataNode {
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
     ClientConfig clientConfig = ClientConfig.of(controllers);
     ControllerCalls calls = new ControllerCalls(seams, controllers);
-    VoterClocks clocks = new VoterClocks(node, clock);
+    SteadyClock steady = new SteadyClock(seams.loop(), clock);
+    VoterClocks clocks = new VoterClocks(node, steady);
     this.operations =
         new Operations(
             seams.loop(),
@@ -57,6 +60,7 @@ public final class DataNode {
             node.level()::value,
             clocks,
             node.host().space()::shortage);
+    this.time = new TimeCheck(seams.loop(), seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
         new MoveService(
@@ -96,6 +100,7 @@ public final class DataNode {
     started.memory.recall(map -> started.recalled(map, node));
     started.sessions.start();
     started.chains.start();
+    started.time.run();
     started.watches.start(node.seams().server());
     started.operations.traffic().start(node.seams().meter());
     return started;
@@ -110,6 +115,7 @@ public final class DataNode {
   public void stop() {
     sessions.stop();
     chains.stop();
+    time.stop();
     watches.stop();
     settler.stop();
     operations.traffic().stop();
@@ -122,6 +128,11 @@ public final class DataNode {
   /** The replicas here and what they serve; for invariants and status. */
   public Operations operations() {
     return operations;
+  }
+
+  /** What is wrong with the time here. */
+  public TimeCheck time() {
+    return time;
   }
 
   /** The nodes whose replicas of {@code group} were found to differ. */

@@ -58,8 +58,7 @@ public final class GroupRules {
   public KvResult apply(KvCommand command) throws StoreDamage {
     // SAFETY locks-survive-a-restart: the index is not stored, only the rows
     transactions.load();
-    reaping.begin(
-        command instanceof KvCommand.Dated dated ? Optional.of(dated.now()) : Optional.empty());
+    reaping.begin(command instanceof KvCommand.Dated dated ? Optional.of(dated) : Optional.empty());
     return dispatch(command.bare());
   }
 

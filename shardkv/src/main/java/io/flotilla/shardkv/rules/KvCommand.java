@@ -30,8 +30,14 @@ public sealed interface KvCommand {
    * transaction in it changes each key once.
    *
    * @param now may be {@link Now#UNKNOWN}; the command then has no effect if it meets a lifetime
+   * @param outages the recent ones, after which leases get time to be renewed
    */
-  record Dated(Now now, KvCommand bare) implements KvCommand {}
+  record Dated(Now now, List<Outage> outages, KvCommand bare) implements KvCommand {
+    /** A command after no outage. */
+    public Dated(Now now, KvCommand bare) {
+      this(now, List.of(), bare);
+    }
+  }
 
   /** Changes one key of a shard, once. */
   record Mutate(int shard, OpId id, ByteString key, Change change) implements KvCommand {}

@@ -74,6 +74,11 @@ public final class LeaseRows {
     states.countSessions(shard, -1);
   }
 
+  void renew(int shard, Held lease, long expiresAt) {
+    remove(shard, lease);
+    add(shard, new Held(lease.id, expiresAt, lease.ttlMillis, lease.keys, lease.key));
+  }
+
   /** Counts a row that joins or leaves its lease, if it has one. */
   void count(int shard, Lifetime lifetime, int more) throws StoreDamage {
     if (lifetime.lease() != 0) {

@@ -26,8 +26,8 @@ final class ReapRules {
   private final LeaseRows leases;
   private final ExpiryIndex index;
 
-  /** The time of the command that is being applied; empty unless it is dated. */
-  private Optional<Now> date = Optional.empty();
+  /** The command that is being applied, if it is dated. */
+  private Optional<KvCommand.Dated> date = Optional.empty();
 
   ReapRules(ShardStates states, ShardRows rows, KeyRules keys, TransactionRows locks) {
     this.states = states;
@@ -39,8 +39,8 @@ final class ReapRules {
   }
 
   /** Called before each command. */
-  void begin(Optional<Now> dateOfCommand) {
-    date = dateOfCommand;
+  void begin(Optional<KvCommand.Dated> command) {
+    date = command;
   }
 
   /** Whether the command is {@link KvCommand.Dated}. Other commands keep their older effect. */
@@ -60,10 +60,10 @@ final class ReapRules {
       return true;
     }
     // SAFETY lifetimes-need-the-time: the leader may not have applied this lifetime yet
-    if (!date.get().isKnown()) {
+    if (!date.get().now().isKnown()) {
       return false;
     }
-    advance(shard, date.get().earliest());
+    advance(shard, date.get().now().earliest());
     reapKey(shard, key);
     return true;
   }
@@ -95,7 +95,10 @@ final class ReapRules {
     if (!states.get(shard).phase().serves()) {
       return false;
     }
-    states.setTime(shard, states.time(shard).advancedTo(now));
+    ShardTime time = states.time(shard);
+    // Going back brings no key back: each that was seen to end has lost its row.
+    boolean isAhead = date.isPresent() && time.isFarAheadOf(date.get().now());
+    states.setTime(shard, isAhead ? time.setTo(now) : time.advancedTo(now));
     return true;
   }
 
@@ -122,10 +125,31 @@ final class ReapRules {
     if (!isDue(shard, new Lifetime(0, lease))) {
       return true;
     }
+    // SAFETY outages-end-no-lease: its owner could not renew it
+    if (prolongAfterOutage(shard, lease)) {
+      return true;
+    }
     if (hasLockedKey(shard, lease)) {
       return false;
     }
     endLease(shard, lease);
+    return true;
+  }
+
+  /** Moves the deadline of a due lease to the end of its grace; false if that is over. */
+  private boolean prolongAfterOutage(int shard, long id) throws StoreDamage {
+    Optional<LeaseRows.Held> lease = leases.get(shard, id);
+    if (date.isEmpty() || lease.isEmpty()) {
+      return false;
+    }
+    long until = 0;
+    for (Outage outage : date.get().outages()) {
+      until = Math.max(until, outage.graceUntil(lease.get().ttlMillis()));
+    }
+    if (until <= states.time(shard).now()) {
+      return false;
+    }
+    leases.renew(shard, lease.get(), until);
     return true;
   }
 
@@ -170,15 +194,16 @@ final class ReapRules {
         batch.add(due);
       }
     }
+    // From here on, a lease that is prolonged lowers the next deadline by itself.
+    states.setTime(shard, time.dueAt(nextDue));
     int cost = 0;
     for (ExpiryIndex.Due due : batch) {
       if (cost < budget) {
         cost += remove(shard, due);
       } else {
-        nextDue = Math.min(nextDue, due.time());
+        states.setTime(shard, states.time(shard).dueBy(due.time()));
       }
     }
-    states.setTime(shard, time.dueAt(nextDue));
     return cost;
   }
 

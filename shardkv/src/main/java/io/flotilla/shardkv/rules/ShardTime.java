@@ -3,7 +3,7 @@ package io.flotilla.shardkv.rules;
 /**
  * The replicated time of a shard. Times are milliseconds since 1970.
  *
- * @param now the highest time that a command has carried
+ * @param now the highest time that a command has carried since it was last set back
  * @param nextDue no row is due before this time; {@link #NEVER} if no row has a deadline
  * @param lastLease the id of the newest lease
  */
@@ -13,6 +13,16 @@ public record ShardTime(long now, long nextDue, long lastLease) {
 
   /** The time of a shard that has never used expiry. */
   public static final ShardTime UNUSED = new ShardTime(0, NEVER, 0);
+
+  /**
+   * A time that is further ahead of the voters' clocks is set back. A nearer one waits for them.
+   */
+  public static final long AHEAD_MILLIS_MAX = 60_000;
+
+  /** Whether clocks that were wrong have left this time behind. */
+  public boolean isFarAheadOf(Now clocks) {
+    return clocks.isKnown() && now - clocks.latest() > AHEAD_MILLIS_MAX;
+  }
 
   /** Whether a row may have a deadline. */
   public boolean hasDeadlines() {
@@ -24,7 +34,15 @@ public record ShardTime(long now, long nextDue, long lastLease) {
     if (time <= now) {
       return this;
     }
+    return setTo(time);
+  }
+
+  ShardTime setTo(long time) {
     return new ShardTime(time, nextDue, lastLease);
+  }
+
+  ShardTime dueBy(long time) {
+    return dueAt(Math.min(nextDue, time));
   }
 
   ShardTime dueAt(long time) {

@@ -114,11 +114,7 @@ final class TimedRules {
   }
 
   private Answer keepAlive(int shard, Held lease, long start) {
-    leases.remove(shard, lease);
-    leases.add(
-        shard,
-        new Held(
-            lease.id(), start + lease.ttlMillis(), lease.ttlMillis(), lease.keys(), lease.key()));
+    leases.renew(shard, lease, start + lease.ttlMillis());
     return new Answer(Kind.STORED, lease.id());
   }
 }

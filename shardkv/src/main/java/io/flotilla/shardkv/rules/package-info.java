@@ -13,7 +13,7 @@
  * │ ├ BranchRules, NetWrites           check, fold and apply its writes
  * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
  * ├ TimedRules, TimedAction, Now       set lifetimes; grant, keep and revoke leases
- * ├ ReapRules, ShardTime               remove what is due by the shard's time
+ * ├ ReapRules, ShardTime, Outage       remove what is due by the shard's time
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
  * ├ SessionExpiryRules                 expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes

@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
+import io.flotilla.shardkv.expiry.GroupClock;
 import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.expiry.Reaper;
 import io.flotilla.shardkv.group.KvCommandCodec;
@@ -52,6 +52,7 @@ final class ExpiryGate {
   private final Consumer<PendingOperation> readmit;
   private final ExpiryWaits waits;
   private final TreeMap<Integer, Reaper> reapers = new TreeMap<>();
+  private final TreeMap<Integer, GroupClock> clocks = new TreeMap<>();
 
   ExpiryGate(
       EventLoop loop,
@@ -68,35 +69,45 @@ final class ExpiryGate {
   }
 
   void opened(OpenGroup group) {
-    reapers.put(
-        group.raft().id().gid(), new Reaper(loop, group.raft(), group.machine(), time, meter));
-    roleChanged(group.raft().id().gid());
+    int gid = group.raft().id().gid();
+    GroupClock clock = new GroupClock(loop, group.raft(), time, level);
+    clocks.put(gid, clock);
+    reapers.put(gid, new Reaper(loop, group.raft(), group.machine(), clock, meter));
+    roleChanged(gid);
   }
 
   void closed(int gid) {
+    clocks.remove(gid);
     reapers.remove(gid);
   }
 
   void roleChanged(int gid) {
-    reaper(gid).ifPresent(Reaper::roleChanged);
+    Optional.ofNullable(clocks.get(gid)).ifPresent(GroupClock::roleChanged);
+    reaper(gid).ifPresent(Reaper::wake);
+  }
+
+  void checkShardTimes(int gid) {
+    reaper(gid).ifPresent(Reaper::checkShardTimes);
+  }
+
+  /** A call may outlive its replica. It then gets a clock that is used once. */
+  private GroupClock clock(OpenGroup group) {
+    GroupClock clock = clocks.get(group.raft().id().gid());
+    return clock != null ? clock : new GroupClock(loop, group.raft(), time, level);
   }
 
   /** The group's time. If it is empty, the call waits and is admitted again. */
   private Optional<Now> timeFor(OpenGroup group, PendingOperation operation) {
-    Optional<Now> now = time.now(group.raft());
+    Optional<Now> now = clock(group).now();
     if (now.isEmpty()) {
-      waits.add(group, operation, () -> time.now(group.raft()).isPresent());
+      waits.add(group, operation, () -> clock(group).now().isPresent());
     }
     return now;
   }
 
   /** The command as the cluster's feature level lets it go into the log. */
-  KvCommand dated(Now now, KvCommand command) {
-    // SAFETY dates-wait-for-level: an older replica would stop at the command
-    if (level.getAsInt() < FeatureLevel.FOURTH) {
-      return command;
-    }
-    return new KvCommand.Dated(now, command);
+  KvCommand dated(OpenGroup group, Now now, KvCommand command) {
+    return clock(group).dated(now, command);
   }
 
   /**
@@ -106,14 +117,14 @@ final class ExpiryGate {
   Optional<Now> timeOfWrite(OpenGroup group, PendingOperation operation) {
     Operation request = operation.request();
     boolean isTimed = TimedCalls.isTimed(request);
-    if (!isTimed && level.getAsInt() < FeatureLevel.FOURTH && !reapAhead(group, operation)) {
+    if (!isTimed && !clock(group).dates() && !reapAhead(group, operation)) {
       return Optional.empty();
     }
     Optional<Now> now = Optional.of(Now.UNKNOWN);
     if (isTimed || TransactionIntake.isTimed(request) || operation.needsTime()) {
       now = timeFor(group, operation);
     } else if (group.machine().hasDeadlines()) {
-      now = Optional.of(time.now(group.raft()).orElse(Now.UNKNOWN));
+      now = Optional.of(clock(group).now().orElse(Now.UNKNOWN));
     }
     return now.filter(known -> !request.hasPrepare() || mayLock(group, operation, known));
   }
@@ -229,7 +240,7 @@ final class ExpiryGate {
     // SAFETY gets-see-no-due-key: the reaper may be behind
     if (deadlines.anyDue(atArrival(operation, now.get()))) {
       KvCommand reap =
-          dated(now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
+          dated(group, now.get(), new KvCommand.ReapKey(now.get().earliest(), get.getShard(), key));
       group.raft().propose(KvCommandCodec.encode(reap), result -> reaped(group, operation, result));
     } else {
       operation.complete(withTtl(got, deadline, now.get().latest()));

@@ -73,7 +73,7 @@ public final class LockQueues {
     group
         .raft()
         .propose(
-            KvCommandCodec.encode(expiry.dated(Now.UNKNOWN, settle)),
+            KvCommandCodec.encode(expiry.dated(group, Now.UNKNOWN, settle)),
             result -> {
               freed.forEach(resolving::remove);
               then.onResult(result);

@@ -104,6 +104,11 @@ public final class Operations {
     }
   }
 
+  /** Has a group's leader set back the time of shards that are far ahead of its voters' clocks. */
+  public void checkShardTimes(int gid) {
+    expiry.checkShardTimes(gid);
+  }
+
   /** Adopts a newer map, and redirects parked calls whose shard has a new owner. */
   public void mapChanged(ShardMap newer) {
     map = Optional.of(newer);

@@ -88,7 +88,8 @@ final class Writes {
     } else {
       expiry
           .timeOfWrite(group, operation)
-          .ifPresent(now -> propose(group, operation, expiry.dated(now, command(operation, now))));
+          .ifPresent(
+              now -> propose(group, operation, expiry.dated(group, now, command(operation, now))));
     }
   }
 

@@ -20,6 +20,8 @@ import io.flotilla.shardctrler.users.PasswordChecks;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.sim.DiskImage;
 import io.flotilla.sim.SimNode;
@@ -127,6 +129,11 @@ final class ClusterNode {
   /** The time on its clock. */
   long nanoTime() {
     return running.orElseThrow().loop().nanoTime();
+  }
+
+  /** What it finds wrong with the time; empty unless it runs as a data node. */
+  Optional<TimeCheck> time() {
+    return data.flatMap(DataRole::node).map(DataNode::time);
   }
 
   /** Sets its wall clock ahead of the true time, or behind it if negative. A restart keeps that. */

@@ -2,11 +2,17 @@ package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,6 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ClockJumpsTest {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
+  private static final long DAY_MILLIS = 86_400_000;
+  private static final long START_MILLIS = 1_800_000_000_000L;
+  private static final ByteString KEY = ByteString.copyFromUtf8("lock");
 
   private final Scene scene = new Scene(new Simulation(1), 3);
   private FlotillaClient client;
@@ -38,6 +47,84 @@ final class ClockJumpsTest {
     assertThat(exists("k")).isTrue();
     scene.pass(200 * MILLI);
     assertThat(exists("k")).isFalse();
+  }
+
+  @Test
+  void clocksThatAreADayAheadForSecondsEndNoKeyAndProlongNone() {
+    put("hour", Duration.ofHours(1));
+
+    skewAll(DAY_MILLIS);
+    scene.pass(3 * SECOND);
+    put("meanwhile", Duration.ofSeconds(4));
+    assertThat(times()).allMatch(time -> Math.abs(time.stepMillis() - DAY_MILLIS) < 1_000);
+    scene.pass(3 * SECOND);
+    skewAll(0);
+
+    assertTimeIsRight();
+    assertThat(exists("hour")).isTrue();
+    assertThat(exists("meanwhile")).isFalse();
+  }
+
+  @Test
+  void stepThatLastsIsFollowedAndLeavesLeasesTheirTtl() {
+    put("hour", Duration.ofHours(1));
+    Lease lease = scene.await(client.grantLease(KEY, Duration.ofMinutes(10)));
+
+    skewAll(DAY_MILLIS);
+    scene.pass(298 * SECOND);
+    assertThat(exists("hour")).isTrue();
+    scene.pass(5 * SECOND);
+
+    assertThat(exists("hour")).isFalse();
+    assertThat(scene.await(client.keepAlive(lease))).isTrue();
+    assertThat(times()).allMatch(time -> time.stepMillis() == 0);
+  }
+
+  @Test
+  void clocksThatGoBackAndReturnAreFollowedAtOnce() {
+    skewAll(-DAY_MILLIS);
+    scene.pass(3 * SECOND);
+    skewAll(0);
+
+    assertTimeIsRight();
+  }
+
+  @Test
+  void timeOfIdleShardsIsSetBackWhenTheClocksAreRightAgain() {
+    skewAll(DAY_MILLIS);
+    scene.nodes(1, 3).forEach(node -> node.crash(false));
+    scene.cluster().nodes().forEach(ClusterNode::restart);
+    put("k", Duration.ofSeconds(1));
+    scene.pass(3 * SECOND);
+
+    skewAll(0);
+    scene.within(
+        2 * SECOND,
+        "a node reports the shard's time",
+        () -> times().anyMatch(time -> time.aheadMillis() > DAY_MILLIS - 5_000));
+    scene.pass(3 * SECOND);
+
+    assertTimeIsRight();
+  }
+
+  private void assertTimeIsRight() {
+    assertThat(times()).allMatch(time -> time.aheadMillis() == 0 && time.stepMillis() == 0);
+    Instant now = Instant.ofEpochMilli(START_MILLIS + scene.simulation().now() / MILLI);
+    scene.await(client.put("k/due in an hour", "v", PutOptions.expiresAt(now.plusSeconds(3_600))));
+    put("k", Duration.ofSeconds(2));
+    scene.pass(1_900 * MILLI);
+    assertThat(exists("k")).isTrue();
+    scene.pass(200 * MILLI);
+    assertThat(exists("k")).isFalse();
+    assertThat(exists("k/due in an hour")).isTrue();
+  }
+
+  private void skewAll(long millis) {
+    scene.cluster().nodes().forEach(node -> node.skewWallClock(millis));
+  }
+
+  private Stream<TimeCheck> times() {
+    return scene.cluster().nodes().stream().map(node -> node.time().orElseThrow());
   }
 
   private void put(String key, Duration ttl) {

@@ -35,6 +35,7 @@ final class ExpiringLoad {
   int seenAlive;
   int seenGone;
   private int names;
+  private long outageNanos;
 
   /** Keys that end together. */
   private static final class Item {
@@ -46,6 +47,7 @@ final class ExpiringLoad {
     long goneAt = Long.MAX_VALUE;
     boolean isChanging;
     boolean isPermanent;
+    boolean wasLocked;
   }
 
   ExpiringLoad(Scene scene, long lateNanosMax) {
@@ -59,6 +61,11 @@ final class ExpiringLoad {
 
   long permanentKeys() {
     return items.stream().filter(item -> item.isPermanent).count();
+  }
+
+  /** A fault is in force, or a group has no leader. */
+  void outage() {
+    outageNanos = simulation.now();
   }
 
   void step() {
@@ -150,26 +157,29 @@ final class ExpiringLoad {
     }
   }
 
-  /** A write in another shard makes the transaction lock the key. A new leader may find it late. */
+  /** A write in another shard makes the transaction lock the key. */
   private void lock(Item item, ByteString key) {
     long began = simulation.now();
+    item.wasLocked = true;
     ByteString other = ByteString.copyFromUtf8("other" + random.nextInt(100));
     track(
         reader.transact(Transaction.when(Transaction.present(key)).then(Transaction.delete(other))),
-        result -> {
-          if (result.succeeded()) {
-            require(began <= item.goneAt, item, "came back");
-          } else {
-            judge(item, began, false);
-          }
-        });
+        result -> judge(item, began, result.succeeded()));
+  }
+
+  /** A lease gets its TTL again after an outage, and a lock may last as long as one. */
+  private long notAfter(Item item) {
+    if (item.lease.isPresent()) {
+      return Math.max(item.notAfter, outageNanos + item.ttl.toNanos());
+    }
+    return item.wasLocked ? Math.max(item.notAfter, outageNanos) : item.notAfter;
   }
 
   private void judge(Item item, long began, boolean isAlive) {
     if (isAlive) {
       seenAlive++;
       require(began <= item.goneAt, item, "came back");
-      require(item.isChanging || began - lateNanosMax <= item.notAfter, item, "is late");
+      require(item.isChanging || began - lateNanosMax <= notAfter(item), item, "is late");
     } else {
       seenGone++;
       item.goneAt = Math.min(item.goneAt, simulation.now());

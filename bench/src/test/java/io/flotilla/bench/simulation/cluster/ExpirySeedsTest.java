@@ -56,6 +56,9 @@ final class ExpirySeedsTest {
         if (step == faultStep) {
           strike(scene, random);
         }
+        if ((faultStep >= 0 && step >= faultStep) || lacksALeader(scene)) {
+          load.outage();
+        }
         load.step();
         scene.pass(10 * MILLI);
       }
@@ -111,6 +114,11 @@ final class ExpirySeedsTest {
     assertThat(
             scene.await(scene.operator().timeToLive(ByteString.copyFromUtf8("long"))).orElseThrow())
         .isBetween(Duration.ofSeconds(40), Duration.ofSeconds(50));
+  }
+
+  private static boolean lacksALeader(Scene scene) {
+    return IntStream.rangeClosed(1, scene.cluster().config().groups())
+        .anyMatch(gid -> scene.leader(gid).isEmpty());
   }
 
   private static void strike(Scene scene, RandomGenerator random) {

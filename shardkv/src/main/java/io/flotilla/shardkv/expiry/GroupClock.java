@@ -1,0 +1,138 @@
+package io.flotilla.shardkv.expiry;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.RaftGroup;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.Outage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntSupplier;
+
+/**
+ * Dates the commands of one group with its time and its recent outages. Followers note outages too,
+ * because the leadership often moves soon after one. Owned by the loop.
+ */
+public final class GroupClock {
+  private static final long MILLI_NANOS = 1_000_000;
+
+  /** A leader is missed about this long after it has failed. */
+  private static final long UNNOTICED_MILLIS = 1_000;
+
+  /** The voters' clocks are missing for less than this whenever they are read anew. */
+  private static final long READING_MILLIS_MAX = 1_000;
+
+  private final EventLoop loop;
+  private final RaftGroup<?> raft;
+  private final GroupTime time;
+  private final IntSupplier level;
+  private final List<Downtime> downtimes = new ArrayList<>();
+  private OptionalLong leaderlessSinceNanos;
+  private OptionalLong timelessSinceNanos = OptionalLong.empty();
+
+  public GroupClock(EventLoop loop, RaftGroup<?> raft, GroupTime time, IntSupplier level) {
+    this.loop = loop;
+    this.raft = raft;
+    this.time = time;
+    this.level = level;
+    // A replica that is opened again does not know for how long it was gone.
+    this.leaderlessSinceNanos =
+        raft.status().term() == 0
+            ? OptionalLong.empty()
+            : OptionalLong.of(loop.nanoTime() - ExpiryLimits.TTL_MILLIS_MAX * MILLI_NANOS);
+  }
+
+  /** The replica was opened, or its role or leader has changed. */
+  public void roleChanged() {
+    GroupStatus status = raft.status();
+    OptionalLong alone = endTimelessness();
+    if (alone.isPresent()) {
+      leaderlessSinceNanos = alone;
+    }
+    if (status.isLeader()) {
+      // A machine that was frozen with both its clocks may notice that in no other way.
+      time.forget();
+    }
+    if (status.leader() == 0) {
+      leaderlessSinceNanos = OptionalLong.of(leaderlessSinceNanos.orElse(loop.nanoTime()));
+      return;
+    }
+    // The leader may be the old one and still have been without a majority, if it was quiescent.
+    if (leaderlessSinceNanos.isPresent()) {
+      ended(millisSince(leaderlessSinceNanos.getAsLong()) + UNNOTICED_MILLIS);
+    }
+    leaderlessSinceNanos = OptionalLong.empty();
+  }
+
+  /** The time by the clocks of the voters. If it is empty, ask again soon. */
+  public Optional<Now> now() {
+    Optional<Now> now = time.now(raft);
+    if (now.isEmpty()) {
+      timelessSinceNanos = OptionalLong.of(timelessSinceNanos.orElse(loop.nanoTime()));
+    } else {
+      endTimelessness().ifPresent(since -> ended(millisSince(since)));
+    }
+    return now;
+  }
+
+  /**
+   * Since when the majority may have been gone, if its clocks were missed. A quiescent leader
+   * notices that in no other way, because calls wait for the time before they wake it.
+   */
+  private OptionalLong endTimelessness() {
+    OptionalLong since = timelessSinceNanos;
+    timelessSinceNanos = OptionalLong.empty();
+    return since.isPresent() && millisSince(since.getAsLong()) > READING_MILLIS_MAX
+        ? OptionalLong.of(since.getAsLong() - VoterClocks.VALID_NANOS)
+        : OptionalLong.empty();
+  }
+
+  /** Whether the cluster's feature level has dated commands. */
+  public boolean dates() {
+    return level.getAsInt() >= FeatureLevel.FOURTH;
+  }
+
+  /** The command as the feature level lets it go into the log. */
+  public KvCommand dated(Now now, KvCommand command) {
+    // SAFETY dates-wait-for-level: an older replica would stop at the command
+    if (!dates()) {
+      return command;
+    }
+    return new KvCommand.Dated(now, now.isKnown() ? outages(now) : List.of(), command);
+  }
+
+  private List<Outage> outages(Now now) {
+    long nanos = loop.nanoTime();
+    time.lastPause().ifPresent(this::add);
+    downtimes.removeIf(each -> each.millisAgo(nanos) >= each.lengthMillis());
+    List<Outage> outages = new ArrayList<>(downtimes.size());
+    for (Downtime each : downtimes) {
+      outages.add(
+          new Outage(Math.max(0, now.latest() - each.millisAgo(nanos)), each.lengthMillis()));
+    }
+    return outages;
+  }
+
+  private void ended(long lengthMillis) {
+    add(new Downtime(loop.nanoTime(), lengthMillis));
+  }
+
+  private void add(Downtime downtime) {
+    if (downtimes.stream().noneMatch(known -> known.covers(downtime))) {
+      downtimes.removeIf(downtime::covers);
+      if (downtimes.size() == Outage.COUNT_MAX) {
+        downtimes.remove(Outage.COUNT_MAX - 1);
+      }
+      downtimes.add(downtime);
+    }
+  }
+
+  private long millisSince(long nanos) {
+    return (loop.nanoTime() - nanos) / MILLI_NANOS;
+  }
+}

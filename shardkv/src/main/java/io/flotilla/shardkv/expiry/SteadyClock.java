@@ -1,0 +1,78 @@
+package io.flotilla.shardkv.expiry;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.base.shard.ExpiryLimits;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * This node's wall clock, without large steps forward that have not lasted yet. A time source that
+ * is wrong for a moment would otherwise end every key. It must be read every second, so that it
+ * sees steps and pauses when they happen. Owned by the loop.
+ */
+public final class SteadyClock implements WallClock {
+  private static final long MILLI_NANOS = 1_000_000;
+  private static final long STEP_MILLIS_MAX = 60_000;
+  private static final long DOUBT_MILLIS = 300_000;
+  private static final long UNREAD_MILLIS_MAX = 2_000;
+
+  private final EventLoop loop;
+  private final WallClock wall;
+
+  /** The wall clock minus the monotonic clock, when it was last believed. */
+  private long offset;
+
+  private long readMillis;
+  private OptionalLong doubtedSinceMillis = OptionalLong.empty();
+  private Optional<Downtime> lastPause = Optional.empty();
+
+  public SteadyClock(EventLoop loop, WallClock wall) {
+    this.loop = loop;
+    this.wall = wall;
+    this.readMillis = loop.nanoTime() / MILLI_NANOS;
+    this.offset = wall.millis() - readMillis;
+  }
+
+  @Override
+  public long millis() {
+    long shown = wall.millis();
+    return shown - stepOf(shown);
+  }
+
+  /** By how much the wall clock is ahead of this one. */
+  public long doubtedMillis() {
+    return stepOf(wall.millis());
+  }
+
+  /** The last time at which the process did not run, or this clock leapt. */
+  Optional<Downtime> lastPause() {
+    return lastPause;
+  }
+
+  private long stepOf(long shown) {
+    long monotonic = loop.nanoTime() / MILLI_NANOS;
+    paused(monotonic - readMillis);
+    readMillis = monotonic;
+    long step = shown - monotonic - offset;
+    // A step back is followed at once, but the old offset is kept for a clock that returns to it.
+    if (Math.abs(step) > STEP_MILLIS_MAX) {
+      doubtedSinceMillis = OptionalLong.of(doubtedSinceMillis.orElse(monotonic));
+      // SAFETY steps-must-last: a key that has ended does not come back with the clocks
+      if (monotonic - doubtedSinceMillis.getAsLong() < DOUBT_MILLIS) {
+        return Math.max(0, step);
+      }
+      paused(step);
+    }
+    doubtedSinceMillis = OptionalLong.empty();
+    offset += step;
+    return 0;
+  }
+
+  private void paused(long millis) {
+    if (millis > UNREAD_MILLIS_MAX) {
+      long length = Math.min(millis, ExpiryLimits.TTL_MILLIS_MAX);
+      lastPause = Optional.of(new Downtime(loop.nanoTime(), length));
+    }
+  }
+}
