@@ -5,7 +5,7 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
-# The generated name has a hash of the file, so a change restarts the pods one at a time.
+# The generated name has a hash of the file, so a change makes the pods outdated for ../rollout.
 configMapGenerator:
   - name: flotilla
     files:

@@ -8,8 +8,13 @@ spec:
   # Pod flotilla-N is node N.
   ordinals:
     start: 1
-  # A pod cannot become ready alone, so all start together. Updates still go one pod at a time.
+  # A pod cannot become ready alone, so all start together.
   podManagementPolicy: Parallel
+  # With Parallel, a RollingUpdate stops a pod even while another is down, and asks no disruption
+  # budget. So `kubectl apply` stops none, and deploy/k8s/rollout replaces them.
+  updateStrategy:
+    rollingUpdate: null # Removes the default that an existing StatefulSet has.
+    type: OnDelete
   minReadySeconds: 5
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain

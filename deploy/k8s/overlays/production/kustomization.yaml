@@ -1,4 +1,4 @@
-# Larger pods in their own namespace, one a machine, spread evenly over zones.
+# Larger pods in their own namespace, one a machine.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: flotilla

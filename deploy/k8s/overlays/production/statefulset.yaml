@@ -5,13 +5,6 @@ metadata:
 spec:
   template:
     spec:
-      topologySpreadConstraints:
-        - topologyKey: topology.kubernetes.io/zone
-          maxSkew: 1
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/name: flotilla
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

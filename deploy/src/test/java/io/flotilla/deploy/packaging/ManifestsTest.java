@@ -91,6 +91,15 @@ class ManifestsTest {
     assertThat(headless.getSpec().getPublishNotReadyAddresses()).isTrue();
   }
 
+  /** deploy/packaging/check-kubernetes shows both on a real control plane. */
+  @Test
+  void applyingTheManifestsStopsNoPodAndNeedsNoZones() throws IOException {
+    assertThat(statefulSet().getUpdateStrategy().getType()).isEqualTo("OnDelete");
+    for (Path file : manifests()) {
+      assertThat(file).content().doesNotContain("DoNotSchedule");
+    }
+  }
+
   @Test
   void servicesAndDisruptionBudgetSelectThePods() throws IOException {
     Map<String, String> labels = statefulSet().getTemplate().getMetadata().getLabels();
