@@ -16,7 +16,7 @@ final class NodesCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    print(ClusterTables.nodes(await(client.admin().nodes())));
+    print(ClusterTables.nodes(awaitController(client.admin().nodes())));
     return Exit.DONE;
   }
 }

@@ -34,7 +34,7 @@ final class PlacementCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    PlacementResponse placement = await(client.admin().placement());
+    PlacementResponse placement = awaitController(client.admin().placement());
     long reportedNanos = System.nanoTime();
     while (wait && !placement.getBalanced()) {
       if (!placement.getEnabled() || placement.getPausedByCount() > 0) {

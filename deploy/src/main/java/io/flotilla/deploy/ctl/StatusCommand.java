@@ -27,7 +27,7 @@ final class StatusCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    StatusResponse status = await(client.admin().status());
+    StatusResponse status = awaitController(client.admin().status());
     if (isJson()) {
       JsonText.print(shell().out(), json -> StatusJson.write(json, status));
       return Exit.DONE;

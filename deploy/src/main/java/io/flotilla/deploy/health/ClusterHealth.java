@@ -25,11 +25,14 @@ public final class ClusterHealth implements JsonText {
   /** Of each kind; the lists of numbers are complete. */
   private static final int GROUP_PROBLEMS_MAX = 10;
 
+  private static final int SUMMARY_PROBLEMS_MAX = 4;
+
   private final SortedMap<Integer, NodeHealth> nodes;
   private final SortedMap<Integer, String> down = new TreeMap<>();
   private final Set<Integer> outdated = new TreeSet<>();
   private final List<GroupHealth> groups = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final int shardsWithoutOwner;
 
   /** The verdict. */
@@ -47,6 +50,14 @@ public final class ClusterHealth implements JsonText {
   }
 
   public ClusterHealth(NodeReports reports) {
+    this(reports, "");
+  }
+
+  /**
+   * @param notReady why the asking node is not ready. With an expired certificate it gets no
+   *     report, not even its own, so nothing else would name the cause.
+   */
+  public ClusterHealth(NodeReports reports, String notReady) {
     Topology topology = reports.topology();
     nodes = reports.byNode();
     shardsWithoutOwner = topology.getShardsWithoutOwner();
@@ -61,6 +72,9 @@ public final class ClusterHealth implements JsonText {
               }
             });
     judgeGroups(topology);
+    if (nodes.isEmpty() && !notReady.isEmpty()) {
+      problems.add("this node is not ready: " + notReady);
+    }
     down.forEach(
         (node, address) -> problems.add("node " + node + " (" + address + ") does not answer"));
     nodes.values().forEach(this::addProblems);
@@ -77,6 +91,14 @@ public final class ClusterHealth implements JsonText {
   /** One line for each problem: nodes and links first, then their effects on groups. */
   public List<String> problems() {
     return List.copyOf(problems);
+  }
+
+  /** The first problems in one line. */
+  public String summary() {
+    int more = problems.size() - SUMMARY_PROBLEMS_MAX;
+    return more > 0
+        ? String.join("; ", problems.subList(0, SUMMARY_PROBLEMS_MAX)) + "; and " + more + " more"
+        : String.join("; ", problems);
   }
 
   List<GroupHealth> groups() {
@@ -106,11 +128,8 @@ public final class ClusterHealth implements JsonText {
   public void write(JsonGenerator json) throws IOException {
     json.writeStartObject();
     json.writeStringField("status", status().label());
-    json.writeArrayFieldStart("problems");
-    for (String problem : problems) {
-      json.writeString(problem);
-    }
-    json.writeEndArray();
+    writeLines(json, "problems", problems);
+    writeLines(json, "warnings", warnings);
     writeNumbers(json, "nodes_down", down.keySet());
     writeNumbers(json, "nodes_outdated", outdated);
     writeNumbers(json, "groups_without_leader", gids(group -> !group.hasLeader()));
@@ -170,6 +189,7 @@ public final class ClusterHealth implements JsonText {
               + " s ahead of the clock of "
               + node);
     }
+    report.getWarningsList().forEach(line -> warnings.add(node + ": " + line));
     if (report.getDiskSlow()) {
       problems.add("the disk of " + node + " is slow");
     }
@@ -210,6 +230,15 @@ public final class ClusterHealth implements JsonText {
 
   private List<Integer> gids(Predicate<GroupHealth> applies) {
     return groups.stream().filter(applies).map(GroupHealth::gid).toList();
+  }
+
+  private static void writeLines(JsonGenerator json, String name, List<String> lines)
+      throws IOException {
+    json.writeArrayFieldStart(name);
+    for (String line : lines) {
+      json.writeString(line);
+    }
+    json.writeEndArray();
   }
 
   private static void writeNumbers(JsonGenerator json, String name, Collection<Integer> numbers)

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 
 /**
  * Turns the health of the cluster into gauges and events, on the controller's leader. A group that
@@ -19,7 +18,6 @@ import java.util.stream.Collectors;
  */
 final class ClusterWatch {
   private static final long INTERVAL_NANOS = 10_000_000_000L;
-  private static final int PROBLEMS_LOGGED = 4;
 
   private final NodeAccess node;
   private final EventLog log;
@@ -58,11 +56,7 @@ final class ClusterWatch {
     if (logged == ClusterHealth.Status.OK) {
       log.info(Kind.CLUSTER, "the cluster is healthy");
     } else {
-      log.warn(
-          Kind.CLUSTER,
-          "the cluster is %s: %s",
-          logged.label(),
-          health.problems().stream().limit(PROBLEMS_LOGGED).collect(Collectors.joining("; ")));
+      log.warn(Kind.CLUSTER, "the cluster is %s: %s", logged.label(), health.summary());
     }
   }
 

@@ -6,6 +6,7 @@ import io.flotilla.v1.PlannedStep;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 
 /** The placement and its plan, as text or JSON. */
@@ -22,9 +23,22 @@ public final class PlacementText {
           + join(placement.getPausedByList())
           + " with placement.auto: true";
     }
-    return "placement is on, replication factor "
-        + placement.getReplicas()
-        + (placement.getBalanced() ? ", balanced" : ", not balanced yet");
+    return "placement is on, replication factor " + placement.getReplicas() + balance(placement);
+  }
+
+  /** Zones, hosts, disks and groups placed by hand may leave no step that evens the counts out. */
+  private static String balance(PlacementResponse placement) {
+    if (!placement.getBalanced()) {
+      return ", not balanced yet";
+    }
+    IntSummaryStatistics counts =
+        placement.getNodesList().stream()
+            .filter(node -> node.getHoldsData() && !node.getState().equals("drained"))
+            .mapToInt(PlacedNode::getReplicas)
+            .summaryStatistics();
+    return counts.getCount() > 0 && counts.getMax() - counts.getMin() > 1
+        ? ", no step left, but the replica counts are uneven"
+        : ", balanced";
   }
 
   /** What is left to do, in one line. */

@@ -58,10 +58,19 @@ async function ask(what) {
   return response.json();
 }
 
-function showHealth({status, problems}) {
+/** Health needs no controller, so it also knows the dead nodes while the other views are stale. */
+let nodesDown = [];
+let lastSeen;
+
+function showHealth({status, problems, warnings = [], nodes_down = nodesDown}) {
   at('health').textContent = status === 'ok' ? 'serving' : status;
   at('health').className = `pill ${{ok: 'good', degraded: 'open'}[status] ?? 'bad'}`;
-  at('problems').replaceChildren(...problems.map(line => element('li', line)));
+  at('problems').replaceChildren(...problems.map(line => element('li', line)),
+      ...warnings.map(line => element('li', line, 'notice')));
+  nodesDown = nodes_down;
+  if (lastSeen) {
+    showReplicas(lastSeen);
+  }
 }
 
 let shownEvents = '';
@@ -147,16 +156,19 @@ function showShards({status, map}) {
 }
 
 function showReplicas({status, nodes}) {
-  const rows = nodes.map(({node, zone, controller, drained, groups}) => [
-    `node ${node}${zone && ` in ${zone}`}${drained ? ', drained' : ''}`,
-    controller ? (status.controller_leader === node ? '■' : '□') : '',
-    ...status.groups.map(({gid, leader}) => {
-      const mark = leader === node ? '■' : groups.includes(gid) ? '□' : '';
-      return mark ? ofGroup(element('td', mark), gid) : '';
-    }),
-  ]);
+  const isGone = ({node, reachable}) => !reachable || nodesDown.includes(node);
+  const rows = nodes.map(each => {
+    const {node, zone, controller, drained, groups} = each;
+    const mark = leader => isGone(each) ? '✕' : leader === node ? '■' : '□';
+    return [
+      `node ${node}${zone && ` in ${zone}`}${drained ? ', drained' : ''}${isGone(each) ? ', does not answer' : ''}`,
+      controller ? mark(status.controller_leader) : '',
+      ...status.groups.map(({gid, leader}) =>
+        leader === node || groups.includes(gid) ? ofGroup(element('td', mark(leader)), gid) : ''),
+    ];
+  });
   const body = table('replicas', ['', 'controller', ...status.groups.map(group => `group ${group.gid}`)], rows);
-  nodes.forEach((node, i) => body.rows[i].classList.toggle('gone', !node.reachable));
+  nodes.forEach((node, i) => body.rows[i].classList.toggle('gone', isGone(node)));
 }
 
 function showGroups({status}) {
@@ -184,11 +196,11 @@ function showMoves({moves: all}) {
 
 async function look() {
   const [status, nodes, moves, map] = await Promise.all(['status', 'nodes', 'moves', 'map'].map(ask));
-  const seen = {status, nodes, moves, map};
+  lastSeen = {status, nodes, moves, map};
   document.title = `${status.cluster} · Flotilla`;
   at('cluster').textContent = status.cluster;
   document.body.classList.remove('stale');
-  [showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(seen));
+  [showTiles, showCommits, showShards, showReplicas, showGroups, showMoves].forEach(show => show(lastSeen));
 }
 
 async function repeat(everyMs, refresh, onFailure) {

@@ -108,6 +108,12 @@ final class ClusterHealthTest {
     assertThat(judge(node(1, 1), node(2, 1), node(3, 1)).status()).isEqualTo(Status.UNAVAILABLE);
   }
 
+  @Test
+  void aNodeThatGetsNoReportNamesItsOwnFault() {
+    assertThat(new ClusterHealth(new NodeReports(Map.of(), outdated), "expired").problems())
+        .startsWith("this node is not ready: expired");
+  }
+
   private static NodeHealth.Builder node(int id, int leader) {
     return NodeHealth.newBuilder()
         .setNode(id)

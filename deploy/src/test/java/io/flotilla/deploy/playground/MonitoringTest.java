@@ -85,6 +85,9 @@ final class MonitoringTest {
         "200",
         "link from node 1 to node 2",
         "node 1 reaches no majority of group 1");
+    CommandResult status = run("ctl", "status", "--timeout", "1s");
+    assertThat(status.exit()).isEqualTo(3);
+    assertThat(status.err()).hasLineCount(1).contains("node 2 (", "node 3 (", "does not answer");
     theBundleHasTheSurvivor();
 
     start(2);

@@ -168,7 +168,7 @@ public final class Warnings {
       int most = nodes.get(nodes.size() - 1);
       if (layout.replicasOn(most) - layout.replicasOn(least) > 1) {
         add(
-            "replicas are unbalanced: node %d holds %d and node %d holds %d; %s",
+            "replica counts are uneven: node %d holds %d and node %d holds %d; %s",
             most, layout.replicasOn(most), least, layout.replicasOn(least), balanceAdvice());
       }
     }

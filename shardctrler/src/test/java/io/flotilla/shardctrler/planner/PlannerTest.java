@@ -131,7 +131,7 @@ final class PlannerTest {
     assertThat(cluster.replicasOn(5)).isEqualTo(3);
 
     small.diskBytes = 6 * ModelCluster.GROUP_BYTES;
-    assertThat(warnings(cluster)).contains("node 5 is low on disk space", "unbalanced");
+    assertThat(warnings(cluster)).contains("node 5 is low on disk space", "counts are uneven");
     assertThat(cluster.converge().get(0).cause()).isEqualTo(Cause.LOW_DISK);
     assertThat(cluster.replicasOn(5)).isEqualTo(2);
   }
