@@ -5,6 +5,7 @@ import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.server.Logs;
 import io.flotilla.deploy.server.ServerNode;
+import io.flotilla.deploy.server.ServiceNotifier;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.FlotillaCommand;
@@ -38,7 +39,8 @@ final class ServerCommand extends FlotillaCommand {
 
   @Option(
       names = "--log-to-stderr",
-      description = "Also write the log to standard error, for journald or a container engine.")
+      description =
+          "Also write the log and the events to standard error, for journald or a container engine.")
   private boolean logToStderr;
 
   ServerCommand(Shell shell) {
@@ -48,10 +50,7 @@ final class ServerCommand extends FlotillaCommand {
   @Override
   public Integer call() {
     ServerConfig config = config();
-    Logs.to(config.dir().resolve("logs"));
-    if (logToStderr) {
-      Logs.copyToStandardError();
-    }
+    Logs.to(config.dir().resolve("logs"), config.log(), logToStderr);
     CompletableFuture<String> end = new CompletableFuture<>();
     try (ServerNode node = new ServerNode(config, end::complete);
         SignalStop stop = new SignalStop(shell(), node::close)) {
@@ -60,15 +59,21 @@ final class ServerCommand extends FlotillaCommand {
         watchInput(end);
       }
       node.start();
-      shell()
-          .say(
-              "node %d: clients %s, peers %s, admin %s://%s, log in %s",
-              config.node(),
-              config.listen().client(),
-              config.listen().peer(),
-              config.requiresTls() ? "https" : "http",
-              config.listen().admin(),
-              config.dir().resolve("logs"));
+      if (shell().env().containsKey("NOTIFY_SOCKET")) {
+        ServiceNotifier.start(node);
+      }
+      // The log has the addresses too, and a line of text would break a stream of JSON.
+      if (!logToStderr || !config.log().isJson()) {
+        shell()
+            .say(
+                "node %d: clients %s, peers %s, admin %s://%s, log in %s",
+                config.node(),
+                config.listen().client(),
+                config.listen().peer(),
+                config.requiresTls() ? "https" : "http",
+                config.listen().admin(),
+                config.dir().resolve("logs"));
+      }
       String reason = end.join();
       if (!reason.isEmpty()) {
         throw CommandFailure.of(Exit.NO, "%s", reason);

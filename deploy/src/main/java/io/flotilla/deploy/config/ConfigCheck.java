@@ -68,6 +68,7 @@ final class ConfigCheck {
         new RaftSettings(settings).config(),
         settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
+        LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         featureLevel());
   }

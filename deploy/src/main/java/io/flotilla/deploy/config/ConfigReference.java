@@ -67,6 +67,8 @@ public final class ConfigReference {
       case LOGIN_CONNECTIONS -> listen.limits().connections();
       case LOGIN_BYTES -> size(listen.limits().bytes());
       case LOGIN_TIMEOUT -> Durations.exact(listen.limits().timeoutNanos());
+      case LOG_LEVEL -> config.log().level();
+      case LOG_FORMAT -> config.log().format();
       case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
       case PLACEMENT_AUTO -> config.placement().isAuto();
       case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());

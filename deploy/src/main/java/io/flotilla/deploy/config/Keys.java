@@ -134,6 +134,13 @@ enum Keys {
       "limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send. At least 16KiB."),
   LOGIN_TIMEOUT(
       "limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay. At least 1s."),
+  LOG_LEVEL(
+      "log.level",
+      Kind.TEXT,
+      "info",
+      "The least level in `logs/node.log` and on standard error: `debug`, `info`, `warn` or `error`."),
+  LOG_FORMAT(
+      "log.format", Kind.TEXT, "text", "`json` writes each of their lines as a JSON object."),
   SLOW_OPERATION(
       "log.slow-operation",
       Kind.DURATION,

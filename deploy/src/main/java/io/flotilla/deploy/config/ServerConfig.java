@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param raft how its groups behave
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes memory for the recent changes that watches read
+ * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
  */
@@ -46,6 +47,7 @@ public record ServerConfig(
     RaftConfig raft,
     long diskReserveBytes,
     long watchHistoryBytes,
+    LogConfig log,
     long slowOperationNanos,
     int featureLevel) {
   /** A role of a node. */

@@ -37,7 +37,8 @@ public record Event(Instant time, Level level, Kind kind, String text) {
     GROUP,
     CLUSTER;
 
-    String label() {
+    /** The name in logs and JSON. */
+    public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -48,7 +49,7 @@ public record Event(Instant time, Level level, Kind kind, String text) {
   }
 
   /** Reads a line; empty if it is torn or has a kind of a later release. */
-  static Optional<Event> parse(String line) {
+  public static Optional<Event> parse(String line) {
     Matcher parts = LINE.matcher(line);
     if (!parts.matches()) {
       return Optional.empty();

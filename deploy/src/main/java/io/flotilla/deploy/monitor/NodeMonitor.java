@@ -1,7 +1,6 @@
 package io.flotilla.deploy.monitor;
 
 import io.flotilla.base.Meter;
-import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.deploy.events.ControllerEvents;
 import io.flotilla.deploy.events.Event.Kind;
@@ -46,6 +45,8 @@ public final class NodeMonitor {
   private final DiskWatch disk;
   private final ClusterWatch cluster;
   private final MissingVotes votes;
+  private final ProcessFacts process;
+  private final FailureWatch failures;
   private boolean hasCaughtUp;
 
   /** The applied index of the controller at its last sample; 0 before the first. */
@@ -54,16 +55,12 @@ public final class NodeMonitor {
   private volatile long sampledNanos;
   private volatile String notReady = CATCHING_UP;
 
-  /**
-   * A monitor of a node whose roles have started.
-   *
-   * @param configured the client addresses of the controllers in the configuration, by node
-   */
+  /** A monitor of a node whose roles have started. */
   public NodeMonitor(
       NodeAccess node,
       ControllerRole controller,
       Optional<DataNode> data,
-      Map<Integer, HostPort> configured,
+      ProcessFacts process,
       EventLog log) {
     int id = node.identity().node();
     this.node = node;
@@ -72,7 +69,9 @@ public final class NodeMonitor {
     this.controller = controller;
     this.data = data;
     this.log = log;
-    this.reporter = new HealthReporter(node, controller, data, configured);
+    this.reporter = new HealthReporter(node, controller, data, process.controllers());
+    this.process = process;
+    this.failures = new FailureWatch(id, log, process.counters());
     this.groupEvents = new GroupEvents(id, log, meter);
     this.controllerEvents = new ControllerEvents(log);
     this.quorums = new QuorumWatch(id, log, meter);
@@ -98,7 +97,10 @@ public final class NodeMonitor {
 
   /** The node's health report, without its id and readiness. */
   public NodeHealth.Builder report(long knownMapVersion) {
-    return reporter.report(knownMapVersion).setDiskSlow(disk.isSlow());
+    return reporter
+        .report(knownMapVersion)
+        .setDiskSlow(disk.isSlow())
+        .addAllWarnings(process.expiryWarning().stream().toList());
   }
 
   /** Catching up concerns the open replicas, so it begins when the node has all of them. */
@@ -147,6 +149,7 @@ public final class NodeMonitor {
     groupEvents.retain(groups.keySet());
     quorums.sample(now, groups, host.linksDown());
     disk.sample(host.isDiskFull(), host.writeDelayMillis());
+    failures.sample(now);
     cluster.sample(now, controller.leads());
     sampleController();
     export(groups.values());
@@ -217,9 +220,9 @@ public final class NodeMonitor {
    * nodes fill together, and clients must reach them to read and delete.
    */
   private String judgeReadiness() {
-    String missing = votes.reason();
-    if (!missing.isEmpty()) {
-      return missing;
+    String fault = process.expired().orElseGet(votes::reason);
+    if (!fault.isEmpty()) {
+      return fault;
     }
     if (!hasCaughtUp) {
       return CATCHING_UP;

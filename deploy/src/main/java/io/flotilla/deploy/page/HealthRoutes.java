@@ -15,6 +15,7 @@ import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Serves {@code /api/health} and {@code /api/events}. Both ask the nodes directly, so they work
@@ -28,6 +29,7 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
 
   private final String endpoint;
   private final Executor threads;
+  private final Supplier<String> notReady;
   private final ResponseCache<NodeReports> reports = new ResponseCache<>();
   private final ResponseCache<Timeline> events = new ResponseCache<>();
 
@@ -36,8 +38,10 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
 
   /**
    * @param endpoint the client port of this node
+   * @param notReady why this node is not ready; empty if it is
    */
-  public HealthRoutes(String endpoint, Tls tls, Executor threads) {
+  public HealthRoutes(String endpoint, Tls tls, Executor threads, Supplier<String> notReady) {
+    this.notReady = notReady;
     this.rpc = new GrpcRpc(RpcLimits.DEFAULT, tls);
     this.endpoint = endpoint;
     this.threads = threads;
@@ -66,7 +70,7 @@ public final class HealthRoutes implements HttpHandler, AutoCloseable {
     CompletionStage<NodeReports> found = reports.get(() -> monitor.reports(List.of(endpoint)));
     if (path.equals(HEALTH)) {
       found
-          .thenApplyAsync(ClusterHealth::new, threads)
+          .thenApplyAsync(all -> new ClusterHealth(all, notReady.get()), threads)
           .thenAccept(
               health ->
                   send(exchange, health.status() != ClusterHealth.Status.UNAVAILABLE, health));

@@ -57,7 +57,7 @@ final class AdminPort implements AutoCloseable {
     this.hostCheck = new HostCheck(protection.hosts());
     this.metrics = new MetricsHandler(registry);
     this.page = new ClusterPage(endpoint, protection.tls(), threads);
-    this.routes = new HealthRoutes(endpoint, protection.tls(), threads);
+    this.routes = new HealthRoutes(endpoint, protection.tls(), threads, health.ready());
     this.port = new HttpPort(protection.tls(), protection.guard(), this::route);
   }
 

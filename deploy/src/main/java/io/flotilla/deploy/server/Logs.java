@@ -3,45 +3,54 @@ package io.flotilla.deploy.server;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.Context;
+import ch.qos.logback.core.Layout;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
+import io.flotilla.deploy.config.LogConfig;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /** Sends every log of the process, also that of libraries, to bounded files of a directory. */
 public final class Logs {
-  private static final String PATTERN = "%d{ISO8601} %-5level [%thread] %logger{24} - %msg%n";
+  private static final String PATTERN =
+      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level [%thread] %logger{24} - %msg%n";
   private static final int FILES_MAX = 5;
 
   private Logs() {}
 
   /** Sends all further logging to {@code directory}. Call it once per process. */
   public static void to(Path directory) {
-    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    context.reset();
-
-    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
-    root.setLevel(Level.INFO);
-    root.addAppender(rolling(directory, "node", started(context), "16MB", FILES_MAX));
-    JavaLogging.forward();
+    to(directory, LogConfig.DEFAULT, false);
   }
 
-  /** Also logs to standard error. Call it after {@link #to}. */
-  public static void copyToStandardError() {
+  /** The same with a node's settings, and also to standard error if {@code isCopied}. */
+  public static void to(Path directory, LogConfig config, boolean isCopied) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-    console.setContext(context);
-    console.setTarget("System.err");
-    console.setEncoder(started(context));
-    console.start();
-    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
+    context.reset();
+    Level level = Level.toLevel(config.level());
+    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.setLevel(level);
+    // At debug, the network libraries would log the bytes of frames, with values and passwords.
+    context.getLogger("io.grpc").setLevel(level.isGreaterOrEqual(Level.INFO) ? level : Level.INFO);
+    if (isCopied) {
+      ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+      console.setContext(context);
+      console.setTarget("System.err");
+      console.setEncoder(encoder(context, config));
+      console.start();
+      root.addAppender(console);
+    }
+    root.addAppender(rolling(directory, "node", encoder(context, config), "16MB", FILES_MAX));
+    JavaLogging.forward();
   }
 
   /** Keeps the logging of the JDK's own framework off standard error. */
@@ -76,10 +85,16 @@ public final class Logs {
     return file;
   }
 
-  private static PatternLayoutEncoder started(LoggerContext context) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+  private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogConfig config) {
+    PatternLayout text = new PatternLayout();
+    text.setPattern(PATTERN);
+    Layout<ILoggingEvent> layout = config.isJson() ? new JsonLayout() : text;
+    layout.setContext(context);
+    layout.start();
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
-    encoder.setPattern(PATTERN);
+    encoder.setLayout(layout);
+    encoder.setCharset(StandardCharsets.UTF_8);
     encoder.start();
     return encoder;
   }

@@ -1,11 +1,14 @@
 package io.flotilla.deploy.server;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.tls.Tls;
 import io.flotilla.deploy.config.ConfigReference;
 import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.monitor.BundleFiles;
 import io.flotilla.deploy.monitor.NodeMonitor;
+import io.flotilla.deploy.monitor.ProcessFacts;
 import io.flotilla.deploy.monitor.SlowLog;
 import io.flotilla.internal.v1.NodeHealth;
 import io.flotilla.raft.host.NodeAccess;
@@ -34,18 +37,23 @@ final class Monitoring implements AutoCloseable {
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
+  private final EventCopies copies = new EventCopies();
+  private final RunMark mark;
+  private final ProcessFacts process;
   private final EventLog events;
   private final MonitorService service = new MonitorService();
   private volatile Optional<NodeMonitor> monitor = Optional.empty();
   private volatile String notServing = "recovering its log";
 
   /** Reads the earlier events. Nothing is written before the first new one. */
-  Monitoring(ServerConfig config) {
+  Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls) {
     this.config = config;
     this.logs = config.dir().resolve("logs");
     this.eventFile = new LineLog(logs, "events");
     this.slowFile = new LineLog(logs, "slow");
-    this.events = new EventLog(InstantSource.system(), history(logs), eventFile);
+    this.events = new EventLog(InstantSource.system(), history(logs), copies.andThen(eventFile));
+    this.mark = new RunMark(logs);
+    this.process = new ProcessFacts(config.controllers(), meter::total, tls::expiry);
   }
 
   EventLog events() {
@@ -74,7 +82,7 @@ final class Monitoring implements AutoCloseable {
         data.ifPresent(
             running ->
                 running.operations().stats().reportSlow(config.slowOperationNanos(), slowLog));
-        NodeMonitor started = new NodeMonitor(node, controller, data, config.controllers(), events);
+        NodeMonitor started = new NodeMonitor(node, controller, data, process, events);
         monitor = Optional.of(started);
         notServing = "";
         started.start();
@@ -83,6 +91,21 @@ final class Monitoring implements AutoCloseable {
       @Override
       public void stop() {}
     };
+  }
+
+  /** Reports if the previous run did not stop in order. Call it once the directory is locked. */
+  void running() {
+    if (mark.set()) {
+      events.warn(
+          Kind.NODE,
+          "node %d did not stop in order last time: it was killed, crashed or lost power",
+          config.node());
+    }
+  }
+
+  /** The next start will report a crash. */
+  void killed() {
+    mark.abandon();
   }
 
   /** The node does not serve, for this reason. Any thread. */
@@ -101,6 +124,8 @@ final class Monitoring implements AutoCloseable {
     service.close();
     slowFile.close();
     eventFile.close();
+    copies.close();
+    mark.clear();
   }
 
   private NodeHealth report(long knownMapVersion) {

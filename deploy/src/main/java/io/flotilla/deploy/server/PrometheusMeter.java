@@ -75,6 +75,12 @@ final class PrometheusMeter implements Meter {
     return histograms.getOrDefault(name, value -> {});
   }
 
+  /** The value of a counter without labels. */
+  long total(String name) {
+    Counter counter = counters.get(name);
+    return counter == null ? 0 : counter.getLongValue();
+  }
+
   private void declare(String line, PrometheusRegistry registry) {
     Matcher metric = DECLARATION.matcher(line);
     Check.that(metric.matches(), "malformed declaration of a metric: %s", line);

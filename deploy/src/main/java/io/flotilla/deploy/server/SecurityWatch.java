@@ -19,14 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects the guards of a node's ports and its certificate to its audit log, events and metrics.
  */
 final class SecurityWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SecurityWatch.class);
   private static final long TICK_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int OLDER_AUDIT_FILES = 9;
 
@@ -99,7 +96,6 @@ final class SecurityWatch implements AutoCloseable {
   }
 
   private void warn(String line) {
-    LOG.warn("{}", line);
     events.warn(Kind.NODE, "node %d: %s", config.node(), line);
   }
 

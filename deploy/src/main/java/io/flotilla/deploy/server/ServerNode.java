@@ -1,6 +1,5 @@
 package io.flotilla.deploy.server;
 
-import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -18,6 +17,8 @@ import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
@@ -31,6 +32,7 @@ import io.flotilla.shardctrler.users.RequestRates;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,13 +54,14 @@ import org.slf4j.LoggerFactory;
 public final class ServerNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
   private static final long STOP_SECONDS_MAX = 5;
+  private static final Duration ASK_CONTROLLERS = Duration.ofSeconds(5);
 
   private final ServerConfig config;
   private final Tls tls;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final MethodRouter router;
-  private final Meter meter = new PrometheusMeter(registry);
+  private final PrometheusMeter meter = new PrometheusMeter(registry);
   private final LocalUsers users;
   private final Logins logins;
   private final CompletableFuture<String> accepted = new CompletableFuture<>();
@@ -92,7 +95,7 @@ public final class ServerNode implements AutoCloseable {
                         set.files(), config.node(), set.isRequired(), config.advertised().hosts()))
             .orElse(Tls.NONE);
     this.onDeath = onDeath;
-    this.monitoring = open(new Monitoring(config));
+    this.monitoring = open(new Monitoring(config, meter, tls));
     this.events = monitoring.events();
     this.security = open(new SecurityWatch(config, tls, meter, events));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
@@ -131,6 +134,7 @@ public final class ServerNode implements AutoCloseable {
       if (!problem.isEmpty()) {
         throw new IOException(problem);
       }
+      monitoring.running();
       openPorts();
     } catch (DiskException | ExecutionException failure) {
       close();
@@ -174,6 +178,7 @@ public final class ServerNode implements AutoCloseable {
 
   /** Stops without transferring leaderships or finishing calls, so the others see a crash. */
   public synchronized void kill() {
+    monitoring.killed();
     clientPort.kill();
     running.ifPresent(
         node ->
@@ -184,6 +189,27 @@ public final class ServerNode implements AutoCloseable {
                 }));
     running = Optional.empty();
     close();
+  }
+
+  /** The answer of {@code /readyz}: why the node is not ready; empty if it is. Any thread. */
+  String notReady() {
+    return monitoring.notReady();
+  }
+
+  /**
+   * Whether this node is empty and no configured controller has a cluster that could refill it. It
+   * asks them and waits. Any thread.
+   */
+  boolean awaitsInit() {
+    if (!isNew || isServing) {
+      return false;
+    }
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
+      NodeReports reports =
+          new MonitorClient(rpc, ASK_CONTROLLERS).reports(config.controllerAddresses()).join();
+      return reports.outdated().isEmpty()
+          && reports.byAddress().values().stream().allMatch(each -> each.getCluster().isEmpty());
+    }
   }
 
   private void begin() throws DiskException {
@@ -324,7 +350,6 @@ public final class ServerNode implements AutoCloseable {
 
     @Override
     public void started() {
-      LOG.info("node {} serves", config.node());
       events.info(Kind.NODE, "node %d has started, release %s", config.node(), Resources.version());
       isServing = true;
       clientPort.serving(true);
@@ -364,25 +389,21 @@ public final class ServerNode implements AutoCloseable {
         if (!isServing) {
           monitoring.notServing("not initialized: the cluster refuses it: " + reason);
         }
-        LOG.warn("the cluster refuses node {}: {}", config.node(), reason);
       }
     }
 
     @Override
     public void noticed(String line) {
-      LOG.warn("{}", line);
       events.warn(Kind.NODE, "%s", line);
     }
 
     @Override
     public void decided(String line) {
-      LOG.info("{}", line);
       events.info(Kind.CLUSTER, "%s", line);
     }
 
     @Override
     public void linkChanged(boolean isDown, String line) {
-      LOG.warn("{}", line);
       if (isDown) {
         events.warn(Kind.LINK, "%s", line);
       } else {

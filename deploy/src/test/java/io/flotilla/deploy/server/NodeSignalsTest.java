@@ -1,0 +1,168 @@
+package io.flotilla.deploy.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.LoggerContext;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.certs.CertificateDirectory;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.config.ConfigReader;
+import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.health.ClusterHealth;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.deploy.playground.Ports;
+import io.flotilla.deploy.view.JsonText;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What a real node in this process reports to its supervisor. */
+final class NodeSignalsTest {
+  private static final int POLLS_MAX = 1_200;
+
+  @TempDir Path dir;
+
+  private final PrintStream realErr = System.err;
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final int base = Ports.base(2);
+
+  @BeforeEach
+  void capture() {
+    System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+  }
+
+  @AfterEach
+  void restore() {
+    System.setErr(realErr);
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    context.reset();
+    new SilentLogging().configure(context);
+    Logs.silence();
+  }
+
+  @Test
+  void aStartAfterAKillReachesStandardErrorAsJson() throws Exception {
+    ServerConfig config = config(1, "log.format=json", "log.level=warn");
+    Logs.to(dir.resolve("logs"), config.log(), true);
+    started(config).close();
+    started(config).kill();
+    assertThat(logged()).isEmpty();
+
+    started(config).close();
+
+    JsonNode line = new ObjectMapper().readTree(logged());
+    assertThat(logged()).hasLineCount(1);
+    assertThat(line.get("message").asText()).startsWith("node 1 did not stop in order");
+    assertThat(line.get("level").asText()).isEqualTo("WARN");
+    assertThat(line.get("logger").asText()).isEqualTo("event.node");
+    assertThat(Instant.parse(line.get("time").asText())).isAfter(Instant.EPOCH);
+  }
+
+  @Test
+  void eventsReachStandardErrorAndOnlyANewClusterAwaitsInit() throws Exception {
+    ServerConfig config = config(1);
+    Logs.to(dir.resolve("logs"), config.log(), true);
+    try (ServerNode first = started(config)) {
+      assertThat(first.awaitsInit()).isTrue();
+      init(config);
+      // The wrong name keeps it empty, like a node with a new disk that has not registered yet.
+      try (ServerNode empty = started(config(2, "cluster=other"))) {
+        assertThat(empty.awaitsInit()).isFalse();
+      }
+    }
+
+    assertThat(logged())
+        .containsPattern("(?m)^[-\\d]+T[:.\\d]+Z INFO .* event.election - node 1 leads group")
+        .containsOnlyOnce("node 1 is stopping");
+  }
+
+  @Test
+  void healthReadinessAndTheLogReportTheEndOfACertificate() throws Exception {
+    Path certs = dir.resolve("certs");
+    new CertificateDirectory(certs, Duration.ofDays(90)).createAuthority();
+    issue(certs, Duration.ofMinutes(15));
+    TlsFiles files = CertificateDirectory.files(certs, CertificateDirectory.nameOf(1));
+    ServerConfig config =
+        config(1, "tls.ca=" + files.ca(), "tls.cert=" + files.cert(), "tls.key=" + files.key());
+    Logs.to(dir.resolve("logs"), config.log(), true);
+    try (ServerNode node = started(config);
+        GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, Tls.forNode(files, 1, true))) {
+      init(config, "--ca=" + files.ca(), "--cert=" + files.cert(), "--key=" + files.key());
+      assertThat(health(rpc, config)).containsPattern("\"warnings\":\\[\"node 1: .* expires at ");
+
+      // A node loads no expired file, so a slow machine may need several short certificates.
+      for (int poll = 0; !node.notReady().contains("expired"); poll++) {
+        assertThat(poll).as("polls until the certificate has expired").isLessThan(POLLS_MAX);
+        if (poll % 80 == 0) {
+          issue(certs, Duration.ofSeconds(3));
+        }
+        Thread.sleep(100);
+      }
+      assertThat(health(rpc, config)).contains("not ready: its certificate or CA expired at");
+    }
+    assertThat(logged()).contains("node 1 is not ready: its certificate or CA expired at");
+  }
+
+  @Test
+  void anUnknownLevelIsRefused() {
+    assertThatThrownBy(() -> config(1, "log.level=loud"))
+        .hasMessageContaining("'log.level' must be one of debug, info, warn, error, not 'loud'");
+  }
+
+  private static void issue(Path certs, Duration lifetime) throws Exception {
+    new CertificateDirectory(certs, lifetime).issueNode(1, List.of("127.0.0.1"));
+  }
+
+  private static void init(ServerConfig config, String... login) {
+    List<String> arguments = new ArrayList<>(List.of("init", "--replicas=1", "--timeout=120s"));
+    arguments.add("--controllers=1=" + config.advertised().client());
+    arguments.addAll(List.of(login));
+    CommandResult.run(arguments.toArray(String[]::new)).succeeded();
+  }
+
+  private static String health(GrpcRpc rpc, ServerConfig config) throws Exception {
+    NodeReports reports =
+        new MonitorClient(rpc, Duration.ofMinutes(1)).reports(config.controllerAddresses()).get();
+    return new String(JsonText.bytes(new ClusterHealth(reports)), StandardCharsets.UTF_8);
+  }
+
+  private String logged() {
+    return err.toString(StandardCharsets.UTF_8);
+  }
+
+  private static ServerNode started(ServerConfig config) throws Exception {
+    ServerNode node = new ServerNode(config, reason -> {});
+    node.start();
+    return node;
+  }
+
+  private ServerConfig config(int node, String... more) throws Exception {
+    List<String> settings = new ArrayList<>(List.of(more));
+    settings.add("node.dir=" + dir.resolve("node" + node));
+    settings.add("listen.client=127.0.0.1:" + (base + node));
+    settings.add("listen.peer=127.0.0.1:" + (base + 100 + node));
+    settings.add("listen.admin=127.0.0.1:" + (base + 200 + node));
+    settings.add("controllers=1=127.0.0.1:" + (base + 1));
+    Path file = Files.writeString(dir.resolve("node.yaml"), "node: {id: " + node + "}");
+    return ConfigReader.read(file, Map.of(), settings);
+  }
+}
