@@ -600,6 +600,8 @@
               <!-- The rooms that touch the real world: nothing here runs in the simulator. -->
               <excludes>
                 io/flotilla/base/runtime/ThreadEventLoop.java,
+                io/flotilla/base/runtime/BriefLock.java,
+                io/flotilla/base/runtime/CallerLoop.java,
                 io/flotilla/base/tls/**,
                 io/flotilla/base/port/**,
                 io/flotilla/base/grpc/**,

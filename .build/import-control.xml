@@ -157,6 +157,7 @@
     <allow pkg="java"/>
     <allow pkg="com.google.protobuf"/>
     <allow pkg="org.junit.jupiter.api"/>
+    <allow pkg="io.flotilla.base.runtime"/>
     <allow pkg="io.flotilla.base.shard"/>
     <allow pkg="io.flotilla.client"/>
     <allow pkg="io.flotilla.v1"/>

@@ -8,11 +8,13 @@ import io.flotilla.base.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The settings of a client.
  *
- * @param endpoints client addresses, {@code host:port}, of any nodes of the cluster
+ * @param endpoints client addresses, {@code host:port}, of any nodes of the cluster. One string may
+ *     list several, separated by commas
  * @param deadline the total time a call may take, including retries: above 0, at most 1 h
  * @param maxPending the maximum number of calls in flight; further calls fail immediately with BUSY
  * @param tls how connections are secured; see {@link #withTls(Path, Path, Path)}
@@ -21,9 +23,15 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
   private static final int PENDING_DEFAULT = 65_536;
+  private static final Pattern SEPARATOR = Pattern.compile("\\s*,\\s*");
 
   public ClientConfig {
-    endpoints = endpoints.stream().map(ClientConfig::address).toList();
+    endpoints =
+        endpoints.stream()
+            .flatMap(SEPARATOR::splitAsStream)
+            .filter(text -> !text.isBlank())
+            .map(ClientConfig::address)
+            .toList();
     if (endpoints.isEmpty()) {
       throw invalid("no endpoints given");
     }

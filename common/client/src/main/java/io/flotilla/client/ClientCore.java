@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -174,10 +175,7 @@ final class ClientCore {
       result.completeExceptionally(busy);
       return track(options, result);
     }
-    var unused =
-        new OptimisticTransaction<>(
-                parts, function, conflicts.within(options.deadlineNanos()), result)
-            .start();
+    var unused = new OptimisticTransaction<>(parts, function, setting(options), result).start();
     // The caller's continuations must find the room already free.
     return track(
         options,
@@ -188,6 +186,36 @@ final class ClientCore {
               pending.release(0);
               complete.run();
             }));
+  }
+
+  /**
+   * Runs the functions of a wrapper. Their calls come back through it, and count as pending calls
+   * themselves.
+   */
+  private FunctionRunner runner(CallOptions options) {
+    return new FunctionRunner() {
+      @Override
+      public <T> CompletableFuture<T> run(
+          KeyValueStore wrapper,
+          Function<TransactionScope, ? extends CompletionStage<T>> function) {
+        CompletableFuture<T> result = seams.loop().newFuture();
+        try {
+          enter(options, 0);
+          pending.release(0);
+          var unused =
+              new OptimisticTransaction<>(wrapper, function, setting(options), result).start();
+        } catch (FlotillaException busy) {
+          result.completeExceptionally(busy);
+        }
+        return track(options, result);
+      }
+    };
+  }
+
+  private OptimisticTransaction.Setting setting(CallOptions options) {
+    Executor executor = options.executor().orElse(Runnable::run);
+    return new OptimisticTransaction.Setting(
+        conflicts.within(options.deadlineNanos()), seams.loop(), executor, executor);
   }
 
   private void begin(TransactionRun run) {
@@ -272,6 +300,9 @@ final class ClientCore {
     boolean isWrite = true;
     try {
       Operation.Builder operation = request.get();
+      if (FunctionRunner.isAskedFor(operation)) {
+        return runner(options).asAnswer();
+      }
       isWrite = !Requests.isRead(operation);
       int bytes = Requests.bytes(operation);
       enter(options, bytes);

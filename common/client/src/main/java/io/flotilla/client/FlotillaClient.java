@@ -50,7 +50,10 @@ public final class FlotillaClient implements KeyValueStore {
     this(new ClientCore(seams, config, onClosed), CallOptions.of(config));
   }
 
-  /** Connects to a cluster, given the client addresses ({@code host:port}) of some of its nodes. */
+  /**
+   * Connects to a cluster, given the client addresses of some of its nodes: {@code "a:1", "b:2"} or
+   * {@code "a:1,b:2"}.
+   */
   public static FlotillaClient connect(String... endpoints) {
     return connect(ClientConfig.of(List.of(endpoints)));
   }
@@ -102,7 +105,7 @@ public final class FlotillaClient implements KeyValueStore {
   /**
    * A view that completes the futures of its reads and writes on {@code executor}, so that their
    * continuations may block. A continuation that waits for another call needs a second thread
-   * there.
+   * there. The function of {@link #atomically} runs there too, and may wait for its reads.
    */
   public FlotillaClient withExecutor(Executor executor) {
     return new FlotillaClient(core, options.withExecutor(executor));

@@ -35,14 +35,19 @@ final class Futures {
                   failure == null
                       ? () -> mapped.complete(result.apply(value))
                       : () -> mapped.completeExceptionally(failure);
-              try {
-                executor.execute(complete);
-              } catch (RejectedExecutionException shutDown) {
-                complete.run();
-              }
+              execute(executor, complete);
             });
     onCancel(mapped, () -> source.cancel(false));
     return mapped;
+  }
+
+  /** Runs {@code task} on {@code executor}, or in place if it rejects the task. */
+  static void execute(Executor executor, Runnable task) {
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException shutDown) {
+      task.run();
+    }
   }
 
   static void onCancel(CompletableFuture<?> future, Runnable action) {

@@ -59,16 +59,19 @@ public interface KeyValueStore extends AutoCloseable {
    * </pre>
    *
    * <p>The function should not block, and should have no other effects. A run may read keys at
-   * different moments, but the result or exception of such a run is discarded.
+   * different moments, but the result or exception of such a run is discarded. A run also waits for
+   * the reads that the function has started and for their stages, and fails if one of those stages
+   * fails unhandled.
+   *
+   * <p>A wrapper that forwards only the abstract methods keeps the deadline, back-off and executor
+   * of the store behind it. It sees one more {@link #call}, which that store answers by itself.
    *
    * @param function returns a stage that completes after its last write. If it fails, nothing is
    *     written.
    */
   default <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return new OptimisticTransaction<>(
-            this, function, OptimisticTransaction.UNTIMED, new CompletableFuture<T>())
-        .start();
+    return FunctionRunner.runThrough(this, function);
   }
 
   /** Fails all pending and future calls. Idempotent. */

@@ -1,49 +1,48 @@
 package io.flotilla.client;
 
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
  * One call of {@link KeyValueStore#atomically}. Its steps run one after the other, on any thread.
  */
 final class OptimisticTransaction<T> {
-  /** Runs on a store without a clock. They may nest on the stack. */
-  private static final int UNTIMED_RUNS_MAX = 100;
-
-  /** Repeats at once. */
-  static final Schedule UNTIMED =
-      (conflicts, run) -> {
-        if (conflicts == UNTIMED_RUNS_MAX) {
-          return false;
-        }
-        run.run();
-        return true;
-      };
-
   /** Decides when the function runs. */
   interface Schedule {
     /** Starts {@code run} now or later. Returns false to give up instead. */
     boolean next(int conflicts, Runnable run);
   }
 
+  /**
+   * Where and when the function runs.
+   *
+   * @param loop the loop on which the function must not wait for a read
+   * @param runs executes the function
+   * @param deliveries completes its reads
+   */
+  record Setting(Schedule schedule, EventLoop loop, Executor runs, Executor deliveries) {}
+
   private final KeyValueStore store;
   private final Function<TransactionScope, ? extends CompletionStage<T>> function;
-  private final Schedule schedule;
+  private final Setting setting;
   private final CompletableFuture<T> result;
 
   OptimisticTransaction(
       KeyValueStore store,
       Function<TransactionScope, ? extends CompletionStage<T>> function,
-      Schedule schedule,
+      Setting setting,
       CompletableFuture<T> result) {
     this.store = store;
     this.function = function;
-    this.schedule = schedule;
+    this.setting = setting;
     this.result = result;
   }
 
@@ -53,7 +52,9 @@ final class OptimisticTransaction<T> {
   }
 
   private void next(int conflicts) {
-    if (!schedule.next(conflicts, () -> run(conflicts))) {
+    if (!setting
+        .schedule()
+        .next(conflicts, () -> Futures.execute(setting.runs(), () -> run(conflicts)))) {
       fail(
           new FlotillaException(
               FlotillaException.Code.BUSY,
@@ -67,23 +68,39 @@ final class OptimisticTransaction<T> {
     if (result.isDone()) {
       return;
     }
-    TransactionScope scope = new TransactionScope(store);
+    RunStages stages = new RunStages(setting.loop());
+    TransactionScope scope = new TransactionScope(store, setting.deliveries(), stages);
     var unused =
         CompletableFuture.completedFuture(scope)
             .thenCompose(function)
             .whenComplete(
                 (value, failure) -> {
-                  List<Write> writes = scope.end();
                   if (failure == null) {
-                    commit(scope.compares(), writes, conflicts, () -> result.complete(value));
-                  } else if (causeOf(failure) instanceof FlotillaException) {
-                    fail(failure);
+                    var unusedEnd =
+                        stages.ended().thenRun(() -> ended(scope, stages, conflicts, value));
                   } else {
-                    // The function may have failed only because its reads were of different
-                    // moments.
-                    commit(scope.compares(), List.of(), conflicts, () -> fail(failure));
+                    failed(scope, conflicts, failure);
                   }
+                  stages.leave();
                 });
+  }
+
+  private void ended(TransactionScope scope, RunStages stages, int conflicts, T value) {
+    Optional<Throwable> lost = stages.lostFailure();
+    if (lost.isPresent()) {
+      failed(scope, conflicts, lost.get());
+    } else {
+      commit(scope.compares(), scope.writes(), conflicts, () -> result.complete(value));
+    }
+  }
+
+  private void failed(TransactionScope scope, int conflicts, Throwable failure) {
+    if (causeOf(failure) instanceof FlotillaException) {
+      fail(failure);
+    } else {
+      // The function may have failed only because its reads were of different moments.
+      commit(scope.compares(), List.of(), conflicts, () -> fail(failure));
+    }
   }
 
   private void commit(List<Compare> compares, List<Write> writes, int conflicts, Runnable done) {
@@ -94,8 +111,13 @@ final class OptimisticTransaction<T> {
       done.run();
       return;
     }
-    CompletableFuture<TransactionResult> commit =
-        store.transact(Transaction.when(compares).then(writes));
+    CompletableFuture<TransactionResult> commit;
+    try {
+      commit = store.transact(Transaction.when(compares).then(writes));
+    } catch (RuntimeException ofAWrapper) {
+      fail(ofAWrapper);
+      return;
+    }
     Futures.onCancel(result, () -> commit.cancel(false));
     var unused =
         commit.whenComplete(

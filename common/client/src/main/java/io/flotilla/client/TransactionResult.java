@@ -10,7 +10,8 @@ import java.util.Optional;
  * The result of a {@link Transaction}.
  *
  * @param succeeded whether all compares held
- * @param rows the keys that were read and existed, as they were before the transaction's writes
+ * @param rows the keys that were read and existed, as they were before the transaction's writes, in
+ *     the order of the reads
  */
 public record TransactionResult(boolean succeeded, List<KeyValue> rows) {
   /** Copies the rows. */

@@ -11,6 +11,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -224,7 +225,9 @@ final class TransactionRun {
 
   void succeed(boolean succeeded, List<KeyValue> rows) {
     if (end()) {
-      result.complete(new TransactionResult(succeeded, rows));
+      List<KeyValue> ordered = new ArrayList<>(rows);
+      ordered.sort(Comparator.comparingInt(row -> request.getReadsList().indexOf(row.getKey())));
+      result.complete(new TransactionResult(succeeded, ordered));
     }
   }
 

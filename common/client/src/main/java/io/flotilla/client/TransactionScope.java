@@ -10,47 +10,42 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * The reads and writes of one run of {@link KeyValueStore#atomically}. Thread-safe.
  *
- * <p>Writes are buffered until the function's stage completes. After that, they throw {@link
- * IllegalStateException}. Strings are encoded as UTF-8.
+ * <p>Writes are buffered until the run ends: when the function's stage, every read and every stage
+ * of a read are complete. After that, all methods throw {@link IllegalStateException}. Strings are
+ * encoded as UTF-8.
  */
 public final class TransactionScope {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
 
   private final KeyValueStore store;
-  private final Map<ByteString, CompletableFuture<Optional<VersionedValue>>> reads =
-      new ConcurrentSkipListMap<>(ORDER);
+  private final Executor deliveries;
+  private final RunStages stages;
+  private final Map<ByteString, RunRead> reads = new ConcurrentSkipListMap<>(ORDER);
   private final Map<ByteString, Write> writes = new ConcurrentSkipListMap<>(ORDER);
-  private volatile boolean isOver;
 
-  TransactionScope(KeyValueStore store) {
+  TransactionScope(KeyValueStore store, Executor deliveries, RunStages stages) {
     this.store = store;
+    this.deliveries = deliveries;
+    this.stages = stages;
   }
 
   /**
    * Reads {@code key} as this run's earlier writes left it. The store is asked once for each key.
    */
   public CompletableFuture<Optional<ByteString>> get(ByteString key) {
-    Write own = writes.get(key);
-    if (own == null) {
-      return stored(key);
-    }
-    if (own.hasAppend()) {
-      return stored(key)
-          .thenApply(value -> Optional.of(value.orElse(ByteString.EMPTY).concat(own.getAppend())));
-    }
-    return CompletableFuture.completedFuture(
-        own.hasPut() ? Optional.of(own.getPut()) : Optional.empty());
+    return read(key, value -> value);
   }
 
   /** Reads text. */
   public CompletableFuture<Optional<String>> get(String key) {
-    return get(ByteString.copyFromUtf8(key))
-        .thenApply(value -> value.map(ByteString::toStringUtf8));
+    return read(ByteString.copyFromUtf8(key), ByteString::toStringUtf8);
   }
 
   /** Sets {@code key} to {@code value}. */
@@ -92,38 +87,77 @@ public final class TransactionScope {
     delete(ByteString.copyFromUtf8(key));
   }
 
-  /** Ends the run and returns its writes. */
-  List<Write> end() {
-    isOver = true;
+  List<Write> writes() {
     return List.copyOf(writes.values());
   }
 
-  /** The versions as read. The function cannot have used a read that has no result yet. */
+  /** The versions as read. The function cannot have used a read that has no result. */
   List<Compare> compares() {
     List<Compare> compares = new ArrayList<>();
     reads.forEach(
         (key, read) -> {
-          if (read.isDone() && !read.isCompletedExceptionally()) {
+          CompletableFuture<Optional<VersionedValue>> stored = read.stored;
+          if (stored.isDone() && !stored.isCompletedExceptionally()) {
             // SAFETY reads-become-compares: the writes may depend on any of them
             compares.add(
-                Transaction.version(key, read.join().map(VersionedValue::version).orElse(0L)));
+                Transaction.version(key, stored.join().map(VersionedValue::version).orElse(0L)));
           }
         });
     return compares;
   }
 
-  private CompletableFuture<Optional<ByteString>> stored(ByteString key) {
-    return reads
-        .computeIfAbsent(key, store::getVersioned)
-        .thenApply(found -> found.map(VersionedValue::value));
+  private <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
+    enter();
+    try {
+      Optional<Write> own = Optional.ofNullable(writes.get(key));
+      CompletableFuture<Optional<VersionedValue>> before;
+      if (own.isPresent() && !own.get().hasAppend()) {
+        before = stages.newRead(() -> {});
+        before.complete(Optional.empty());
+      } else {
+        before = stored(key);
+      }
+      // A read that fails has no effect unless a stage depends on it, so it counts as handled.
+      return before
+          .thenApply(found -> after(found.map(VersionedValue::value), own).map(convert))
+          .toCompletableFuture();
+    } finally {
+      stages.leave();
+    }
+  }
+
+  private static Optional<ByteString> after(Optional<ByteString> value, Optional<Write> own) {
+    if (own.isEmpty()) {
+      return value;
+    }
+    if (own.get().hasAppend()) {
+      return Optional.of(value.orElse(ByteString.EMPTY).concat(own.get().getAppend()));
+    }
+    return own.filter(Write::hasPut).map(Write::getPut);
+  }
+
+  private CompletableFuture<Optional<VersionedValue>> stored(ByteString key) {
+    return reads.computeIfAbsent(
+            key, any -> new RunRead(store.getVersioned(key), deliveries, stages))
+        .delivered;
   }
 
   private void write(Write write) {
-    if (isOver) {
-      throw new IllegalStateException(
-          "the transaction has ended; return a stage that completes after the last write");
-    }
+    enter();
     writes.merge(write.getKey(), write, TransactionScope::combined);
+    stages.leave();
+  }
+
+  private void enter() {
+    if (!stages.enter()) {
+      IllegalStateException late =
+          new IllegalStateException(
+              "the transaction has ended; return a stage that completes after its last call");
+      // The stage that gets this exception is one that nobody looks at.
+      System.getLogger(TransactionScope.class.getName())
+          .log(System.Logger.Level.WARNING, "a call is missing from its transaction", late);
+      throw late;
+    }
   }
 
   private static Write combined(Write first, Write second) {

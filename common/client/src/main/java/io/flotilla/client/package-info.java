@@ -16,7 +16,9 @@
  * ├ Requests                              checks arguments and builds requests
  * ├ PendingLimit, Inbox                   bound pending calls; pass them to the loop
  * ├ OptimisticTransaction                 runs the function of atomically until it commits
- * │ └ TransactionScope, ConflictBackoff   its reads and writes; delays after conflicts
+ * │ ├ TransactionScope, ConflictBackoff   its reads and writes; delays after conflicts
+ * │ ├ RunStages, RunRead                  what a run waits for; one of its reads
+ * │ └ FunctionRunner                      finds the store behind a wrapper
  * ├ Calls                                 sends and retries until the deadline
  * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way
  * │ ├ DueHeap                             timeouts

@@ -86,27 +86,36 @@ final class FakeExpiry {
 
   private PutIfVersionResponse write(
       KeyValue old, boolean matches, ByteString value, Expiry expiry) {
-    long lease = expiry.getLease().getId();
     requireLease(expiry);
     PutIfVersionResponse.Builder response = PutIfVersionResponse.newBuilder().setStored(matches);
     if (!matches) {
       return response.setVersion(old.getVersion()).build();
     }
     requireRoom(old.getLease(), expiry, 1);
-    long due = expiry.hasTtlMs() ? nowMillis() + expiry.getTtlMs() : expiry.getAtMs();
-    if (isDue(due)) {
+    KeyValue row = row(old.getKey(), value, expiry);
+    if (isDue(row.getExpiresAtMs())) {
       rows.expire(old.getKey());
     } else {
-      response.setVersion(
-          rows.put(old.toBuilder().setValue(value).setExpiresAtMs(due).setLease(lease)));
+      response.setVersion(rows.put(row.toBuilder()));
     }
     return response.build();
+  }
+
+  /** The row that a put makes now. It may be due already. */
+  KeyValue row(ByteString key, ByteString value, Expiry expiry) {
+    return KeyValue.newBuilder()
+        .setKey(key)
+        .setValue(value)
+        .setExpiresAtMs(expiry.hasTtlMs() ? nowMillis() + expiry.getTtlMs() : expiry.getAtMs())
+        .setLease(expiry.getLease().getId())
+        .build();
   }
 
   void requireLease(Expiry expiry) {
     long lease = expiry.getLease().getId();
     if (expiry.hasLease() && find(lease, expiry.getLease().getKey()).isEmpty()) {
-      throw new FlotillaException(FlotillaException.Code.LEASE_EXPIRED, "the lease is gone");
+      throw new FlotillaException(
+          FlotillaException.Code.LEASE_EXPIRED, "the lease has expired or was revoked");
     }
   }
 
@@ -137,7 +146,7 @@ final class FakeExpiry {
         .toList();
   }
 
-  private boolean isDue(long dueMillis) {
+  boolean isDue(long dueMillis) {
     return dueMillis != 0 && dueMillis <= nowMillis();
   }
 }

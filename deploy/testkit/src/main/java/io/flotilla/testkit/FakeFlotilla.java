@@ -1,9 +1,14 @@
 package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.CallerLoop;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -14,24 +19,35 @@ import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A {@link KeyValueStore} in memory, with the results and limits of a cluster. It has no threads: a
- * call is complete when it returns, and time passes only in {@link #advance}. Thread-safe.
+ * A {@link KeyValueStore} in memory, with the results and limits of a cluster. A call is complete
+ * when it returns, and time passes only in {@link #advance}. Thread-safe.
+ *
+ * <p>The function of {@link #atomically} and the stages of a watch run as a client's continuations
+ * do: their calls complete after they have returned, and waiting for one throws.
  */
 public final class FakeFlotilla implements KeyValueStore {
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
 
-  /** Its monitor guards all state. */
-  private final FakeRows rows = new FakeRows();
+  private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  private final List<FakeWatch> watches = new CopyOnWriteArrayList<>();
+  /** Its monitor guards all state. Views share everything but the last two fields. */
+  private final FakeRows rows;
+
+  private final List<FakeWatch> watches;
   private final FakeExpiry expiry;
-  private boolean isClosed;
+  private final AtomicBoolean isClosed;
+  private final EventLoop loop;
+  private final Duration deadline;
+  private final Optional<Executor> executor;
 
   /** An empty store whose clock starts at the current time. */
   public FakeFlotilla() {
@@ -43,7 +59,31 @@ public final class FakeFlotilla implements KeyValueStore {
     if (start.isBefore(Instant.EPOCH)) {
       throw new IllegalArgumentException("the clock cannot start before 1970: " + start);
     }
+    this.rows = new FakeRows();
+    this.watches = new CopyOnWriteArrayList<>();
     this.expiry = new FakeExpiry(rows, start);
+    this.isClosed = new AtomicBoolean();
+    this.loop = new CallerLoop();
+    this.deadline = DEADLINE_DEFAULT;
+    this.executor = Optional.empty();
+  }
+
+  private FakeFlotilla(FakeFlotilla store, Duration deadline, Optional<Executor> executor) {
+    this.rows = store.rows;
+    this.watches = store.watches;
+    this.expiry = store.expiry;
+    this.isClosed = store.isClosed;
+    this.loop = store.loop;
+    this.deadline = deadline;
+    this.executor = executor;
+  }
+
+  /**
+   * A view that runs the functions of {@link #atomically} on {@code executor}, where they may wait
+   * for their reads. It stands for a client's view of the same name.
+   */
+  public FakeFlotilla withExecutor(Executor executor) {
+    return new FakeFlotilla(this, deadline, Optional.of(executor));
   }
 
   /** The store's time. {@code fake::now} is an {@link java.time.InstantSource}. */
@@ -74,27 +114,42 @@ public final class FakeFlotilla implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
-    return run(() -> result.apply(new FakeOperations(rows, expiry).execute(request.get().build())));
+    Operation.Builder operation;
+    try {
+      operation = request.get();
+    } catch (FlotillaException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
+    if (FunctionRunner.isAskedFor(operation)) {
+      return runner().asAnswer();
+    }
+    return run(() -> {}, () -> new FakeOperations(rows, expiry).execute(operation.build()), result);
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return run(() -> new FakeScans(rows, expiry).page(request));
+    return run(
+        new Range(request)::check, () -> new FakeScans(rows, expiry).page(request), page -> page);
   }
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return run(() -> new FakeTransactions(rows, expiry).execute(transaction.request()));
+    return run(
+        () -> Refusals.requireNo(TransactionLimits.problemOf(transaction.request())),
+        () -> new FakeTransactions(rows, expiry).execute(transaction.request()),
+        outcome -> outcome);
   }
 
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return run(
+        () -> Refusals.requireNo(spec.problem()),
         () -> {
-          FakeWatch watch = new FakeWatch(rows, spec);
+          FakeWatch watch = new FakeWatch(rows, spec, loop);
           watches.add(watch);
           return watch;
-        });
+        },
+        watch -> watch);
   }
 
   @Override
@@ -102,29 +157,50 @@ public final class FakeFlotilla implements KeyValueStore {
     Refusals.require(
         deadline.compareTo(Duration.ZERO) > 0 && deadline.compareTo(DEADLINE_MAX) <= 0,
         "the deadline must be above 0 and at most 1 h");
-    return this;
+    return new FakeFlotilla(this, deadline, executor);
   }
 
   @Override
   public void close() {
     synchronized (rows) {
-      isClosed = true;
+      isClosed.set(true);
     }
-    watches.forEach(FakeWatch::close);
+    watches.forEach(watch -> watch.end("the client is closed"));
   }
 
-  private <T> CompletableFuture<T> run(Supplier<T> call) {
+  /** The deadline passes by either clock, because a test may wait or advance. */
+  private FunctionRunner runner() {
+    Instant end = now().plus(deadline);
+    long startNanos = loop.nanoTime();
+    return FunctionRunner.immediate(
+        loop,
+        executor,
+        () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos());
+  }
+
+  /** A client checks the arguments before it looks whether it is closed. */
+  private <S, T> CompletableFuture<T> run(Runnable check, Supplier<S> call, Function<S, T> result) {
+    CompletableFuture<T> future = loop.newFuture();
+    Runnable complete;
     try {
-      synchronized (rows) {
-        if (isClosed) {
-          throw new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the store is closed");
-        }
-        return CompletableFuture.completedFuture(call.get());
+      check.run();
+      T value = result.apply(whileOpen(call));
+      complete = () -> future.complete(value);
+    } catch (RuntimeException failure) {
+      complete = () -> future.completeExceptionally(failure);
+    }
+    loop.execute(complete);
+    serveWatches();
+    return future;
+  }
+
+  private <S> S whileOpen(Supplier<S> call) {
+    synchronized (rows) {
+      if (isClosed.get()) {
+        throw new FlotillaException(
+            FlotillaException.Code.UNAVAILABLE, "the client is closed; nothing was changed");
       }
-    } catch (FlotillaException refused) {
-      return CompletableFuture.failedFuture(refused);
-    } finally {
-      serveWatches();
+      return call.get();
     }
   }
 

@@ -98,12 +98,14 @@ final class FakeOperations {
     if (rows.has(request.getKey())) {
       old =
           DecimalValue.parse(row.getValue())
-              .orElseThrow(() -> Refusals.invalid("the value is not a 64-bit integer"));
+              .orElseThrow(
+                  () -> Refusals.invalid("the key's value is not a decimal 64-bit integer"));
     } else if (request.getTtlMs() != 0) {
       row.setExpiresAtMs(expiry.nowMillis() + request.getTtlMs());
     }
     long sum = old + request.getDelta();
-    Refusals.require((sum < old) == (request.getDelta() < 0), "the sum is not a 64-bit integer");
+    Refusals.require(
+        (sum < old) == (request.getDelta() < 0), "the sum does not fit a signed 64-bit integer");
     rows.put(row.setValue(DecimalValue.of(sum)));
     return sum;
   }

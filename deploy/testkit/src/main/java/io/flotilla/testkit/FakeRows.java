@@ -70,17 +70,18 @@ final class FakeRows {
     return counters.clone();
   }
 
-  long[] positions(WatchToken token) {
-    return token.positions(cluster, 0, SHARDS);
+  long[] positions(WatchToken token, int firstShard, int count) {
+    return token.positions(cluster, firstShard, count);
   }
 
-  WatchToken token(long[] positions) {
-    return WatchToken.of(cluster, 0, positions);
+  WatchToken token(int firstShard, long[] positions) {
+    return WatchToken.of(cluster, firstShard, positions);
   }
 
   Collection<KeyEvent> changesAfter(int shard, long position) {
     if (position < counters[shard] && !history.get(shard).containsKey(position + 1)) {
-      throw new FlotillaException(FlotillaException.Code.TOO_OLD, "the changes are no longer kept");
+      throw new FlotillaException(
+          FlotillaException.Code.TOO_OLD, "too old: the changes are no longer kept");
     }
     return history.get(shard).tailMap(position, false).values();
   }

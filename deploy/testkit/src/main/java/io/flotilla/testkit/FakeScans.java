@@ -2,13 +2,13 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.client.Range;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.stream.IntStream;
 
 /** Reads the pages of the fake's scans. */
 final class FakeScans {
@@ -23,9 +23,11 @@ final class FakeScans {
   }
 
   ScanResponse page(ScanRequest scan) {
-    new Range(scan).check();
     ScanResponse.Builder page =
-        ScanResponse.newBuilder().setWatchToken(rows.token(rows.positions()).toString());
+        ScanResponse.newBuilder()
+            .setWatchToken(rows.token(0, rows.positions()).toString())
+            .setRanged(scan.getReverse() || !scan.getFrom().isEmpty());
+    IntStream.range(0, FakeRows.SHARDS).forEach(page::addCovered);
     long pageRoom =
         scan.getLimitBytes() == 0 ? PAGE_BYTES_MAX : Math.min(scan.getLimitBytes(), PAGE_BYTES_MAX);
     long valueRoom =

@@ -5,12 +5,14 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.KeyValue;
-import io.flotilla.v1.PutWithRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Executes the fake's transactions. All limits are checked before the first write. */
 final class FakeTransactions {
@@ -22,19 +24,22 @@ final class FakeTransactions {
     this.rows = rows;
   }
 
+  /** The caller has checked {@link TransactionLimits}. */
   TransactionResult execute(TransactRequest request) {
-    Refusals.requireNo(TransactionLimits.problemOf(request));
+    List<ByteString> keys = request.getReadsList();
     List<KeyValue> read =
-        request.getReadsList().stream().distinct().filter(rows::has).map(rows::get).toList();
+        keys.stream()
+            .filter(rows::has)
+            .sorted(Comparator.comparingInt(keys::indexOf))
+            .map(key -> rows.get(key).toBuilder().clearExpiresAtMs().clearLease().build())
+            .toList();
     long readBytes = read.stream().mapToLong(row -> row.getValue().size()).sum();
     Refusals.require(readBytes <= TransactionLimits.BYTES_MAX, TransactionLimits.READS_TOO_LARGE);
     boolean succeeded = request.getComparesList().stream().allMatch(this::holds);
     List<Write> writes = succeeded ? request.getThenList() : request.getOtherwiseList();
-    requireValueSizes(writes);
-    requireLeases(writes);
-    requireLeases(request.getOtherwiseList());
-    requireValueSizes(request.getOtherwiseList());
-    writes.forEach(this::apply);
+    requirePossible(writes);
+    requirePossible(request.getOtherwiseList());
+    netEffects(writes).forEach(this::apply);
     return new TransactionResult(succeeded, read);
   }
 
@@ -48,44 +53,50 @@ final class FakeTransactions {
     };
   }
 
-  private void requireValueSizes(List<Write> writes) {
-    Map<ByteString, Integer> sizes = new HashMap<>();
+  private void requirePossible(List<Write> writes) {
+    Map<ByteString, KeyValue> planned = new HashMap<>();
     for (Write write : writes) {
-      int before = sizes.getOrDefault(write.getKey(), rows.get(write.getKey()).getValue().size());
-      int after = write.hasAppend() ? before + write.getAppend().size() : write.getPut().size();
-      FakeRows.requireValueSize(after);
-      sizes.put(write.getKey(), after);
-    }
-  }
-
-  private void requireLeases(List<Write> writes) {
-    Map<ByteString, Long> holders = new HashMap<>();
-    for (Write write : writes) {
-      long holder = holders.getOrDefault(write.getKey(), rows.get(write.getKey()).getLease());
+      KeyValue before = planned.getOrDefault(write.getKey(), rows.get(write.getKey()));
+      KeyValue after = after(before, write);
+      FakeRows.requireValueSize(after.getValue().size());
       expiry.requireLease(write.getExpiry());
       expiry.requireRoom(
-          holder,
+          before.getLease(),
           write.getExpiry(),
           writes.stream().filter(each -> each.getExpiry().equals(write.getExpiry())).count());
-      holders.put(
-          write.getKey(), write.hasAppend() ? holder : write.getExpiry().getLease().getId());
+      planned.put(write.getKey(), after);
     }
   }
 
-  private void apply(Write write) {
-    if (write.hasExpiry()) {
-      expiry.put(
-          PutWithRequest.newBuilder()
-              .setKey(write.getKey())
-              .setValue(write.getPut())
-              .setExpiry(write.getExpiry())
-              .build());
-    } else if (write.hasPut()) {
-      rows.put(write.getKey(), write.getPut());
-    } else if (write.hasAppend()) {
-      rows.append(write.getKey(), write.getAppend());
+  /** One change for each key, in the order of their last writes. Empty for a delete. */
+  private Map<ByteString, Optional<KeyValue>> netEffects(List<Write> writes) {
+    Map<ByteString, Optional<KeyValue>> effects = new LinkedHashMap<>();
+    for (Write write : writes) {
+      ByteString key = write.getKey();
+      KeyValue before =
+          effects
+              .getOrDefault(key, Optional.of(rows.get(key)))
+              .filter(row -> !expiry.isDue(row.getExpiresAtMs()))
+              .orElse(KeyValue.newBuilder().setKey(key).build());
+      effects.remove(key);
+      effects.put(key, write.hasDelete() ? Optional.empty() : Optional.of(after(before, write)));
+    }
+    return effects;
+  }
+
+  private KeyValue after(KeyValue before, Write write) {
+    return write.hasAppend()
+        ? before.toBuilder().setValue(before.getValue().concat(write.getAppend())).build()
+        : expiry.row(write.getKey(), write.getPut(), write.getExpiry());
+  }
+
+  private void apply(ByteString key, Optional<KeyValue> effect) {
+    if (effect.isEmpty()) {
+      rows.delete(key);
+    } else if (expiry.isDue(effect.get().getExpiresAtMs())) {
+      rows.expire(key);
     } else {
-      rows.delete(write.getKey());
+      rows.put(effect.get().toBuilder());
     }
   }
 }

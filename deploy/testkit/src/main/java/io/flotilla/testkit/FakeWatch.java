@@ -1,120 +1,116 @@
 package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.watch.ChangeBuffer;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyEvent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A watch of the fake. It completes futures without holding the rows' lock. Thread-safe. */
 final class FakeWatch implements Watch {
   private final FakeRows rows;
   private final WatchSpec spec;
-  private final Queue<CompletableFuture<List<KeyChange>>> waiting = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger rounds = new AtomicInteger();
-  private volatile Optional<FlotillaException> failure = Optional.empty();
-  private volatile WatchToken passed;
-  private long[] returned;
+  private final ChangeBuffer buffer;
+  private final int firstShard;
 
-  /** The caller holds the lock of {@code rows}. */
-  FakeWatch(FakeRows rows, WatchSpec spec) {
-    Refusals.requireNo(spec.problem());
+  /** One for each watched shard. The lock of {@code rows} guards them. */
+  private final long[] positions;
+
+  /** The caller holds the lock of {@code rows}, and has checked {@code spec}. */
+  FakeWatch(FakeRows rows, WatchSpec spec, EventLoop loop) {
     this.rows = rows;
     this.spec = spec;
-    this.returned = spec.token().map(rows::positions).orElseGet(rows::positions);
-    if (spec.version().isPresent()) {
-      int shard = KeySlot.shard(spec.key(), FakeRows.SHARDS);
-      if (spec.version().getAsLong() > returned[shard]) {
+    List<Integer> shards = spec.shards(FakeRows.SHARDS);
+    this.firstShard = shards.get(0);
+    long[] now = Arrays.copyOfRange(rows.positions(), firstShard, firstShard + shards.size());
+    this.positions =
+        spec.version().isPresent()
+            ? new long[] {spec.version().getAsLong()}
+            : spec.token().map(token -> rows.positions(token, firstShard, now.length)).orElse(now);
+    for (int i = 0; i < now.length; i++) {
+      if (positions[i] > now[i]) {
         throw new FlotillaException(
-            FlotillaException.Code.FUTURE_VERSION, "the store has not reached that version");
+            FlotillaException.Code.FUTURE_VERSION,
+            "version "
+                + positions[i]
+                + " is in the future: shard "
+                + (firstShard + i)
+                + " is at version "
+                + now[i]);
       }
-      returned[shard] = spec.version().getAsLong();
     }
-    this.passed = rows.token(returned);
+    this.buffer = new ChangeBuffer(loop, rows.token(firstShard, positions), () -> {});
   }
 
   @Override
   public CompletableFuture<List<KeyChange>> next() {
-    CompletableFuture<List<KeyChange>> next = new CompletableFuture<>();
-    waiting.add(next);
+    CompletableFuture<List<KeyChange>> next = buffer.next();
     serve();
     return next;
   }
 
   @Override
   public WatchToken token() {
-    return passed;
+    return buffer.token();
   }
 
   @Override
   public void close() {
-    failure =
-        Optional.of(
-            new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the watch is closed"));
-    serve();
+    end("the watch is closed");
+  }
+
+  void end(String cause) {
+    buffer.fail(new FlotillaException(FlotillaException.Code.UNAVAILABLE, cause));
   }
 
   boolean hasEnded() {
-    return failure.isPresent();
+    return buffer.failure().isPresent();
   }
 
-  /** One thread serves at a time. Other threads and continuations only ask it for another round. */
+  /** Reads the history only for an open future, so that a test can let a watch fall behind. */
   void serve() {
-    if (rounds.getAndIncrement() == 0) {
-      do {
-        for (var next = waiting.peek(); next != null && answer(next); next = waiting.peek()) {
-          waiting.remove();
-        }
-      } while (rounds.decrementAndGet() > 0);
+    if (!buffer.isAsked()) {
+      return;
     }
-  }
-
-  /** Returns false if the call must wait for a change. */
-  private boolean answer(CompletableFuture<List<KeyChange>> next) {
-    if (failure.isEmpty() && !next.isDone()) {
-      try {
-        long[] positions = returned.clone();
-        List<KeyChange> changes = read(positions);
-        passed = rows.token(changes.isEmpty() ? positions : returned);
-        if (changes.isEmpty() || next.complete(changes)) {
-          returned = positions;
-        }
-      } catch (FlotillaException tooOld) {
-        failure = Optional.of(tooOld);
+    try {
+      synchronized (rows) {
+        List<KeyChange> changes = read();
+        buffer.add(changes, rows.token(firstShard, positions));
       }
+      buffer.wake();
+    } catch (FlotillaException tooOld) {
+      buffer.fail(tooOld);
     }
-    failure.ifPresent(next::completeExceptionally);
-    return next.isDone();
   }
 
-  /** Returns the watched changes after {@code positions}, and advances those. */
-  private List<KeyChange> read(long[] positions) {
+  /** Returns the watched changes after the positions, and advances those. */
+  private List<KeyChange> read() {
+    long version = rows.get(spec.key()).getVersion();
+    if (!spec.isPrefix() && version > 0 && version <= positions[0]) {
+      // An unchanged key needs no history.
+      positions[0] = rows.positions()[firstShard];
+    }
     List<KeyChange> changes = new ArrayList<>();
-    int first = spec.isPrefix() ? 0 : KeySlot.shard(spec.key(), FakeRows.SHARDS);
-    int end = spec.isPrefix() ? FakeRows.SHARDS : first + 1;
-    synchronized (rows) {
-      for (int shard = first; shard < end; shard++) {
-        for (KeyEvent event : rows.changesAfter(shard, positions[shard])) {
-          positions[shard] = event.getVersion();
-          if (spec.isPrefix()
-              ? event.getKey().startsWith(spec.key())
-              : event.getKey().equals(spec.key())) {
-            changes.add(change(event, rows.token(positions)));
-          }
+    for (int i = 0; i < positions.length; i++) {
+      for (KeyEvent event : rows.changesAfter(firstShard + i, positions[i])) {
+        positions[i] = event.getVersion();
+        if (spec.isPrefix()
+            ? event.getKey().startsWith(spec.key())
+            : event.getKey().equals(spec.key())) {
+          changes.add(change(event, rows.token(firstShard, positions)));
         }
       }
     }
-    return List.copyOf(changes);
+    return changes;
   }
 
   private static KeyChange change(KeyEvent event, WatchToken token) {

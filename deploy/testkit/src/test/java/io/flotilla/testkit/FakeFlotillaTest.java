@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.watch.KeyChange;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class FakeFlotillaTest extends StoreContract {
@@ -26,6 +28,29 @@ class FakeFlotillaTest extends StoreContract {
   @Override
   void allow(Duration time) {
     FAKE.advance(time);
+  }
+
+  @Override
+  public KeyValueStore storeOn(Executor executor) {
+    return FAKE.withExecutor(executor);
+  }
+
+  @Override
+  public KeyValueStore storeToClose() {
+    return new FakeFlotilla();
+  }
+
+  @Test
+  void anUnchangedKeyNeedsNoHistory() {
+    FakeFlotilla fake = new FakeFlotilla();
+    long version = fake.putVersioned(A, A).join();
+    fake.put("{a}other", "").join();
+    fake.forgetChanges();
+    CompletableFuture<List<KeyChange>> next =
+        fake.watch(WatchSpec.key(A).afterVersion(version)).join().next();
+
+    fake.put(A, B).join();
+    assertThat(next.join()).hasSize(1);
   }
 
   @Test
@@ -64,15 +89,5 @@ class FakeFlotillaTest extends StoreContract {
     fake.forgetChanges();
 
     assertFails(watch.next(), FlotillaException.Code.TOO_OLD);
-  }
-
-  @Test
-  void closingFailsWatchesAndLaterCalls() {
-    FakeFlotilla fake = new FakeFlotilla();
-    CompletableFuture<?> waiting = fake.watch(WatchSpec.key(A)).join().next();
-    fake.close();
-
-    assertFails(waiting, FlotillaException.Code.UNAVAILABLE);
-    assertFails(fake.get(A), FlotillaException.Code.UNAVAILABLE);
   }
 }

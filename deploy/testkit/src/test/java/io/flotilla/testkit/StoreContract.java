@@ -31,18 +31,22 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the cluster and the fake both promise. Each test uses its own keys. */
-abstract class StoreContract {
+abstract class StoreContract implements WatchContract, AtomicallyContract, LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");
   static final Duration HOUR = Duration.ofHours(1);
   private static final Duration MOMENT = Duration.ofMillis(50);
-  private static final ByteString LARGEST =
-      ByteString.copyFrom(new byte[KeyLimits.VALUE_BYTES_MAX]);
+  static final ByteString LARGEST = ByteString.copyFrom(new byte[KeyLimits.VALUE_BYTES_MAX]);
 
   private final KeyValueStore store;
 
   StoreContract(KeyValueStore store) {
     this.store = store;
+  }
+
+  @Override
+  public KeyValueStore store() {
+    return store;
   }
 
   /** Lets time pass, unless it does so by itself. The caller then waits for a watch. */
@@ -230,7 +234,7 @@ abstract class StoreContract {
             FlotillaException.class, failure -> assertThat(failure.code()).isEqualTo(code));
   }
 
-  private static void assertInvalid(CompletableFuture<?> call) {
+  static void assertInvalid(CompletableFuture<?> call) {
     assertFails(call, FlotillaException.Code.INVALID_ARGUMENT);
   }
 
@@ -248,7 +252,7 @@ abstract class StoreContract {
     }
   }
 
-  private static List<KeyChange> take(Watch watch, int count) {
+  static List<KeyChange> take(Watch watch, int count) {
     List<KeyChange> changes = new ArrayList<>();
     while (changes.size() < count) {
       changes.addAll(watch.next().orTimeout(1, TimeUnit.MINUTES).join());

@@ -10,8 +10,13 @@ import java.util.concurrent.CompletableFuture;
 public interface Watch extends AutoCloseable {
   /**
    * The next changes, at least one. Fails with {@code TOO_OLD} if the cluster no longer has them.
-   * Every failure ends the watch. A future that was cancelled or completed by the caller, for
-   * example with {@code orTimeout}, consumes no change.
+   * Every failure ends the watch.
+   *
+   * <p>The future takes changes only while it is awaited: by a thread in {@code get} or {@code
+   * join}, by a poll such as {@code getNow}, or by a dependent stage. After a timeout, interrupt or
+   * cancellation of the future or of its last stage, the changes stay for the next wait, on this
+   * future or a new one. The stages of other futures, such as {@code anyOf}, do not report their
+   * timeouts; they await the future until this method is called again.
    */
   CompletableFuture<List<KeyChange>> next();
 

@@ -58,8 +58,8 @@ public record WatchSpec(
         : Optional.empty();
   }
 
-  /** The shards that can hold a watched key: one or all. */
-  List<Integer> shards(int shardCount) {
+  /** The shards that can hold a watched key: one or all. Public for test fakes. */
+  public List<Integer> shards(int shardCount) {
     return isPrefix && !hasTag()
         ? IntStream.range(0, shardCount).boxed().toList()
         : List.of(KeySlot.shard(key, shardCount));
