@@ -16,9 +16,11 @@ import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -40,7 +42,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>A static field gives the class one cluster, and an instance field gives each test its own.
  * Parameters of the types {@code FlotillaCluster}, {@link KeyValueStore} and {@link FlotillaClient}
- * are resolved. Thread-safe.
+ * are resolved, unless a parameterized test supplies them. Classes that share a field may run in
+ * parallel. Thread-safe.
  */
 public final class FlotillaCluster
     implements KeyValueStore,
@@ -54,8 +57,8 @@ public final class FlotillaCluster
 
   private boolean isRunning;
 
-  /** The class or test that started the cluster. Nested classes and their tests share it. */
-  private String owner = "";
+  /** The classes and tests that use the cluster now, perhaps in parallel. The last one stops it. */
+  private final Set<String> users = new HashSet<>();
 
   /** A cluster that JUnit or {@link #start} will start. */
   public FlotillaCluster() {}
@@ -69,9 +72,20 @@ public final class FlotillaCluster
     return this;
   }
 
-  /** Stops the servers and deletes their data. Idempotent. */
+  /**
+   * Stops the servers and deletes their data. Idempotent. A parameterized test, which closes its
+   * arguments, does not stop a cluster that its class still uses.
+   */
   @Override
   public synchronized void close() {
+    Class<?> caller =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+    if (users.isEmpty() || !SuppliedArguments.isCloser(caller)) {
+      stop();
+    }
+  }
+
+  private void stop() {
     if (isRunning) {
       isRunning = false;
       started().close();
@@ -200,27 +214,29 @@ public final class FlotillaCluster
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return List.of(FlotillaCluster.class, KeyValueStore.class, FlotillaClient.class)
-        .contains(parameter.getParameter().getType());
+            .contains(parameter.getParameter().getType())
+        && !SuppliedArguments.cover(parameter, context);
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     // With one instance per class, the constructor runs before beforeAll.
-    enter(context);
+    if (context.getTestMethod().isEmpty()) {
+      enter(context);
+    }
+    start();
     return parameter.getParameter().getType() == FlotillaClient.class ? client() : this;
   }
 
   private synchronized void enter(ExtensionContext context) {
-    if (owner.isEmpty()) {
-      owner = context.getUniqueId();
-    }
+    users.add(context.getUniqueId());
     start();
+    started().reconnectIfClosed();
   }
 
   private synchronized void leave(ExtensionContext context) {
-    if (owner.equals(context.getUniqueId())) {
-      owner = "";
-      close();
+    if (users.remove(context.getUniqueId()) && users.isEmpty()) {
+      stop();
     }
   }
 

@@ -22,13 +22,13 @@ final class RunningCluster {
   private final IsolatedServers servers = new IsolatedServers();
   private final List<String> endpoints = servers.endpoints();
   private final SortedSet<Integer> killed = new TreeSet<>();
-  private final FlotillaClient client;
+  private volatile FlotillaClient client;
 
   RunningCluster() {
     try {
       servers.bootstrap();
       // Only now, because loading the client's classes would slow the servers' start.
-      this.client = FlotillaClient.connect(ClientConfig.of(endpoints).withDeadline(DEADLINE));
+      this.client = connect();
     } catch (RuntimeException failure) {
       servers.close();
       throw failure;
@@ -41,6 +41,14 @@ final class RunningCluster {
 
   FlotillaClient client() {
     return client;
+  }
+
+  /** A test may have closed the client, as JUnit does with the arguments of a parameterized one. */
+  synchronized void reconnectIfClosed() {
+    // Only a closed client fails a new view's flush.
+    if (client.withWindow(1).flush().isCompletedExceptionally()) {
+      client = connect();
+    }
   }
 
   synchronized int leaderOf(ByteString key) {
@@ -87,6 +95,10 @@ final class RunningCluster {
   synchronized void close() {
     client.close();
     servers.close();
+  }
+
+  private FlotillaClient connect() {
+    return FlotillaClient.connect(ClientConfig.of(endpoints).withDeadline(DEADLINE));
   }
 
   private ShardMap map() {

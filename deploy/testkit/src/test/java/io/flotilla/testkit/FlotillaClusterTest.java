@@ -2,6 +2,7 @@ package io.flotilla.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ShardMap;
@@ -9,13 +10,19 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class FlotillaClusterTest {
   @RegisterExtension static final FlotillaCluster CLUSTER = new FlotillaCluster();
@@ -79,10 +86,15 @@ class FlotillaClusterTest {
   }
 
   @Test
-  void aSecondClusterIsEmptyAndFreesItsPorts() throws IOException {
-    FlotillaCluster second = new FlotillaCluster().start();
-    try (second) {
+  void aSecondClusterIsEmptyAndFreesItsPortsAfterTheLastOfTwoParallelClasses() throws IOException {
+    FlotillaCluster second = new FlotillaCluster();
+    second.beforeAll(classNamed("first"));
+    second.beforeAll(classNamed("second"));
+    try {
+      second.afterAll(classNamed("first"));
       assertThat(second.get("key").join()).isEmpty();
+    } finally {
+      second.afterAll(classNamed("second"));
     }
 
     assertThatThrownBy(second.get("key")::join).hasCauseInstanceOf(FlotillaException.class);
@@ -92,10 +104,36 @@ class FlotillaClusterTest {
     }
   }
 
+  private static ExtensionContext classNamed(String id) {
+    return (ExtensionContext)
+        Proxy.newProxyInstance(
+            ExtensionContext.class.getClassLoader(),
+            new Class<?>[] {ExtensionContext.class},
+            (proxy, getUniqueId, arguments) -> id);
+  }
+
   @Test
   void misuseIsExplained() {
     assertThatThrownBy(() -> CLUSTER.kill(4)).hasMessage("the nodes are 1 to 3, not 4");
     assertThatThrownBy(new FlotillaCluster()::endpoints).hasMessageContaining("not started");
+  }
+
+  static Stream<Arguments> stores() {
+    FakeFlotilla fake = new FakeFlotilla();
+    fake.put("key", "fake").join();
+    return Stream.of(
+        arguments("fake", fake),
+        arguments("value", CLUSTER),
+        arguments("value", CLUSTER.client()),
+        arguments("value", CLUSTER));
+  }
+
+  @ParameterizedTest
+  @MethodSource("stores")
+  void aParameterizedTestSuppliesAndClosesItsStores(
+      String value, KeyValueStore supplied, KeyValueStore resolved) {
+    assertThat(supplied.get("key").join()).contains(value);
+    assertThat(resolved).isSameAs(CLUSTER);
   }
 
   @Nested
