@@ -34,6 +34,9 @@ final class Backup {
   /** The field of {@link #ABOUT} that lists the shards missing from a partial backup. */
   static final String WITHOUT = "without";
 
+  /** The field of {@link #ABOUT} that lists the groups whose locked writes may be missing. */
+  static final String UNRESOLVED = "unresolved";
+
   /** The size at which a new file is started. */
   private static final long FILE_BYTES = 64L << 20;
 
@@ -122,7 +125,8 @@ final class Backup {
       json.useDefaultPrettyPrinter();
       json.writeStartObject();
       json.writeStringField("cluster", cluster);
-      writeShards(json, WITHOUT, without);
+      writeNumbers(json, WITHOUT, without);
+      writeNumbers(json, UNRESOLVED, unresolved);
       json.writeArrayFieldStart("taken");
       for (Taken one : taken) {
         json.writeStartObject();
@@ -130,7 +134,7 @@ final class Backup {
         json.writeNumberField("term", one.term());
         json.writeNumberField("index", one.index());
         json.writeNumberField("rows", one.rows());
-        writeShards(json, "shards", one.shards());
+        writeNumbers(json, "shards", one.shards());
         json.writeFieldName("files");
         json.writeArray(one.files().toArray(new String[0]), 0, one.files().size());
         json.writeEndObject();
@@ -150,10 +154,10 @@ final class Backup {
     checksums.write(directory);
   }
 
-  private static void writeShards(JsonGenerator json, String name, Collection<Integer> shards)
+  private static void writeNumbers(JsonGenerator json, String name, Collection<Integer> numbers)
       throws IOException {
     json.writeFieldName(name);
-    json.writeArray(shards.stream().mapToInt(Integer::intValue).toArray(), 0, shards.size());
+    json.writeArray(numbers.stream().mapToInt(Integer::intValue).toArray(), 0, numbers.size());
   }
 
   /** Copies all shards of {@code wanted} that the group serves. A failure leaves no files. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
         "Write all records into DIR, which must be empty or absent, with the map and"
             + " checksums. Each group is copied at one point in time and includes all writes"
             + " acknowledged before it. The cluster keeps serving, and shards may move. Load"
-            + " the backup with ctl restore.")
+            + " the backup with ctl restore. Exit code 1 if it may lack acknowledged transactions.")
 public final class BackupCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 100;
 
@@ -49,7 +50,7 @@ public final class BackupCommand extends ClientCommand {
       names = "--keep",
       paramLabel = "N",
       description =
-          "With --into: afterwards delete all but the newest N backups (default: keep all).")
+          "With --into: afterwards delete all but the newest N whole backups (default: keep all).")
   private Optional<Integer> keep = Optional.empty();
 
   public BackupCommand(Shell shell) {
@@ -60,15 +61,19 @@ public final class BackupCommand extends ClientCommand {
   protected int run(FlotillaClient client) throws IOException {
     checkOptions();
     if (target.isPresent()) {
-      save(client, target.get(), since);
+      requireResolved(target.get(), save(client, target.get(), since));
       return Exit.DONE;
     }
     create(into.orElseThrow());
     try (BackupSeries series = new BackupSeries(into.orElseThrow())) {
       Instant began = Instant.now();
-      save(client, series.begin(), series.newest());
-      shell().out().println(series.commit(began));
-      series.keepNewest(keep.orElse(Integer.MAX_VALUE));
+      List<Integer> unresolved = save(client, series.begin(), series.newest());
+      Path saved = series.commit(began, unresolved.isEmpty());
+      if (keep.isPresent()) {
+        series.prune(keep.get());
+      }
+      requireResolved(saved, unresolved);
+      shell().out().println(saved);
     }
     return Exit.DONE;
   }
@@ -88,7 +93,9 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private void save(FlotillaClient client, Path directory, Optional<Path> last) throws IOException {
+  /** Returns the groups whose locked writes may be missing. */
+  private List<Integer> save(FlotillaClient client, Path directory, Optional<Path> last)
+      throws IOException {
     String cluster = await(client.admin().status()).getCluster();
     Optional<BaseBackup> base =
         last.isEmpty()
@@ -128,12 +135,16 @@ public final class BackupCommand extends ClientCommand {
     }
     backup.seal(cluster, map, Set.of());
     progress.end("saved", backup.rows());
-    for (int gid : backup.unresolvedGroups()) {
-      shell()
-          .say(
-              "warning: group %d has unresolved transactions, so the backup may lack acknowledged"
-                  + " writes; repeat it when all groups have a leader",
-              gid);
+    return backup.unresolvedGroups();
+  }
+
+  private static void requireResolved(Path directory, List<Integer> groups) {
+    if (!groups.isEmpty()) {
+      throw CommandFailure.of(
+          Exit.NO,
+          "%s: may lack acknowledged writes, because groups %s have unresolved transactions; repeat the backup when all groups have a leader",
+          directory,
+          groups);
     }
   }
 
@@ -155,7 +166,10 @@ public final class BackupCommand extends ClientCommand {
 
   private static void create(Path directory) {
     try {
-      Files.createDirectories(directory);
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory);
+        PrivateFiles.restrict(directory);
+      }
     } catch (IOException refused) {
       throw CommandFailure.usage(
           "%s: cannot be created; choose a writable parent directory", directory);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 
 /** A file of a backup while it is written: a record a line, as export writes them. One thread. */
@@ -19,7 +18,7 @@ final class BackupFile implements AutoCloseable {
   private final CountingOutputStream out;
 
   BackupFile(Path path) throws IOException {
-    this.channel = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    this.channel = PrivateFiles.create(path);
     this.digest = new DigestOutputStream(Channels.newOutputStream(channel), Checksums.sha256());
     this.out = new CountingOutputStream(new BufferedOutputStream(digest, BUFFER_BYTES));
   }

@@ -21,10 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * Backups below one directory, named by number and time. The number orders them, because a clock
- * can go back. A backup has its name only while it is complete.
+ * can go back. A backup has its name only while all its files are there. One that may lack
+ * acknowledged writes has a suffix, and never takes the place of a whole one.
  */
 final class BackupSeries implements AutoCloseable {
-  private static final Pattern NAME = Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z");
+  private static final String UNRESOLVED = "-unresolved";
+  private static final Pattern NAME =
+      Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + UNRESOLVED + ")?");
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -45,8 +48,9 @@ final class BackupSeries implements AutoCloseable {
     }
   }
 
+  /** The newest whole backup. */
   Optional<Path> newest() throws IOException {
-    return names().stream().findFirst().map(parent::resolve);
+    return names().stream().filter(BackupSeries::isWhole).findFirst().map(parent::resolve);
   }
 
   /** The directory for the next backup, without the remains of an interrupted one. */
@@ -56,24 +60,41 @@ final class BackupSeries implements AutoCloseable {
   }
 
   /** Names the backup that was written. */
-  Path commit(Instant time) throws IOException {
+  Path commit(Instant time, boolean isWhole) throws IOException {
     int last =
         names().stream()
             .findFirst()
             .map(name -> Integer.parseInt(name.substring(0, name.indexOf('-'))))
             .orElse(0);
-    Path named = parent.resolve(String.format(Locale.ROOT, "%08d-%s", last + 1, TIME.format(time)));
+    Path named =
+        parent.resolve(
+            String.format(
+                Locale.ROOT, "%08d-%s%s", last + 1, TIME.format(time), isWhole ? "" : UNRESOLVED));
     Files.move(partial, named);
     // The new backup must be durable before an old one is deleted.
     Checksums.force(parent, StandardOpenOption.READ);
     return named;
   }
 
-  void keepNewest(int count) throws IOException {
-    for (String name : names().stream().skip(count).toList()) {
-      Files.move(parent.resolve(name), partial);
-      deletePartial();
+  /**
+   * Keeps the newest backup and the newest {@code count} whole ones. After a backup that is not
+   * whole, it keeps every whole one.
+   */
+  void prune(int count) throws IOException {
+    List<String> names = names();
+    int left = isWhole(names.get(0)) ? count - 1 : names.size();
+    for (String name : names.subList(1, names.size())) {
+      if (isWhole(name) && left > 0) {
+        left--;
+      } else {
+        Files.move(parent.resolve(name), partial);
+        deletePartial();
+      }
     }
+  }
+
+  private static boolean isWhole(String name) {
+    return !name.endsWith(UNRESOLVED);
   }
 
   @Override

@@ -68,6 +68,7 @@ record BaseBackup(Path directory, Checksums checksums, BackupIndex index) {
           Files.copy(directory.resolve(name), target.resolve(name));
           Checksums.force(target.resolve(name), StandardOpenOption.READ);
         }
+        PrivateFiles.restrict(target.resolve(name));
         targetChecksums.add(name, HexFormat.of().parseHex(file.getValue()));
       }
     }

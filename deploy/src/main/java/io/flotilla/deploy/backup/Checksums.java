@@ -4,6 +4,7 @@ import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,8 +48,7 @@ final class Checksums {
 
   /** Writes a file of the backup. */
   void write(Path directory, String name, byte[] content) throws IOException {
-    Files.write(directory.resolve(name), content);
-    force(directory.resolve(name), StandardOpenOption.WRITE);
+    writeDurably(directory.resolve(name), content);
     add(name, sha256().digest(content));
   }
 
@@ -58,8 +58,7 @@ final class Checksums {
     byName.forEach(
         (name, checksum) -> text.append(checksum).append("  ").append(name).append('\n'));
     Path next = directory.resolve(NAME + ".tmp");
-    Files.writeString(next, text);
-    force(next, StandardOpenOption.WRITE);
+    writeDurably(next, text.toString().getBytes(StandardCharsets.UTF_8));
     force(directory, StandardOpenOption.READ);
     Files.move(next, directory.resolve(NAME));
     force(directory, StandardOpenOption.READ);
@@ -102,6 +101,15 @@ final class Checksums {
         throw CommandFailure.of(
             Exit.NO, "%s: is damaged: checksum mismatch; %s", path, consequence);
       }
+    }
+  }
+
+  /** A resumed recovery finds the file of its interrupted run. */
+  private static void writeDurably(Path file, byte[] content) throws IOException {
+    Files.deleteIfExists(file);
+    try (FileChannel channel = PrivateFiles.create(file)) {
+      Channels.newOutputStream(channel).write(content);
+      channel.force(true);
     }
   }
 

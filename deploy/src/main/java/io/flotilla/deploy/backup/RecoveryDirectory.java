@@ -20,6 +20,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +55,12 @@ public final class RecoveryDirectory implements SaveDirectory {
       throw CommandFailure.usage("%s: is not a directory", directory);
     }
     try {
-      return FileDisk.open(directory);
+      boolean isUnused = Arrays.equals(directory.toFile().list(), new String[0]) || !exists();
+      Disk disk = FileDisk.open(directory);
+      if (isUnused) {
+        PrivateFiles.restrict(directory);
+      }
+      return disk;
     } catch (DiskException refused) {
       throw CommandFailure.usage("%s", CommandFailure.reasonOf(refused));
     }

@@ -33,7 +33,7 @@ public final class RestoreCommand extends ClientCommand {
       description =
           "Restore even if the cluster holds data, as after an interrupted restore:"
               + " records of the backup overwrite existing keys, and other keys stay. Also"
-              + " accept a partial backup, such as the directory of ctl recover.")
+              + " accept a partial backup, such as the directory of ctl recover, or one with unresolved transactions.")
   private boolean force;
 
   @Parameters(paramLabel = "DIR")
@@ -46,31 +46,39 @@ public final class RestoreCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     Checksums checksums = Checksums.read(directory);
+    Optional<String> gap = gap();
     if (!force) {
-      requireWhole();
+      if (gap.isPresent()) {
+        throw CommandFailure.of(
+            Exit.NO, "%s: %s; --force restores what it has", directory, gap.get());
+      }
       requireEmpty(client);
     }
     check(checksums);
+    gap.ifPresent(what -> shell().warn(directory + ": " + what));
     new Restore(client, directory, shell()).run(checksums);
     return Exit.DONE;
   }
 
-  /** The directory of ctl recover looks like a backup but holds only some shards. */
-  private void requireWhole() {
-    JsonNode without;
+  /** What the backup lacks. The directory of ctl recover, for one, holds only some shards. */
+  private Optional<String> gap() {
+    JsonNode about;
     try {
-      byte[] about = Files.readAllBytes(directory.resolve(Backup.ABOUT));
-      without = new ObjectMapper().readTree(about).path(Backup.WITHOUT);
+      about = new ObjectMapper().readTree(Files.readAllBytes(directory.resolve(Backup.ABOUT)));
     } catch (IOException damaged) {
-      return; // The checksum check reports it.
+      return Optional.empty(); // The checksum check reports it.
     }
+    JsonNode without = about.path(Backup.WITHOUT);
     if (!without.isEmpty()) {
-      throw CommandFailure.of(
-          Exit.NO,
-          "%s: is a partial backup: shards %s are not in it; --force restores the others",
-          directory,
-          without);
+      return Optional.of("is a partial backup: shards " + without + " are not in it");
     }
+    JsonNode unresolved = about.path(Backup.UNRESOLVED);
+    return unresolved.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "may lack acknowledged writes, because groups "
+                + unresolved
+                + " had unresolved transactions");
   }
 
   private void requireEmpty(FlotillaClient client) {

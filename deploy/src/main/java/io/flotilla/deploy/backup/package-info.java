@@ -7,6 +7,7 @@
  * ├ BackupSeries           numbered backups below one directory
  * ├ BaseBackup             the previous backup, checked and linked
  * ├ ShardChanges           compares a shard with the base
+ * ├ PrivateFiles           keeps other users out
  * └ BackupFile, Checksums  one file; the list that completes a backup
  * BackupIndex              the sorted runs of each shard in the files
  * ├ RunReader              reads one run

@@ -28,21 +28,29 @@ final class LockedBackupTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("locked");
 
   @Test
-  void oneWarningNamesTheGroup(@TempDir Path temp) throws IOException {
+  void itIsRecordedAndReplacesNoWholeBackup(@TempDir Path temp) throws IOException {
     try (SingleNode node = new SingleNode(temp.resolve("cluster"));
         FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
       Transaction write = Transaction.always().then(Transaction.put(KEY, KEY));
       client.transact(write).join();
-      assertThat(node.run("ctl", "backup", temp + "/free").succeeded().err())
-          .doesNotContain("warning");
+      String series = temp.resolve("series").toString();
+      Path whole = Path.of(node.run("ctl", "backup", "--into", series).succeeded().out().strip());
       ShardMap map = client.admin().query(-1).join();
       prepare(node, map, write);
 
-      CommandResult backup = node.run("ctl", "backup", temp + "/locked").succeeded();
+      CommandResult backup = node.run("ctl", "backup", "--into", series, "--keep", "1");
 
-      assertThat(backup.err())
-          .containsOnlyOnce("warning")
-          .contains("group " + map.shard(map.shardOf(KEY)).owner() + " has unresolved");
+      assertThat(backup.exit()).isOne();
+      assertThat(backup.out()).isEmpty();
+      String groups = "groups [" + map.shard(map.shardOf(KEY)).owner() + "]";
+      assertThat(backup.err()).contains(groups + " have unresolved");
+      assertThat(whole.resolve(Checksums.NAME)).exists();
+      String saved = backup.err().replaceFirst("(?s).*flotilla: (.*-unresolved): .*", "$1");
+      CommandResult refused = node.run("ctl", "restore", saved);
+      assertThat(refused.exit()).isOne();
+      assertThat(refused.err()).hasLineCount(1).contains(groups + " had unresolved", "--force");
+      assertThat(node.run("ctl", "restore", saved, "--force", "--timeout=1s").err())
+          .contains("warning: " + saved + ": may lack acknowledged writes");
     }
   }
 
