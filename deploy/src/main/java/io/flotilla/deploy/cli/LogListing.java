@@ -10,6 +10,7 @@ import io.flotilla.raft.wal.WalRecord;
 import io.flotilla.shardctrler.state.CommandCodec;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.txn.Part;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -157,7 +158,21 @@ final class LogListing implements Consumer<WalDump.Batch> {
           piece.rows().size(),
           piece.last().isPresent() ? ", the last" : "");
     }
+    if (command instanceof KvCommand.Prepare prepare && !withValues) {
+      return "Prepare " + keys(prepare.part()) + " home " + prepare.home() + " " + prepare.id();
+    }
+    if (command instanceof KvCommand.Decide decide && !withValues) {
+      return "Decide " + keys(decide.part()) + " home " + decide.shard() + " " + decide.id();
+    }
     return command.toString();
+  }
+
+  private static String keys(Part part) {
+    return part.claims().stream()
+        .map(claim -> '"' + TextFormat.escapeBytes(claim.key().bytes()) + '"')
+        .distinct()
+        .toList()
+        .toString();
   }
 
   private static String cut(String text) {

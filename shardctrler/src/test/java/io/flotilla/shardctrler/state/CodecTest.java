@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -28,6 +29,8 @@ import io.flotilla.shardctrler.state.CtrlCommand.Register;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.shardctrler.state.CtrlCommand.Settle;
 import io.flotilla.shardctrler.state.CtrlCommand.StartMoves;
+import io.flotilla.v1.UserChange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,34 @@ final class CodecTest {
           new Drain(2, true),
           new Settle(4, List.of(1, 2, 65_539)),
           new GiveUp(4, "why"));
+
+  private static final List<PlacementCommand> PLACEMENTS =
+      List.of(
+          new PlacementCommand.Enable(3, true),
+          new PlacementCommand.Disable(),
+          new PlacementCommand.AddGroups(List.of(new NewGroup(1, List.of(1, 2, 3)))),
+          new PlacementCommand.PlaceReplica(1, 2, 3),
+          new PlacementCommand.TakeOver(new Join(List.of(new NewGroup(2, List.of(4))), false)),
+          new PlacementCommand.KeepLeader(1, 2),
+          new PlacementCommand.ForgetNode(3));
+
+  @Test // Java 17 does not check that a chain of instanceof is complete
+  void everyKindOfCommandHasACodeAndARule() throws InvalidProtocolBufferException {
+    List<CtrlCommand> samples = new ArrayList<>(ALL);
+    PLACEMENTS.forEach(command -> samples.add(command.entry()));
+    samples.add(new CtrlCommand.Abandon(1, "why"));
+    samples.add(new CtrlCommand.ChangeUser(UserChange.getDefaultInstance()));
+
+    assertThat(samples.stream().<Class<?>>map(Object::getClass))
+        .contains(CtrlCommand.class.getPermittedSubclasses());
+    assertThat(PLACEMENTS.stream().<Class<?>>map(Object::getClass))
+        .contains(PlacementCommand.class.getPermittedSubclasses());
+    for (CtrlCommand command : samples) {
+      ByteString entry = CommandCodec.encode(command);
+      assertThat(CommandCodec.decode(entry)).isEqualTo(command);
+      assertThatCode(() -> new Controller().machine.apply(entry)).doesNotThrowAnyException();
+    }
+  }
 
   @Test
   void everyCommandRoundTrips() throws InvalidProtocolBufferException {

@@ -249,10 +249,11 @@ public final class KvCommandCodec {
     } else if (change instanceof Change.CompareAndSet swap) {
       byte tag = swap.expected().isPresent() ? SWAP_PRESENT : SWAP_ABSENT;
       return new Body(tag, swap.value(), swap.expected().orElse(none), 0);
+    } else if (change instanceof Change.PutIfVersion put) {
+      Check.that(put.version() >= 0, "version %d", put.version());
+      return new Body(PUT_IF_VERSION, put.value(), none, put.version());
     }
-    Change.PutIfVersion put = (Change.PutIfVersion) change;
-    Check.that(put.version() >= 0, "version %d", put.version());
-    return new Body(PUT_IF_VERSION, put.value(), none, put.version());
+    throw new AssertionError("no tag for " + change.getClass());
   }
 
   private static Optional<KvCommand> operation(byte tag, CodedInputStream in) throws IOException {

@@ -80,6 +80,9 @@ public final class PinnedGroup implements AutoCloseable {
           entry.kind() == Entry.Kind.COMMAND
               ? KvCommandCodec.decode(entry.data())
               : Optional.empty();
+      Check.that(
+          entry.kind() != Entry.Kind.COMMAND || KvCommandCodec.isKnown(entry.data()),
+          "the log has a command that this release does not know: install a newer one");
       if (command.isPresent()) {
         rules.apply(command.get());
       }

@@ -45,11 +45,11 @@ final class ChangeRules {
     } else if (change instanceof Change.CompareAndSet cas) {
       boolean matches = cas.expected().equals(row.map(Row::value));
       return conditional(place, matches, cas.value(), Kind.SWAPPED, Kind.NOT_SWAPPED);
-    } else {
-      Change.PutIfVersion put = (Change.PutIfVersion) change;
+    } else if (change instanceof Change.PutIfVersion put) {
       boolean matches = put.version() == place.version();
       return conditional(place, matches, put.value(), Kind.STORED, Kind.NOT_STORED);
     }
+    throw new AssertionError("no rule for " + change.getClass());
   }
 
   /** Increments a key. A key that this creates gets {@code ifNew}. */

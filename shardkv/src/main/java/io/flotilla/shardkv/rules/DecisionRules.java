@@ -124,8 +124,10 @@ final class DecisionRules {
     }
     if (step instanceof Step.Resolve resolve) {
       locks.resolve(resolve);
+    } else if (step instanceof Step.Forget forget) {
+      table.forget(forget.id());
     } else {
-      table.forget(((Step.Forget) step).id());
+      throw new AssertionError("no rule for " + step);
     }
     return Optional.of(Verdict.RELEASE);
   }

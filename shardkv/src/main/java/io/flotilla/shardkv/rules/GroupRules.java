@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +112,8 @@ public final class GroupRules {
       statuses.add(moves.end(end.stamp()));
     } else if (command instanceof KvCommand.Drop drop) {
       statuses.add(moves.drop(drop.stamp()));
+    } else {
+      Check.that(command instanceof KvCommand.Digest, "no rule for %s", command.getClass());
     }
     for (ShardStatus status : statuses) {
       // SAFETY locks-follow-their-shard: the new owner must respect the rows that it imported

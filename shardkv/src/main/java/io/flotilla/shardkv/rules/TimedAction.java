@@ -79,6 +79,9 @@ public record TimedAction(
 
   /** False for an action on a lease, whose key is only its name. */
   public boolean writesKey() {
-    return kind == Kind.PUT || kind == Kind.TOUCH || kind == Kind.INCREMENT;
+    return switch (kind) {
+      case PUT, TOUCH, INCREMENT -> true;
+      case GRANT, KEEP_ALIVE, REVOKE -> false;
+    };
   }
 }

@@ -45,7 +45,7 @@ final class TimedRules {
     return switch (action.kind()) {
       case GRANT -> states.sessionRows() >= Limits.SESSION_ROWS_MAX / 2;
       case REVOKE -> reaping.hasLockedKey(shard, action.term().lease());
-      default -> false;
+      case PUT, TOUCH, INCREMENT, KEEP_ALIVE -> false;
     };
   }
 

@@ -7,10 +7,16 @@ import io.flotilla.v1.Operation;
 final class LevelGate {
   private LevelGate() {}
 
-  /** The lowest {@link FeatureLevel} at which the operation is admitted. */
+  /**
+   * The lowest {@link FeatureLevel} at which the operation is admitted. The switch has no default,
+   * so a new operation does not compile until it names its level.
+   */
   static int levelOf(Operation operation) {
-    return operation.getRequestCase().getNumber() <= Operation.SCAN_FIELD_NUMBER
-        ? FeatureLevel.FIRST
-        : FeatureLevel.THIRD;
+    return switch (operation.getRequestCase()) {
+      case GET, PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION, SCAN -> FeatureLevel.FIRST;
+      case DELETE_IF_VERSION, INCREMENT, PUT_WITH, TOUCH, LEASE, PREPARE, DECIDE, LOOK ->
+          FeatureLevel.THIRD;
+      case REQUEST_NOT_SET -> throw new AssertionError("an unknown operation was admitted");
+    };
   }
 }

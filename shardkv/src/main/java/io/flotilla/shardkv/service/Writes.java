@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
+import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
@@ -155,10 +156,15 @@ final class Writes {
     } else if (result instanceof KvResult.Refused refused) {
       operation.complete(Refusals.refused(refused.reason()));
     } else {
-      // It met a freeze, a lock or a lifetime and had no effect, so it waits like later calls.
       if (result instanceof KvResult.NeedsTime) {
         operation.metLifetime();
+      } else {
+        Check.that(
+            result instanceof KvResult.Parked || result instanceof KvResult.Locked,
+            "a write has the result %s",
+            result);
       }
+      // It had no effect, so it waits like later calls.
       operation.joined(Optional.empty());
       admission.admit(operation, true);
     }

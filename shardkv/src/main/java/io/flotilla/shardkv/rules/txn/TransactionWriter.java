@@ -83,9 +83,11 @@ public final class TransactionWriter {
       number(end.shard());
       id(end.id());
       number(end.participant());
-    } else {
+    } else if (step instanceof Step.Forget forget) {
       number(FORGET);
-      transaction(((Step.Forget) step).id());
+      transaction(forget.id());
+    } else {
+      throw new AssertionError("no code for " + step);
     }
   }
 
@@ -109,6 +111,7 @@ public final class TransactionWriter {
       number(HAS_VALUE);
       bytes(has.value());
     } else {
+      Check.that(compare instanceof Part.Exists, "no code for %s", compare.getClass());
       number(EXISTS);
     }
   }

@@ -92,7 +92,12 @@ public final class Intake {
   }
 
   public static boolean isRead(Operation operation) {
-    return operation.hasGet() || operation.hasScan() || operation.hasLook();
+    return switch (operation.getRequestCase()) {
+      case GET, SCAN, LOOK -> true;
+      case PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION, DELETE_IF_VERSION, INCREMENT ->
+          false;
+      case PUT_WITH, TOUCH, LEASE, PREPARE, DECIDE, REQUEST_NOT_SET -> false;
+    };
   }
 
   /** Whether any replica may answer. */
@@ -168,7 +173,10 @@ public final class Intake {
               operation.getCompareAndSet().getValue().size(),
               operation.getCompareAndSet().getPresent().size());
       case PUT_IF_VERSION -> operation.getPutIfVersion().getValue().size();
-      default -> 0;
+      case GET, DELETE, DELETE_IF_VERSION, INCREMENT, TOUCH, LEASE -> 0;
+      // Their values are checked with the rest of their transaction.
+      case PREPARE, DECIDE -> 0;
+      case SCAN, LOOK, REQUEST_NOT_SET -> 0;
     };
   }
 
@@ -184,7 +192,8 @@ public final class Intake {
       case PUT_IF_VERSION ->
           new Change.PutIfVersion(
               operation.getPutIfVersion().getVersion(), operation.getPutIfVersion().getValue());
-      default -> throw new AssertionError("no change: " + operation.getRequestCase());
+      case GET, SCAN, PUT_WITH, TOUCH, LEASE, PREPARE, DECIDE, LOOK, REQUEST_NOT_SET ->
+          throw new AssertionError("no change: " + operation.getRequestCase());
     };
   }
 

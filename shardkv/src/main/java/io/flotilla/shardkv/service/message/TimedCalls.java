@@ -29,7 +29,8 @@ public final class TimedCalls {
       case PUT_WITH -> put(operation.getPutWith());
       case TOUCH -> touch(operation.getTouch());
       case INCREMENT -> increment(operation.getIncrement());
-      default -> lease(operation.getLease());
+      case LEASE -> lease(operation.getLease());
+      default -> throw new AssertionError("no action: " + operation.getRequestCase());
     };
   }
 
@@ -59,7 +60,8 @@ public final class TimedCalls {
       case KEEP_ALIVE ->
           TimedAction.of(Kind.KEEP_ALIVE, Term.ofLease(lease.getKeepAlive(), lease.getKey()));
       case REVOKE -> TimedAction.of(Kind.REVOKE, Term.ofLease(lease.getRevoke(), lease.getKey()));
-      default -> TimedAction.of(Kind.GRANT, Term.ofTtl(lease.getGrantTtlMs()));
+      case GRANT_TTL_MS -> TimedAction.of(Kind.GRANT, Term.ofTtl(lease.getGrantTtlMs()));
+      case ACTION_NOT_SET -> throw new AssertionError("an unknown action was admitted");
     };
   }
 

@@ -53,7 +53,8 @@ public final class TransactionIntake {
     return switch (operation.getRequestCase()) {
       case PREPARE -> operation.getPrepare().getPart();
       case DECIDE -> operation.getDecide().getPart();
-      default -> operation.getLook().getPart();
+      case LOOK -> operation.getLook().getPart();
+      default -> throw new AssertionError("no transaction: " + operation.getRequestCase());
     };
   }
 

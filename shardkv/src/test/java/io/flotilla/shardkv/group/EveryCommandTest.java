@@ -1,0 +1,126 @@
+package io.flotilla.shardkv.group;
+
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Outage;
+import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.Stamp;
+import io.flotilla.shardkv.rules.TestGroup;
+import io.flotilla.shardkv.rules.TimedAction;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Java 17 does not check that a chain of {@code instanceof} is complete. So a new command, change,
+ * step or compare fails here until it has a sample, a tag and a rule. A new tag also needs a
+ * feature level, which its proposer must wait for.
+ */
+final class EveryCommandTest {
+  private static final ByteString BYTES = bytes("1");
+  private static final OpId ID = new OpId(TestGroup.EARLY, 1, 1);
+  private static final Now NOW = new Now(100, 101);
+  private static final Stamp STAMP = new Stamp(2, SHARD, 2, new GroupId(1, 1));
+  private static final Part.Key KEY = new Part.Key(SHARD, BYTES);
+  private static final TransactionId TRANSACTION = TransactionId.of(SHARD, ID);
+
+  private static final List<Change> CHANGES =
+      List.of(
+          new Change.Put(BYTES),
+          new Change.Append(BYTES),
+          new Change.Delete(),
+          new Change.DeleteIfVersion(1),
+          new Change.Increment(1),
+          new Change.CompareAndSet(Optional.of(BYTES), BYTES),
+          new Change.PutIfVersion(1, BYTES),
+          new Change.Timed(NOW, TimedAction.put(TimedAction.Term.ofTtl(1), BYTES)));
+
+  private static final List<Part.Compare> COMPARES =
+      List.of(new Part.HasVersion(KEY, 1), new Part.Exists(KEY), new Part.HasValue(KEY, BYTES));
+
+  private static final List<Step> STEPS =
+      List.of(
+          new Step.Resolve(new Lock.Id(SHARD, TRANSACTION), new Verdict(Branch.THEN, 1)),
+          new Step.End(SHARD, ID, 1),
+          new Step.Forget(TRANSACTION));
+
+  private static final Part PART = new Part(COMPARES, List.of(), List.of(), List.of());
+
+  private static final List<KvCommand> COMMANDS =
+      Stream.concat(
+              CHANGES.stream().map(change -> new KvCommand.Mutate(SHARD, ID, BYTES, change)),
+              Stream.<KvCommand>of(
+                  new KvCommand.BeginImport(List.of(STAMP), 2),
+                  new KvCommand.BeginExport(STAMP, 2, 1),
+                  new KvCommand.Freeze(STAMP),
+                  new KvCommand.Trim(STAMP, 1),
+                  new KvCommand.Piece(
+                      STAMP,
+                      ByteString.EMPTY,
+                      PieceCursor.START.encode(),
+                      List.of(),
+                      Optional.empty()),
+                  new KvCommand.Activate(List.of(STAMP)),
+                  new KvCommand.Release(STAMP, 2),
+                  new KvCommand.End(STAMP),
+                  new KvCommand.Drop(STAMP),
+                  new KvCommand.ExpireBefore(1),
+                  new KvCommand.Digest(1, BYTES),
+                  new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
+                  new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),
+                  new KvCommand.Settle(STEPS),
+                  new KvCommand.Reap(100, 1, List.of(SHARD)),
+                  new KvCommand.ReapKey(100, SHARD, BYTES),
+                  new KvCommand.Dated(
+                      NOW, List.of(new Outage(90, 5)), new KvCommand.Settle(STEPS))))
+          .toList();
+
+  @Test
+  void everyCaseHasASample() {
+    assertCovers(COMMANDS, KvCommand.class);
+    assertCovers(CHANGES, Change.class);
+    assertCovers(COMPARES, Part.Compare.class);
+    assertCovers(STEPS, Step.class);
+  }
+
+  @Test
+  void everySampleHasAKnownTagAndARule() {
+    for (KvCommand command : COMMANDS) {
+      ByteString entry = KvCommandCodec.encode(command);
+
+      assertThat(KvCommandCodec.isKnown(entry)).as(command.toString()).isTrue();
+      assertThat(KvCommandCodec.decode(entry)).contains(command);
+      assertThat(TestGroup.serving(1).apply(command)).isNotInstanceOf(KvResult.Refused.class);
+    }
+  }
+
+  @Test
+  void unknownTagInsideADateIsUnknown() {
+    ByteString dated = KvCommandCodec.encode(new KvCommand.Dated(NOW, COMMANDS.get(0)));
+    byte[] newer = dated.toByteArray();
+    newer[dated.size() - KvCommandCodec.encode(COMMANDS.get(0)).size() + 1] = Byte.MAX_VALUE;
+
+    assertThat(KvCommandCodec.isKnown(ByteString.copyFrom(newer))).isFalse();
+  }
+
+  private static void assertCovers(List<?> samples, Class<?> sealed) {
+    assertThat(samples.stream().<Class<?>>map(Object::getClass))
+        .contains(sealed.getPermittedSubclasses());
+  }
+}
