@@ -124,7 +124,7 @@ public final class MethodRights {
         "Hello");
     add((access, request) -> admin(access).filter(RpcFailure::isDenial), INTERNAL + "Node", "Init");
     // The commands for backup, verification and recovery call these.
-    add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile");
+    add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile", "Compact");
     add(admin, INTERNAL + "Audit", "Chains", "Digest", "Digests");
     add(admin, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
     add(admin, INTERNAL + "Monitor", "Health", "Events", "BundleFile");

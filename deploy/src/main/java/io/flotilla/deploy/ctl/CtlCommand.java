@@ -41,6 +41,7 @@ public final class CtlCommand extends FlotillaCommand {
             new DrainCommand(shell),
             new MayStopCommand(shell),
             new VerifyCommand(shell),
+            new CompactCommand(shell),
             new BundleCommand(shell),
             new BackupCommand(shell),
             new RestoreCommand(shell),

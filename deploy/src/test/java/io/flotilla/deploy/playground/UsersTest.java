@@ -100,6 +100,7 @@ final class UsersTest {
         List.of(
             "status",
             "verify",
+            "compact",
             "user list",
             "user add eve",
             "recover",

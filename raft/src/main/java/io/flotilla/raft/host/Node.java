@@ -289,6 +289,7 @@ public final class Node {
             new ClusterLevel(),
             introduction,
             listener);
+    CompactService.bind(seams, started.keeper(), boot);
     if (config.featureLevel() > FeatureLevel.FIRST) {
       LinkWatch.start(access, links);
     }

@@ -60,6 +60,7 @@ final class SpaceKeeper {
   /** Asks for a round that frees all it can; {@code then} receives its first failure, if any. */
   void request(Consumer<Optional<DiskException>> then) {
     requests.add(then);
+    loop.execute(() -> tick(wasSpaceShort));
   }
 
   /** Starts a round if one is due. */

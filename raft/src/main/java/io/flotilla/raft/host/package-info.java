@@ -23,7 +23,7 @@
  * ├ TurnQueue                     replicas with work for the next turn
  * ├ LoopTurn                      the order of send, persist and apply
  * │ └ Promises                    holds votes and acknowledgements until the fsync
- * ├ SpaceKeeper                   frees the space of dead data
+ * ├ SpaceKeeper, CompactService   frees the space of dead data; on request
  * ├ CatchUp                       reports when a restarted node is up to date
  * └ GracefulShutdown              transfers leadership before a stop
  * ReplicaReports                  replica state for a controller rebuild

@@ -1,0 +1,102 @@
+package io.flotilla.deploy.ctl;
+
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.view.Table;
+import io.flotilla.internal.v1.CompactRequest;
+import io.flotilla.internal.v1.CompactResponse;
+import io.flotilla.raft.host.CompactService;
+import io.flotilla.v1.NodeMessage;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+
+/** One node's part of {@code ctl compact}. Read it only while no call is open. */
+final class Compaction {
+  private final NodeMessage node;
+  private State state = State.NEW;
+  private String why = "";
+  private long life;
+
+  private enum State {
+    NEW,
+    STARTED,
+    DONE,
+    FAILED,
+    OUTDATED,
+    UNKNOWN
+  }
+
+  Compaction(NodeMessage node) {
+    this.node = node;
+  }
+
+  /** The first call starts the work, and later ones ask how it goes. */
+  CompletableFuture<Void> ask(Rpc rpc, Duration timeout) {
+    CompactRequest request = CompactRequest.newBuilder().setStart(state == State.NEW).build();
+    return Replies.future(
+            CompactResponse.parser(),
+            reply ->
+                rpc.askWhenConnected(
+                    node.getClient(),
+                    CompactService.METHOD,
+                    request.toByteString(),
+                    timeout.toNanos(),
+                    reply))
+        .thenAccept(
+            answer -> {
+              answer.response().ifPresent(this::answered);
+              answer.failure().ifPresent(this::failed);
+            });
+  }
+
+  boolean isRunning() {
+    return state == State.STARTED;
+  }
+
+  boolean hasFailed() {
+    return state == State.FAILED;
+  }
+
+  boolean isTroubled() {
+    return !why.isEmpty();
+  }
+
+  String trouble() {
+    return "node " + node.getNode() + " " + why;
+  }
+
+  void addTo(Table table) {
+    table.row(node.getNode(), node.getClient(), state.name().toLowerCase(Locale.ROOT), why);
+  }
+
+  void answered(CompactResponse response) {
+    if (state != State.NEW && response.getLife() != life) {
+      end(State.UNKNOWN, "has restarted meanwhile");
+    } else if (response.getRunning()) {
+      state = State.STARTED;
+      life = response.getLife();
+    } else if (response.getFailure().isEmpty()) {
+      state = State.DONE;
+    } else {
+      end(State.FAILED, "could not finish: " + response.getFailure());
+    }
+  }
+
+  void failed(RpcFailure failure) {
+    if (failure.code() == RpcFailure.Code.UNIMPLEMENTED) {
+      end(State.OUTDATED, "runs a release before 0.4.0, which cannot compact");
+    } else if (failure.isDenial()) {
+      throw FlotillaException.denied(failure);
+    } else {
+      end(State.UNKNOWN, "is not available (" + failure.message() + ")");
+    }
+  }
+
+  private void end(State last, String reason) {
+    state = last;
+    why = reason;
+  }
+}
