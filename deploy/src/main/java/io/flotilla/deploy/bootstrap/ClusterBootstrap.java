@@ -8,6 +8,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Replies.Result;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
@@ -87,7 +88,7 @@ public final class ClusterBootstrap {
         .orElse(FeatureLevel.FIRST);
   }
 
-  /** Carries the plan out; the result is the id of the cluster. */
+  /** Carries the plan out; the result is the id of the cluster, for printing. */
   public String carryOut(Plan plan) {
     SortedMap<Integer, HelloResponse> hellos = hellos(plan);
     List<Voter> voters = new ArrayList<>();
@@ -107,7 +108,7 @@ public final class ClusterBootstrap {
         .forEach(
             (id, address) -> answers.put(id, ask(address, INIT, request, InitResponse.parser())));
     answers.forEach((id, answer) -> requireInit(id, answer.join(), cluster));
-    return cluster;
+    return Printable.of(cluster);
   }
 
   private <T> CompletableFuture<Result<T>> ask(
@@ -191,6 +192,10 @@ public final class ClusterBootstrap {
             .filter(each -> !each.isEmpty())
             .findFirst()
             .orElse(DEFAULT_NAME);
+    if (!Printable.is(name)) {
+      throw CommandFailure.usage(
+          "'cluster' has a line break or a control character: '%s'; nothing was changed", name);
+    }
     if (name.length() > NAME_CHARS_MAX) {
       throw CommandFailure.usage(
           "'cluster' has more than %d characters; nothing was changed", NAME_CHARS_MAX);

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.cli;
 
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.config.ConfigCommand;
@@ -324,8 +325,8 @@ public final class CommandTree implements Commands {
 
   /** Messages quote their input, which can hold line breaks and invisible characters. */
   private static String oneLine(String message) {
-    return Pattern.compile("[\\p{Cc}\u00a0\u200b\ufeff]")
-        .matcher(message)
+    return Pattern.compile("[\u00a0\u200b\ufeff]")
+        .matcher(Printable.of(message))
         .replaceAll(each -> String.format(Locale.ROOT, "<U+%04X>", each.group().codePointAt(0)));
   }
 

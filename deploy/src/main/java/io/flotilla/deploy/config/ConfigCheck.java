@@ -6,7 +6,6 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.deploy.config.ServerConfig.Advertised;
 import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
-import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.policy.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Validates settings and builds the configuration. */
 final class ConfigCheck {
@@ -26,9 +24,11 @@ final class ConfigCheck {
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
   private static final HostPort ADMIN_DEFAULT = new HostPort("127.0.0.1", 7201);
   private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
-  private static final long LOGIN_BYTES_MIN = 16 << 10;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
+
+  /** The controller registers no node with a longer zone. */
+  private static final int ZONE_CHARS_MAX = 255;
 
   private final Settings settings;
 
@@ -37,8 +37,7 @@ final class ConfigCheck {
   }
 
   ServerConfig config() throws ConfigException {
-
-    int node = nodeId();
+    int node = settings.number(Keys.NODE_ID, settings.need(Keys.NODE_ID));
     Path dir = dir(settings.need(Keys.NODE_DIR));
     Map<Integer, HostPort> controllers = controllers();
     List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
@@ -54,10 +53,10 @@ final class ConfigCheck {
       tls.get().check(node, advertised.hosts());
     }
     return new ServerConfig(
-        settings.text(Keys.CLUSTER, ""),
+        settings.name(Keys.CLUSTER),
         node,
         dir,
-        settings.text(Keys.NODE_ZONE, ""),
+        zone(),
         roles,
         listen,
         tls,
@@ -66,34 +65,40 @@ final class ConfigCheck {
         placement(),
         users(),
         new RaftSettings(settings).config(),
-        settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT),
+        diskReserve(dir),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
         LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
-        featureLevel());
+        settings.number(Keys.FEATURE_LEVEL, FeatureLevel.LATEST));
   }
 
   private UsersConfig users() throws ConfigException {
-    long staleAfter = settings.nanos(Keys.USERS_STALE_AFTER, UsersConfig.DEFAULT.staleAfterNanos());
-    if (staleAfter < TimeUnit.SECONDS.toNanos(5)) {
-      throw settings.need(Keys.USERS_STALE_AFTER).wrong("'users.stale-after' must be at least 5s");
-    }
-    long delay = settings.nanos(Keys.PASSWORD_DELAY, UsersConfig.DEFAULT.passwordDelayNanos());
-    if (delay > TimeUnit.MINUTES.toNanos(1)) {
-      throw settings.need(Keys.PASSWORD_DELAY).wrong("'limits.password-delay' must be at most 1m");
-    }
-    return new UsersConfig(staleAfter, delay, settings.number(Keys.USER_REQUESTS, 0, 0));
+    return new UsersConfig(
+        settings.nanos(Keys.USERS_STALE_AFTER, UsersConfig.DEFAULT.staleAfterNanos()),
+        settings.nanos(Keys.PASSWORD_DELAY, UsersConfig.DEFAULT.passwordDelayNanos()),
+        settings.number(Keys.USER_REQUESTS, 0));
   }
 
-  private int featureLevel() throws ConfigException {
-    int level = settings.number(Keys.FEATURE_LEVEL, FeatureLevel.FIRST, FeatureLevel.LATEST);
-    if (level > FeatureLevel.LATEST) {
+  private String zone() throws ConfigException {
+    String zone = settings.name(Keys.NODE_ZONE);
+    if (zone.length() > ZONE_CHARS_MAX) {
       throw settings
-          .need(Keys.FEATURE_LEVEL)
-          .wrong(
-              "this release supports feature levels up to %d, not %d", FeatureLevel.LATEST, level);
+          .need(Keys.NODE_ZONE)
+          .wrong("'node.zone' has more than %d characters", ZONE_CHARS_MAX);
     }
-    return level;
+    return zone;
+  }
+
+  private long diskReserve(Path dir) throws ConfigException {
+    long reserve = settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT);
+    Optional<Setting> found = settings.find(Keys.DISK_RESERVE);
+    long volume = existing(dir).toFile().getTotalSpace();
+    if (found.isPresent() && volume > 0 && reserve >= volume) {
+      throw found
+          .get()
+          .wrong("'limits.disk-reserve' leaves nothing of a volume of %dMiB", volume >> 20);
+    }
+    return reserve;
   }
 
   private PlacementConfig placement() throws ConfigException {
@@ -105,24 +110,9 @@ final class ConfigCheck {
     }
     long replaceAfter =
         settings.nanos(Keys.REPLACE_AFTER, PlacementConfig.DEFAULT.replaceAfterNanos());
-    if (replaceAfter < TimeUnit.SECONDS.toNanos(1)) {
-      throw settings
-          .need(Keys.REPLACE_AFTER)
-          .wrong(
-              "'placement.replace-after' must be at least 1s; 'placement.auto: false' turns it off");
-    }
     boolean isAuto =
         settings.find(Keys.PLACEMENT_AUTO).isEmpty() || settings.flag(Keys.PLACEMENT_AUTO);
     return new PlacementConfig(isAuto, replaceAfter, host);
-  }
-
-  private int nodeId() throws ConfigException {
-    Setting found = settings.need(Keys.NODE_ID);
-    int node = settings.number(Keys.NODE_ID, found, 1);
-    if (node > ReplicaNumber.NODE_MAX) {
-      throw found.wrong("'%s' must be at most %d", Keys.NODE_ID.path(), ReplicaNumber.NODE_MAX);
-    }
-    return node;
   }
 
   private static Path dir(Setting found) throws ConfigException {
@@ -139,14 +129,19 @@ final class ConfigCheck {
     if (Files.exists(dir) && !Files.isDirectory(dir)) {
       throw found.wrong("'node.dir' %s is not a directory", dir);
     }
+    if (!Files.isWritable(existing(dir))) {
+      throw found.wrong("'node.dir' %s is not writable", dir);
+    }
+    return dir;
+  }
+
+  /** The directory, or its nearest parent that exists. */
+  private static Path existing(Path dir) {
     Path existing = dir;
     while (!Files.exists(existing)) {
       existing = Optional.ofNullable(existing.getParent()).orElse(Path.of("/"));
     }
-    if (!Files.isWritable(existing)) {
-      throw found.wrong("'node.dir' %s is not writable", dir);
-    }
-    return dir;
+    return existing;
   }
 
   private static Path path(Setting found) throws ConfigException {
@@ -204,18 +199,10 @@ final class ConfigCheck {
 
   private LoginLimits loginLimits() throws ConfigException {
     LoginLimits usual = LoginLimits.DEFAULT;
-    long bytes = settings.bytes(Keys.LOGIN_BYTES, usual.bytes());
-    if (bytes < LOGIN_BYTES_MIN) {
-      throw settings
-          .need(Keys.LOGIN_BYTES)
-          .wrong("'limits.login-bytes' must be at least 16KiB, to fit a handshake");
-    }
-    long timeout = settings.nanos(Keys.LOGIN_TIMEOUT, usual.timeoutNanos());
-    if (timeout < TimeUnit.SECONDS.toNanos(1)) {
-      throw settings.need(Keys.LOGIN_TIMEOUT).wrong("'limits.login-timeout' must be at least 1s");
-    }
     return new LoginLimits(
-        settings.number(Keys.LOGIN_CONNECTIONS, 1, usual.connections()), bytes, timeout);
+        settings.number(Keys.LOGIN_CONNECTIONS, usual.connections()),
+        settings.bytes(Keys.LOGIN_BYTES, usual.bytes()),
+        settings.nanos(Keys.LOGIN_TIMEOUT, usual.timeoutNanos()));
   }
 
   private void claim(Map<Integer, Keys> taken, Keys key, HostPort address, boolean mayBePublic)

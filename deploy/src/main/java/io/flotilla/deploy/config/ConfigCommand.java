@@ -49,15 +49,26 @@ public final class ConfigCommand extends FlotillaCommand {
           path, Keys.nearest(path));
     }
     if (format == Table.Format.JSON) {
-      Table table = new Table("key", "type", "default", "variable", "description");
+      Table table =
+          new Table("key", "type", "default", "variable", "description", "least", "greatest");
       for (Keys key : keys) {
         String type = key.kind().name().toLowerCase(Locale.ROOT);
-        table.row(key.path(), type, key.defaultValue(), key.variable(), key.description());
+        table.row(
+            key.path(),
+            type,
+            key.defaultValue(),
+            key.variable(),
+            key.description(),
+            least(key),
+            greatest(key));
       }
       table.print(shell().out(), format);
     } else if (path.isEmpty()) {
-      Table table = new Table("key", "default", "description");
-      keys.forEach(key -> table.row(key.path(), key.defaultValue(), key.description()));
+      Table table = new Table("key", "default", "least", "greatest", "description");
+      keys.forEach(
+          key ->
+              table.row(
+                  key.path(), key.defaultValue(), least(key), greatest(key), key.description()));
       table.print(shell().out(), format);
     } else {
       keys.forEach(this::explain);
@@ -76,6 +87,19 @@ public final class ConfigCommand extends FlotillaCommand {
             key.kind().form(),
             key.defaultValue(),
             key.variable());
+    if (Bounds.of(key).isPresent()) {
+      shell()
+          .out()
+          .printf(Locale.ROOT, "  least:    %s%n  greatest: %s%n", least(key), greatest(key));
+    }
+  }
+
+  private static String least(Keys key) {
+    return Bounds.of(key).map(Bounds::least).orElse("");
+  }
+
+  private static String greatest(Keys key) {
+    return Bounds.of(key).map(Bounds::greatest).orElse("");
   }
 
   @Command(

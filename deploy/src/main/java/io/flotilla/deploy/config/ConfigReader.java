@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class ConfigReader {
   private ConfigReader() {}
 
-  /** The configuration in {@code file}, without warnings about ignored variables. */
+  /** The configuration in {@code file}, without warnings. */
   public static ServerConfig read(Path file, Map<String, String> env, List<String> overrides)
       throws ConfigException {
     return read(file, env, overrides, warning -> {});
@@ -26,7 +26,7 @@ public final class ConfigReader {
    *
    * @param env the environment
    * @param overrides {@code key=value}, later ones win
-   * @param warnings receives a line for each variable that is ignored
+   * @param warnings receives a line for each variable that is ignored, and for unwise timing
    * @throws ConfigException with one line for the operator
    */
   public static ServerConfig read(
@@ -38,7 +38,9 @@ public final class ConfigReader {
     for (String override : overrides) {
       override(settings, override);
     }
-    return new ConfigCheck(new Settings(file.toString(), settings)).config();
+    ServerConfig config = new ConfigCheck(new Settings(file.toString(), settings)).config();
+    RaftSettings.doubt(config.raft()).ifPresent(warnings);
+    return config;
   }
 
   private static void override(Map<Keys, Setting> settings, String override)

@@ -119,7 +119,7 @@ enum Keys {
       "limits.password-delay",
       Kind.DURATION,
       "1s",
-      "The pause after a wrong password before the next one from that address is checked. At most 1m."),
+      "The pause after a wrong password before the next one from that address is checked."),
   DISK_RESERVE(
       "limits.disk-reserve",
       Kind.SIZE,
@@ -130,10 +130,8 @@ enum Keys {
       Kind.NUMBER,
       "256",
       "The connections that one address may have on a port before they log in."),
-  LOGIN_BYTES(
-      "limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send. At least 16KiB."),
-  LOGIN_TIMEOUT(
-      "limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay. At least 1s."),
+  LOGIN_BYTES("limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send."),
+  LOGIN_TIMEOUT("limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay."),
   LOG_LEVEL(
       "log.level",
       Kind.TEXT,
@@ -155,7 +153,7 @@ enum Keys {
       "placement.replace-after",
       Kind.DURATION,
       "30m",
-      "How long a node may be silent before other nodes take its replicas. At least 1s."),
+      "How long a node may be silent before other nodes take its replicas."),
   FEATURE_LEVEL(
       "upgrade.feature-level",
       Kind.NUMBER,
@@ -179,7 +177,7 @@ enum Keys {
       "users.stale-after",
       Kind.DURATION,
       "10m",
-      "How long the node serves users without an answer from the controller. At least 5s."),
+      "How long the node serves users without an answer from the controller."),
   INSECURE(
       "insecure",
       Kind.FLAG,

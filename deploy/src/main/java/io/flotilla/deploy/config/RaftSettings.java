@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import io.flotilla.raft.RaftConfig;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Builds the Raft configuration from a profile and the keys that override it. */
@@ -24,14 +25,11 @@ final class RaftSettings {
       if (ends.length != 2) {
         throw election.get().wrong("'raft.election' must be a range as in 400ms-800ms");
       }
-      electionMin = Settings.nanos(election.get(), ends[0]);
-      electionMax = Settings.nanos(election.get(), ends[1]);
+      electionMin = Settings.nanos(Keys.ELECTION, election.get(), ends[0]);
+      electionMax = Settings.nanos(Keys.ELECTION, election.get(), ends[1]);
     }
     String where =
         election.or(() -> settings.find(Keys.HEARTBEAT)).map(Setting::where).orElse("raft.profile");
-    if (heartbeat <= 0) {
-      throw new ConfigException(where + ": 'raft.heartbeat' must be above 0");
-    }
     if (electionMax <= electionMin) {
       throw new ConfigException(where + ": 'raft.election' must grow, as in 400ms-800ms");
     }
@@ -50,8 +48,21 @@ final class RaftSettings {
         settings.bytes(Keys.UNAPPLIED, base.maxUnappliedBytes()),
         settings.bytes(Keys.LOG_TAIL, base.tailBytes()),
         settings.bytes(Keys.CHECKPOINT_LOG, base.checkpointLogBytes()),
-        settings.number(Keys.WAITING_READS, 1, base.maxWaitingReads()),
+        settings.number(Keys.WAITING_READS, base.maxWaitingReads()),
         settings.flag(Keys.LEASE));
+  }
+
+  /** A warning about timing that suits only a single node, or one that is never to lead. */
+  static Optional<String> doubt(RaftConfig config) {
+    if (config.heartbeatNanos() < Duration.ofMillis(1).toNanos()) {
+      return Optional.of("'raft.heartbeat' is below 1ms, so the node stays busy with heartbeats");
+    }
+    if (config.electionMinNanos() < Duration.ofMillis(20).toNanos()) {
+      return Optional.of("'raft.election' begins below 20ms, so leaders may change all the time");
+    }
+    return config.electionMaxNanos() > Duration.ofMinutes(1).toNanos()
+        ? Optional.of("'raft.election' ends above 1m, so a group may have no leader for that long")
+        : Optional.empty();
   }
 
   private RaftConfig profile() throws ConfigException {

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.config;
 
 import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.text.Printable;
 import io.flotilla.deploy.shell.Durations;
 import io.flotilla.deploy.shell.Sizes;
 import java.time.Duration;
@@ -51,21 +52,26 @@ final class Settings {
     };
   }
 
-  int number(Keys key, Setting found, int least) throws ConfigException {
+  int number(Keys key, Setting found) throws ConfigException {
     try {
-      int number = Integer.parseInt(found.text());
-      if (number >= least) {
-        return number;
-      }
+      return (int) Bounds.check(key, found, Long.parseLong(found.text()));
     } catch (NumberFormatException malformed) {
       throw found.wrong("'%s' must be a whole number, not '%s'", key.path(), found.text());
     }
-    throw found.wrong("'%s' must be at least %d", key.path(), least);
   }
 
-  int number(Keys key, int least, int fallback) throws ConfigException {
+  int number(Keys key, int fallback) throws ConfigException {
     Optional<Setting> found = find(key);
-    return found.isPresent() ? number(key, found.get(), least) : fallback;
+    return found.isPresent() ? number(key, found.get()) : fallback;
+  }
+
+  /** A name that tables and logs show; empty if the key is not set. */
+  String name(Keys key) throws ConfigException {
+    String name = text(key, "");
+    if (!Printable.is(name)) {
+      throw need(key).wrong("'%s' has a line break or a control character: '%s'", key.path(), name);
+    }
+    return name;
   }
 
   List<String> list(Keys key) {
@@ -99,26 +105,27 @@ final class Settings {
 
   long nanos(Keys key, long fallback) throws ConfigException {
     Optional<Setting> found = find(key);
-    return found.isPresent() ? nanos(found.get(), found.get().text()) : fallback;
+    return found.isPresent() ? nanos(key, found.get(), found.get().text()) : fallback;
   }
 
-  static long nanos(Setting found, String text) throws ConfigException {
-    return Durations.parse(text)
-        .map(Duration::toNanos)
-        .orElseThrow(() -> found.wrong("'%s' is not a duration: %s", text, Durations.FORM));
+  static long nanos(Keys key, Setting found, String text) throws ConfigException {
+    Duration duration =
+        Durations.parse(text)
+            .orElseThrow(() -> found.wrong("'%s' is not a duration: %s", text, Durations.FORM));
+    return Bounds.check(key, found, duration.toNanos());
   }
 
   long bytes(Keys key, long fallback) throws ConfigException {
-    Optional<Setting> found = find(key);
-    if (found.isEmpty()) {
+    if (find(key).isEmpty()) {
       return fallback;
     }
-    String text = found.get().text();
-    return Sizes.parse(text)
-        .orElseThrow(
-            () ->
-                found
-                    .get()
-                    .wrong("'%s' must be a size, not '%s': %s", key.path(), text, Sizes.FORM));
+    Setting found = need(key);
+    String text = found.text();
+    long bytes =
+        Sizes.parse(text)
+            .orElseThrow(
+                () ->
+                    found.wrong("'%s' must be a size, not '%s': %s", key.path(), text, Sizes.FORM));
+    return Bounds.check(key, found, bytes);
   }
 }

@@ -5,11 +5,15 @@ import java.util.List;
 
 /** Which known word a misspelt one is nearest to. */
 public final class Spelling {
+  /** A longer word resembles nothing, and would take long to compare. */
+  private static final int COMPARED_CHARS_MAX = 100;
+
   private Spelling() {}
 
   /** The first of the known words with the least distance. */
   public static String nearest(String word, List<String> known) {
-    return known.stream().min(Comparator.comparingInt(each -> distance(word, each))).orElse("");
+    String start = word.substring(0, Math.min(word.length(), COMPARED_CHARS_MAX));
+    return known.stream().min(Comparator.comparingInt(each -> distance(start, each))).orElse("");
   }
 
   /** Insertions, deletions and replacements that make one word of the other. */

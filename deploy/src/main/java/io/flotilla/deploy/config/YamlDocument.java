@@ -90,10 +90,10 @@ final class YamlDocument {
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
     List<Node> documents = new ArrayList<>();
+    String text = String.join("\n", lines);
     try {
-      new Yaml(options)
-          .composeAll(new StringReader(String.join("\n", lines)))
-          .forEach(documents::add);
+      YamlSize.check(new Yaml(options).parse(new StringReader(text)));
+      new Yaml(options).composeAll(new StringReader(text)).forEach(documents::add);
     } catch (MarkedYAMLException malformed) {
       throw wrong(malformed.getProblemMark().getLine() + 1, "not YAML: " + problem(malformed));
     } catch (YAMLException beyondLimits) {

@@ -1,8 +1,8 @@
 package io.flotilla.deploy.ctl;
 
-import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.Await;
 import io.flotilla.deploy.shell.CommandFailure;
@@ -51,7 +51,8 @@ final class CompactCommand extends ListingCommand {
   }
 
   private void ask(Rpc rpc, List<Compaction> nodes) {
-    List<CompletableFuture<Void>> answers = nodes.stream().map(node -> node.ask(rpc, timeout())).toList();
+    List<CompletableFuture<Void>> answers =
+        nodes.stream().map(node -> node.ask(rpc, timeout())).toList();
     answers.forEach(Await::end);
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl;
 
 import static java.util.stream.Collectors.joining;
 
+import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.shell.Exit;
 import io.flotilla.deploy.shell.Shell;
@@ -38,7 +39,7 @@ final class StatusCommand extends ListingCommand {
             Locale.ROOT,
             "cluster %s, controller on nodes %s, led by node %d, map version %d, %d moves under"
                 + " way%n",
-            status.getCluster(),
+            Printable.of(status.getCluster()),
             status.getControllersList().stream().map(String::valueOf).collect(joining(",")),
             status.getControllerLeader(),
             status.getMapVersion(),

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.view;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.base.text.Printable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ public final class Table {
     if (value instanceof List<?> list) {
       return String.join(",", list.stream().map(Object::toString).toList());
     }
-    return value.toString();
+    return Printable.of(value.toString());
   }
 
   /** How results are printed. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,7 @@ final class ConfigReferenceTest {
   }
 
   @Test
-  void manualListsEveryKeyWithItsDefaultAndDescription() throws IOException {
+  void manualListsEveryKeyWithItsDefaultDescriptionAndBounds() throws IOException {
     List<String> rows =
         Arrays.stream(Keys.values())
             .map(
@@ -37,9 +38,23 @@ final class ConfigReferenceTest {
                         + key.description()
                         + " |")
             .toList();
+    Stream<String> bounds =
+        Arrays.stream(Keys.values())
+            .flatMap(
+                key ->
+                    Bounds.of(key).stream()
+                        .map(
+                            of ->
+                                "| `"
+                                    + key.path()
+                                    + "` | "
+                                    + of.least()
+                                    + " | "
+                                    + of.greatest()
+                                    + " |"));
     assertThat(Files.readAllLines(Path.of("../docs/configuration.md")))
         .filteredOn(line -> line.startsWith("| `"))
-        .containsExactlyElementsOf(rows);
+        .containsExactlyElementsOf(Stream.concat(rows.stream(), bounds).toList());
   }
 
   @Test

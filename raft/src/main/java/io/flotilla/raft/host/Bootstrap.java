@@ -7,6 +7,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.text.Printable;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.InitResponse;
@@ -106,6 +107,9 @@ final class Bootstrap {
     List<Voter> controllers = request.getControllersList();
     if (request.getCluster().isEmpty() || request.getCluster().length() > 128) {
       return "a cluster id of 1 to 128 characters is needed";
+    }
+    if (!Printable.is(request.getCluster())) {
+      return "the cluster's name has a line break or a control character";
     }
     if (!KeySlot.isValidShardCount(request.getShards())) {
       return "the shard count must be a power of two up to " + KeySlot.SLOTS;

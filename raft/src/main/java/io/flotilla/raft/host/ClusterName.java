@@ -1,5 +1,6 @@
 package io.flotilla.raft.host;
 
+import io.flotilla.base.text.Printable;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -22,9 +23,9 @@ public final class ClusterName {
     }
     return Optional.of(
         "the configuration says 'cluster: "
-            + configured
+            + Printable.of(configured)
             + "', but the cluster is named '"
-            + name
+            + Printable.of(name)
             + "'");
   }
 }

@@ -29,7 +29,8 @@ public final class CompactService {
 
   /** {@code life} must differ after each start of the node. */
   static void bind(Seams seams, SpaceKeeper keeper, long life) {
-    new LoopServer(seams.loop(), seams.server()).bind(METHOD, new CompactService(keeper, life)::serve);
+    new LoopServer(seams.loop(), seams.server())
+        .bind(METHOD, new CompactService(keeper, life)::serve);
   }
 
   private void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {

@@ -28,7 +28,7 @@ final class QuiescentReplicas {
   private static final int TICKS_PER_CHECK = 20;
 
   private final PeerLinks links;
-  private final int ticksOfSilence;
+  private final long ticksOfSilence;
   private final Map<GroupId, GroupRunner<?>> active = new LinkedHashMap<>();
   private final Map<GroupId, Watched> quiescent = new LinkedHashMap<>();
   private final TreeMap<Integer, Neighbour> neighbours = new TreeMap<>();
@@ -52,7 +52,7 @@ final class QuiescentReplicas {
     /** How many leaders here have a follower there. */
     private int followed;
 
-    private int ticksSilent;
+    private long ticksSilent;
 
     /** Each follower is removed from the map after its next turn, if it is then active. */
     void wake(Consumer<GroupRunner<?>> how) {
@@ -63,7 +63,7 @@ final class QuiescentReplicas {
   /**
    * @param ticksOfSilence after which a node counts as dead
    */
-  QuiescentReplicas(PeerLinks links, int ticksOfSilence) {
+  QuiescentReplicas(PeerLinks links, long ticksOfSilence) {
     this.links = links;
     this.ticksOfSilence = ticksOfSilence;
   }

@@ -102,7 +102,7 @@ public final class RaftHost {
     this.space = new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer));
     this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
     long tickNanos = config.heartbeatNanos() / 2;
-    this.quiescent = new QuiescentReplicas(links, (int) (config.electionMinNanos() / tickNanos));
+    this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
     this.ticks = new TickWheel(seams.loop(), tickNanos, this::tick);
     links.listen(seams.loop(), new Incoming());
   }

@@ -37,7 +37,10 @@ final class ReadRequests {
     this.applier = applier;
     this.lease = ports.lease();
     this.timer = RoundTimer.ofReads(ports.clock(), ports.meter());
-    this.ticksWithoutAnswer = (int) (config.electionMaxNanos() / (config.heartbeatNanos() / 2)) + 1;
+    this.ticksWithoutAnswer =
+        (int)
+            Math.min(
+                Integer.MAX_VALUE, config.electionMaxNanos() / (config.heartbeatNanos() / 2) + 1);
     this.own = new Reads(config.maxWaitingReads(), 0);
     long lastId = Reads.FORWARDED_FIRST + ports.random().nextLong(Reads.FORWARDED_FIRST);
     this.forwarded = new Reads(config.maxWaitingReads(), lastId);

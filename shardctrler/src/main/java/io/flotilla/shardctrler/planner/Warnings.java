@@ -1,6 +1,7 @@
 package io.flotilla.shardctrler.planner;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.flotilla.base.text.Printable;
 import io.flotilla.shardctrler.state.FailureDomain;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -138,7 +139,7 @@ public final class Warnings {
       } else if (!sameZone.domain().zone().equals(zone)) {
         add(
             "nodes %d and %d are in zones '%s' and '%s', which count as two; correct node.zone",
-            sameZone.id(), node.id(), sameZone.domain().zone(), zone);
+            sameZone.id(), node.id(), Printable.of(sameZone.domain().zone()), Printable.of(zone));
       } else if (!node.domain().isLoopback() && !sameHost.domain().zone().equals(zone)) {
         add(
             "nodes %d and %d share host %s but not a zone; correct node.zone or node.host",
