@@ -36,6 +36,7 @@ import io.flotilla.v1.TransferLeaderRequest;
 import io.flotilla.v1.TransferLeaderResponse;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -236,6 +237,15 @@ public final class AdminClient {
   /** The users with their grants. The result has no hashes. */
   public CompletableFuture<UserList> users() {
     return start(USERS + "List", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
+  }
+
+  /** The caller's own user without hashes; empty if the caller has full access without one. */
+  public CompletableFuture<Optional<UserRecord>> self() {
+    return start(
+        USERS + "Self",
+        ListUsersRequest.getDefaultInstance(),
+        bytes -> UserList.parseFrom(bytes).getUsersList().stream().findFirst(),
+        true);
   }
 
   /**

@@ -17,6 +17,15 @@ import javax.crypto.spec.PBEKeySpec;
 
 /** Hashes passwords and tokens, and writes them as {@code authorization} headers. Any thread. */
 public final class Secrets {
+  /** The shortest password that can be set. Shorter ones that are stored still log in. */
+  public static final int NEW_PASSWORD_BYTES_MIN = 6;
+
+  /** The default and least number of rounds of a password's hash. */
+  public static final int ROUNDS_MIN = 210_000;
+
+  /** The most rounds. A node checks one password at a time, so this bounds the wait of others. */
+  public static final int ROUNDS_MAX = 2_100_000;
+
   /** The longest password. Its header must fit a node's limit. */
   public static final int PASSWORD_BYTES_MAX = 1024;
 
@@ -25,7 +34,6 @@ public final class Secrets {
       "a user name has at most 59 letters, digits and . _ @ -, and starts with a letter or digit";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,58}");
-  private static final int ITERATIONS = 210_000;
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
   private static final int ID_BYTES = 4;
@@ -40,12 +48,23 @@ public final class Secrets {
 
   /** Hashes a password with a new salt from a secure generator. Slow on purpose. */
   public static PasswordHash hashPassword(ByteString password, RandomGenerator secure) {
-    requireLength(password);
+    return hashPassword(password, ROUNDS_MIN, secure);
+  }
+
+  /** The same with more rounds, which a cluster takes from feature level 4 on. */
+  public static PasswordHash hashPassword(ByteString password, int rounds, RandomGenerator secure) {
+    if (password.size() < NEW_PASSWORD_BYTES_MIN || password.size() > PASSWORD_BYTES_MAX) {
+      throw invalid(
+          "a new password has " + NEW_PASSWORD_BYTES_MIN + " to " + PASSWORD_BYTES_MAX + " bytes");
+    }
+    if (!isRounds(rounds)) {
+      throw invalid("a password's hash has " + ROUNDS_MIN + " to " + ROUNDS_MAX + " rounds");
+    }
     ByteString salt = ByteString.copyFrom(draw(SALT_BYTES, secure));
     return PasswordHash.newBuilder()
         .setSalt(salt)
-        .setIterations(ITERATIONS)
-        .setHash(ByteString.copyFrom(derive(password, salt)))
+        .setIterations(rounds)
+        .setHash(ByteString.copyFrom(derive(password, salt, rounds)))
         .build();
   }
 
@@ -53,12 +72,13 @@ public final class Secrets {
   public static boolean matches(ByteString password, PasswordHash stored) {
     ByteString salt =
         stored.getSalt().isEmpty() ? ByteString.copyFrom(new byte[SALT_BYTES]) : stored.getSalt();
-    return MessageDigest.isEqual(derive(password, salt), stored.getHash().toByteArray());
+    int rounds = isRounds(stored.getIterations()) ? stored.getIterations() : ROUNDS_MIN;
+    return MessageDigest.isEqual(derive(password, salt, rounds), stored.getHash().toByteArray());
   }
 
   /** Whether the hash has the parameters that nodes verify. */
   public static boolean isWellFormed(PasswordHash hash) {
-    return hash.getIterations() == ITERATIONS
+    return isRounds(hash.getIterations())
         && hash.getSalt().size() == SALT_BYTES
         && hash.getHash().size() == HASH_BYTES;
   }
@@ -106,7 +126,9 @@ public final class Secrets {
     if (!isName(user)) {
       throw invalid(NAME_RULE);
     }
-    requireLength(password);
+    if (password.isEmpty() || password.size() > PASSWORD_BYTES_MAX) {
+      throw invalid("a password has 1 to " + PASSWORD_BYTES_MAX + " bytes");
+    }
     return "Basic "
         + Base64.getEncoder()
             .encodeToString(ByteString.copyFromUtf8(user + ":").concat(password).toByteArray());
@@ -124,22 +146,19 @@ public final class Secrets {
    * The JDK takes characters, and HMAC ignores trailing zero bytes. Base64 keeps all passwords
    * distinct.
    */
-  private static byte[] derive(ByteString password, ByteString salt) {
+  private static byte[] derive(ByteString password, ByteString salt, int rounds) {
     char[] text = Base64.getEncoder().encodeToString(password.toByteArray()).toCharArray();
     try {
       return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
-          .generateSecret(
-              new PBEKeySpec(text, salt.toByteArray(), ITERATIONS, HASH_BYTES * Byte.SIZE))
+          .generateSecret(new PBEKeySpec(text, salt.toByteArray(), rounds, HASH_BYTES * Byte.SIZE))
           .getEncoded();
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException("this Java runtime has no PBKDF2", missing);
     }
   }
 
-  private static void requireLength(ByteString password) {
-    if (password.isEmpty() || password.size() > PASSWORD_BYTES_MAX) {
-      throw invalid("a password has 1 to " + PASSWORD_BYTES_MAX + " bytes");
-    }
+  private static boolean isRounds(int rounds) {
+    return rounds >= ROUNDS_MIN && rounds <= ROUNDS_MAX;
   }
 
   private static byte[] draw(int count, RandomGenerator secure) {

@@ -1,11 +1,14 @@
 package io.flotilla.deploy.access;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.v1.UserChange;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +40,30 @@ public final class AccessGuard {
               "users need TLS: a caller in plaintext always has full access"));
     }
     return Optional.empty();
+  }
+
+  /**
+   * An allowed call as its handler must get it. This node's users may be out of date, so a change
+   * of the caller's own password holds only if the controller still has the one that it logged in
+   * with.
+   */
+  public static Call pinned(Call call) {
+    if (!call.method().equals(MethodRights.CHANGE_USER)
+        || call.access() instanceof Access.Unrestricted) {
+      return call;
+    }
+    try {
+      UserChange change = UserChange.parseFrom(call.request());
+      Optional<ByteString> salt = MethodRights.saltOfOwnPassword(call.access(), change);
+      if (salt.isEmpty()) {
+        return call;
+      }
+      UserChange once = change.toBuilder().setOldSalt(salt.get()).build();
+      return new Call(
+          call.method(), once.toByteString(), call.remainingNanos(), call.caller(), call.access());
+    } catch (InvalidProtocolBufferException malformed) {
+      throw new AssertionError("an allowed change of a user does not parse", malformed);
+    }
   }
 
   /** Opens a stream that ends when its caller loses the rights for it. */

@@ -9,6 +9,7 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.shardctrler.users.Login;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.v1.KvOuterClass;
@@ -31,6 +32,10 @@ public final class MethodRights {
       List.of("flotilla.v1.Kv/Batch", "flotilla.v1.Watches/Poll");
 
   static final String CHANGE_USER = "flotilla.v1.Users/Change";
+
+  /** A node answers this one from its own copy of the users. */
+  public static final String SELF = "flotilla.v1.Users/Self";
+
   private static final String PUBLIC = "flotilla.v1.";
   private static final String INTERNAL = "flotilla.internal.v1.";
 
@@ -114,8 +119,9 @@ public final class MethodRights {
         "TransferLeader",
         "SetPlacement",
         "ForgetNode");
-    add(admin, PUBLIC + "Controller", "Moves", "Nodes", "Status", "Placement");
+    add(admin, PUBLIC + "Controller", "Moves", "Nodes", "Placement");
     add(admin, PUBLIC + "Users", "List");
+    rules.put(SELF, (access, request) -> access.checkLogin());
     rules.put(CHANGE_USER, MethodRights::changeUser);
     // An interrupted init has no controller yet. A node that has a cluster changes nothing on Init.
     add(
@@ -123,10 +129,14 @@ public final class MethodRights {
         INTERNAL + "Node",
         "Hello");
     add((access, request) -> admin(access).filter(RpcFailure::isDenial), INTERNAL + "Node", "Init");
-    // The commands for backup, verification and recovery call these.
+    // A backup records the cluster's id, which only the status has.
+    Rule backup =
+        (access, request) -> access instanceof Login login ? login.checkBackup() : admin(access);
+    add(backup, PUBLIC + "Controller", "Status");
+    add(backup, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
+    // The commands for verification and recovery call these.
     add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile", "Compact");
     add(admin, INTERNAL + "Audit", "Chains", "Digest", "Digests");
-    add(admin, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
     add(admin, INTERNAL + "Monitor", "Health", "Events", "BundleFile");
     add(admin, INTERNAL + "Group", "Piece");
     add(admin, INTERNAL + "Recovery", "Evacuate");
@@ -172,8 +182,14 @@ public final class MethodRights {
     return switch (change.getChangeCase()) {
       case GRANT -> access.check(Role.ADMIN, change.getGrant().getPrefix());
       case REVOKE -> access.check(Role.ADMIN, change.getRevoke());
+      case PASSWORD ->
+          saltOfOwnPassword(access, change).isPresent() ? access.checkLogin() : admin(access);
       default -> admin(access);
     };
+  }
+
+  static Optional<ByteString> saltOfOwnPassword(Access access, UserChange change) {
+    return access instanceof Login login ? login.saltOfOwnPassword(change) : Optional.empty();
   }
 
   private static Optional<RpcFailure> admin(Access access) {

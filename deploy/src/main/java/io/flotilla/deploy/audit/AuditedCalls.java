@@ -26,13 +26,13 @@ public final class AuditedCalls {
   private static final Set<String> SERVICES = Set.of("Controller", "Users", "Recovery");
 
   private static final Set<String> READS =
-      Set.of("Query", "WatchAfter", "Moves", "Nodes", "Status", "Placement", "List");
+      Set.of("Query", "WatchAfter", "Moves", "Nodes", "Status", "Placement", "List", "Self");
 
   /** A backup changes nothing, but copies all data. */
   private static final Set<String> OTHERS = Set.of("Node/Init", "Backup/Open");
 
   /** The state of a rebuilt controller holds the hashes of all users. */
-  private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "state");
+  private static final Set<String> SECRET_FIELDS = Set.of("hash", "salt", "old_salt", "state");
 
   private static final int DENIED_BYTES_MAX = 8 << 10;
 

@@ -13,6 +13,7 @@ import io.flotilla.deploy.shell.FlotillaCommand;
 import io.flotilla.deploy.shell.SecretInput;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.v1.Grant;
+import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserChange;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -38,9 +39,11 @@ final class UserCommand extends FlotillaCommand {
     return new CommandLine(new UserCommand(shell))
         .addSubcommand(new Add(shell))
         .addSubcommand(new UserListCommand(shell))
+        .addSubcommand(new UserListCommand.WhoAmI(shell))
         .addSubcommand(new Remove(shell))
         .addSubcommand(new GrantRole(shell))
         .addSubcommand(new Revoke(shell))
+        .addSubcommand(new BackupRight(shell))
         .addSubcommand(new Password(shell))
         .addSubcommand(new Token(shell));
   }
@@ -75,11 +78,28 @@ final class UserCommand extends FlotillaCommand {
     }
   }
 
+  /** A change that may set a password. */
+  abstract static class Hashing extends Change {
+    @Option(
+        names = "--rounds",
+        paramLabel = "N",
+        description = "Rounds of the password's hash: 210000 (default) to 2100000.")
+    private int rounds = Secrets.ROUNDS_MIN;
+
+    Hashing(Shell shell) {
+      super(shell);
+    }
+
+    final PasswordHash hash(ByteString password) {
+      return Secrets.hashPassword(password, rounds, new SecureRandom());
+    }
+  }
+
   @Command(
       name = "add",
       description =
           "Add a user. The certificate user:NAME logs in as this user. The first user turns the checks on.")
-  static final class Add extends Change {
+  static final class Add extends Hashing {
     @Option(names = "--admin", description = "Grant admin on all keys, which includes the cluster.")
     private boolean isAdmin;
 
@@ -101,8 +121,7 @@ final class UserCommand extends FlotillaCommand {
         add.addGrantsBuilder().setRole(Grant.Role.ADMIN);
       }
       file.map(path -> SecretInput.readNew(shell(), NEW_PASSWORD, path))
-          .ifPresent(
-              password -> add.setPassword(Secrets.hashPassword(password, new SecureRandom())));
+          .ifPresent(password -> add.setPassword(hash(password)));
       return "added user " + name;
     }
   }
@@ -164,8 +183,27 @@ final class UserCommand extends FlotillaCommand {
     }
   }
 
-  @Command(name = "password", description = "Set or remove a user's password.")
-  static final class Password extends Change {
+  @Command(name = "backup-right", description = "Allow a user to take backups of all keys.")
+  static final class BackupRight extends Change {
+    @Option(names = "--remove", description = "Take the right away.")
+    private boolean isRemoved;
+
+    BackupRight(Shell shell) {
+      super(shell);
+    }
+
+    @Override
+    String prepare(UserChange.Builder change) {
+      change.setMayBackUp(!isRemoved);
+      return (isRemoved ? "removed the backup right of " : "granted the backup right to ") + name;
+    }
+  }
+
+  @Command(
+      name = "password",
+      description =
+          "Set or remove a user's password. A user who logs in by password may set its own.")
+  static final class Password extends Hashing {
     @Option(
         names = NEW_PASSWORD,
         converter = SecretInput.Source.class,
@@ -192,7 +230,7 @@ final class UserCommand extends FlotillaCommand {
       ByteString password =
           file.map(path -> SecretInput.readNew(shell(), NEW_PASSWORD, path))
               .orElseGet(this::askTwice);
-      change.setPassword(Secrets.hashPassword(password, new SecureRandom()));
+      change.setPassword(hash(password));
       return "set the password of " + name;
     }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** The users, without secrets. */
@@ -24,20 +25,42 @@ final class UserListCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    Table table = new Table("name", "grants", "password", "tokens");
     List<UserRecord> users = await(client.admin().users()).getUsersList();
-    for (UserRecord user : users) {
-      table.row(
-          user.getName(),
-          user.getGrantsList().stream().map(UserListCommand::text).toList(),
-          user.hasPassword(),
-          user.getTokensList().stream().map(UserListCommand::text).toList());
-    }
-    print(table);
+    print(table(users));
     if (users.isEmpty()) {
       shell().warn("there are no users, so every caller that a node accepts has full access");
     }
     return Exit.DONE;
+  }
+
+  @Command(name = "whoami", description = "Your own user, with its grants and tokens.")
+  static final class WhoAmI extends ListingCommand {
+    WhoAmI(Shell shell) {
+      super(shell);
+    }
+
+    @Override
+    protected int run(FlotillaClient client) throws IOException {
+      List<UserRecord> own = await(client.admin().self()).stream().toList();
+      print(table(own));
+      if (own.isEmpty()) {
+        shell().say("you have full access without a user");
+      }
+      return Exit.DONE;
+    }
+  }
+
+  private static Table table(List<UserRecord> users) {
+    Table table = new Table("name", "grants", "password", "tokens");
+    for (UserRecord user : users) {
+      Stream<String> backup = user.getMayBackUp() ? Stream.of("backup") : Stream.empty();
+      table.row(
+          user.getName(),
+          Stream.concat(user.getGrantsList().stream().map(UserListCommand::text), backup).toList(),
+          user.hasPassword(),
+          user.getTokensList().stream().map(UserListCommand::text).toList());
+    }
+    return table;
   }
 
   static String text(UserToken token) {

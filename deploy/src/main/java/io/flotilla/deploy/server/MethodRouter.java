@@ -151,7 +151,7 @@ final class MethodRouter implements RpcServer {
     } else if (handler == null) {
       reply.fail(notServed(call.method()));
     } else {
-      handler.handle(call, reply);
+      handler.handle(AccessGuard.pinned(call), reply);
     }
   }
 

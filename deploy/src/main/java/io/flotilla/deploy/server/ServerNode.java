@@ -112,6 +112,9 @@ public final class ServerNode implements AutoCloseable {
         new AccessGuard(loop, new MethodRights(new RequestRates(loop, meter, config.users())));
     users.onChange(guard::recheck);
     this.router = new MethodRouter(guard);
+    router.bind(
+        MethodRights.SELF,
+        (call, reply) -> reply.answer(users.table().listing(call.access().name()).toByteString()));
     this.clientPort =
         new GrpcServerHost(
             config.listen().client().host(),

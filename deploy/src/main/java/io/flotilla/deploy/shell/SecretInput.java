@@ -2,14 +2,13 @@ package io.flotilla.deploy.shell;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextLines;
+import io.flotilla.base.tls.Pem;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -72,10 +71,7 @@ public final class SecretInput {
       if (file.toString().equals("-")) {
         return content(shell.in(), option);
       }
-      PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-      if (Files.isRegularFile(file)
-          && view != null
-          && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
+      if (Files.isRegularFile(file) && Pem.isOpenToAll(file)) {
         throw CommandFailure.usage(
             "every user can read the file of %s; run chmod 600 on it", option);
       }

@@ -112,7 +112,7 @@ final class UsersTest {
 
   @Test
   void aPasswordMayHaveAnyBytes() throws IOException {
-    byte[] bytes = {':', (byte) 0xff, '\n', ' ', 0};
+    byte[] bytes = {'a', ':', (byte) 0xff, '\n', ' ', 0};
     Path file = Files.write(temp.resolve("password"), bytes);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     user("add bob --new-password-file " + file).refused("chmod 600");
@@ -121,7 +121,7 @@ final class UsersTest {
     try {
       run(Map.of(), "put bob v --user bob --password-file " + file).succeeded();
       try (FlotillaClient client =
-          FlotillaClient.connect(config().withPassword("bob", ByteString.copyFrom(bytes, 0, 4)))) {
+          FlotillaClient.connect(config().withPassword("bob", ByteString.copyFrom(bytes, 0, 5)))) {
         assertThat(code(client.get(key("bob")))).isEqualTo(Code.UNAUTHENTICATED);
       }
     } finally {
@@ -137,7 +137,7 @@ final class UsersTest {
     user("grant nobody read x").refused("no user nobody");
     user("grant admin owner x").refused("owner");
     user("token admin --ttl 0s").refused("at least 1s");
-    user("password admin --new-password-file -").refused("1 to 1024 bytes");
+    user("password admin --new-password-file -").refused("6 to 1024 bytes");
     run(Map.of(), "get k --user admin").refused("--password-file");
     run(Map.of("FLOTILLA_TOKEN", "two words"), "get k").refused("malformed");
     run(Map.of("FLOTILLA_TOKEN", "flt_0"), "get k").refused("unknown");
@@ -279,7 +279,7 @@ final class UsersTest {
 
   @Test
   void everyMethodNeedsALoginAndMostNeedARole() {
-    Set<String> methods = new TreeSet<>(List.of("grpc.health.v1.Health/Check"));
+    Set<String> methods = new TreeSet<>();
     try (ThreadEventLoop loop = new ThreadEventLoop("rights", Throwable::printStackTrace)) {
       methods.addAll(
           new MethodRights(new RequestRates(loop, Meter.NONE, UsersConfig.DEFAULT)).methods());
@@ -290,6 +290,8 @@ final class UsersTest {
           .allMatch(
               method ->
                   ask(anonymous, method, ByteString.EMPTY) == RpcFailure.Code.UNAUTHENTICATED);
+      assertThat(ask(anonymous, "grpc.health.v1.Health/Check", ByteString.EMPTY))
+          .isInstanceOf(ByteString.class);
       // These name no key when they are empty, or have a test of their own.
       methods.removeIf(
           method ->
@@ -301,7 +303,7 @@ final class UsersTest {
               method -> ask(flo, method, ByteString.EMPTY) != RpcFailure.Code.PERMISSION_DENIED)
           .map(method -> method.substring(method.lastIndexOf('.') + 1))
           .containsExactlyInAnyOrder(
-              "Health/Check",
+              "Users/Self",
               "Node/Hello",
               "Controller/Query",
               "Controller/WatchAfter",
@@ -332,6 +334,45 @@ final class UsersTest {
     run(gil, "ctl user grant gil read team").refused("role admin");
     run(gil, "ctl user token admin").refused("role admin");
     assertThat(user("list").out()).contains("admin 'team/'").doesNotContain("flt_");
+  }
+
+  @Test
+  void aUserSeesItsRightsAndChangesOnlyThePasswordThatItKnows() throws IOException {
+    user("add hal --new-password-file " + secret("short")).refused("6 to 1024 bytes");
+    user("add hal --rounds 9 --new-password-file " + secret("first-one")).refused("rounds");
+    user("add hal --rounds 210001 --new-password-file " + secret("first-one")).succeeded();
+    user("grant hal read hal/").succeeded();
+    Map<String, String> first = Map.of("FLOTILLA_USER", "hal", "FLOTILLA_PASSWORD", "first-one");
+    Map<String, String> second = Map.of("FLOTILLA_USER", "hal", "FLOTILLA_PASSWORD", "second-one");
+    Map<String, String> token = Map.of("FLOTILLA_TOKEN", user("token hal").out());
+    String newPassword = " --new-password-file " + secret("second-one");
+
+    assertThat(run(token, "ctl user whoami").out()).contains("read 'hal/'").doesNotContain("admin");
+    run(token, "ctl user password hal" + newPassword).refused("role admin");
+    run(first, "ctl user password admin" + newPassword).refused("role admin");
+    run(first, "ctl user password hal --remove").refused("role admin");
+    run(first, "ctl user password hal" + newPassword).succeeded();
+    run(first, "ctl user whoami").refused("password is wrong");
+    run(second, "ctl user whoami").succeeded();
+  }
+
+  @Test
+  void theBackupRightAllowsBackupsAndNoChange() {
+    user("add nightly").succeeded();
+    user("backup-right nightly").succeeded();
+    Map<String, String> nightly = Map.of("FLOTILLA_TOKEN", user("token nightly").out());
+
+    run(nightly, "ctl backup " + temp.resolve("nightly")).succeeded();
+    assertThat(run(nightly, "ctl user whoami").out()).contains("backup");
+    run(nightly, "put k v").refused("role write");
+    run(nightly, "ctl user list").refused("role admin");
+    run(nightly, "ctl user backup-right admin").refused("role admin");
+    user("backup-right nightly --remove").succeeded();
+    run(nightly, "ctl backup " + temp.resolve("later")).refused("or the backup right");
+  }
+
+  private static Path secret(String text) throws IOException {
+    return Files.writeString(Files.createTempFile(temp, "secret", ""), text);
   }
 
   /** A new user with a token, which may write below its name. */

@@ -11,6 +11,7 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.CtrlResult;
 import io.flotilla.shardctrler.state.LevelRules;
+import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserSync;
 import io.flotilla.shardctrler.users.UserTable;
 import io.flotilla.v1.ChangeResponse;
@@ -86,6 +87,7 @@ final class UserService {
   private void change(UserChange change, long until, RpcReply reply) {
     List<Integer> outdated =
         state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
+    boolean isFourth = UserRules.needsFourthLevel(change);
     if (change.getSerializedSize() > CHANGE_BYTES_MAX) {
       reply.fail(Failures.invalid("the change is above 512 KiB"));
     } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
@@ -93,6 +95,11 @@ final class UserService {
           state.get().nodes().values(),
           Methods.HELLO,
           hellos -> raiseLevel(Views.featureLevels(hellos), reply));
+    } else if (isFourth && state.get().featureLevel() < FeatureLevel.FOURTH) {
+      reply.fail(
+          Failures.invalid(
+              "the backup right, more rounds and changing one's own password need feature level 4;"
+                  + " upgrade all nodes"));
     } else if (state.get().users().isEmpty() && !outdated.isEmpty()) {
       // An old node forwards any request under its own certificate. A current node that missed the
       // survey of the level registers again soon, so the caller retries.
@@ -103,7 +110,7 @@ final class UserService {
                   + " may be too old to check users; upgrade them, or run 'ctl nodes forget'"));
     } else {
       log.change(
-          new CtrlCommand.ChangeUser(change),
+          new CtrlCommand.ChangeUser(change, isFourth),
           reply,
           result -> awaitNodes(((CtrlResult.Changed) result).version(), until, reply));
     }

@@ -85,6 +85,8 @@ public final class CommandCodec {
           .getAdvanceTimeBuilder()
           .setElapsedNanos(time.elapsedNanos())
           .setSpanNanos(time.spanNanos());
+    } else if (command instanceof CtrlCommand.ChangeUser user && user.isFourth()) {
+      entry.setChangeUser4(user.change().toByteString());
     } else if (command instanceof CtrlCommand.ChangeUser user) {
       entry.setChangeUser(user.change().toByteString());
     } else if (!encodeOfReplica(command, entry)) {
@@ -148,7 +150,10 @@ public final class CommandCodec {
       case RAISE_LEVEL ->
           new RaiseLevel(entry.getRaiseLevel().getLevel(), entry.getRaiseLevel().getNodesList());
       case PLACEMENT -> new CtrlCommand.Placement(PlacementCodec.decode(entry.getPlacement()));
-      case CHANGE_USER -> new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser()));
+      case CHANGE_USER ->
+          new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser()), false);
+      case CHANGE_USER_4 ->
+          new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser4()), true);
       case COMMAND_NOT_SET -> throw new InvalidProtocolBufferException("no command");
     };
   }

@@ -69,7 +69,7 @@ public final class ControllerMachine {
       return new PlacementRules(state).apply(placement.command());
     }
     if (command instanceof CtrlCommand.ChangeUser user) {
-      return UserCommands.apply(state, user.change());
+      return UserCommands.apply(state, user);
     }
     CtrlResult result = dispatch(command);
     if (state.placement().isEnabled() && !(result instanceof Refused)) {

@@ -184,6 +184,6 @@ public sealed interface CtrlCommand {
   /** A command of automatic placement. */
   record Placement(PlacementCommand command) implements CtrlCommand {}
 
-  /** Adds, changes or removes a user; from feature level 3 on. */
-  record ChangeUser(UserChange change) implements CtrlCommand {}
+  /** Adds, changes or removes a user, by the rules of feature level 3 or 4. */
+  record ChangeUser(UserChange change, boolean isFourth) implements CtrlCommand {}
 }

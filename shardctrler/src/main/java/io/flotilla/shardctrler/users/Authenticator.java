@@ -15,6 +15,7 @@ import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -80,7 +81,7 @@ public final class Authenticator implements Logins {
       } else if (CertificateNames.isNode(origin.certificate())) {
         accepted.accept(new Access.Unrestricted(origin.certificate()));
       } else {
-        accept(origin.certificate(), user -> true);
+        accept(origin.certificate(), user -> true, Optional.empty());
       }
     }
 
@@ -99,7 +100,11 @@ public final class Authenticator implements Logins {
           .table()
           .ownerOf(hash)
           .ifPresentOrElse(
-              owner -> accept(CertificateNames.user(owner.getName()), user -> hasToken(user, hash)),
+              owner ->
+                  accept(
+                      CertificateNames.user(owner.getName()),
+                      user -> hasToken(user, hash),
+                      Optional.empty()),
               () -> refuse("the token is unknown, expired or revoked"));
     }
 
@@ -125,7 +130,10 @@ public final class Authenticator implements Logins {
       Consumer<Boolean> then =
           isRight -> {
             if (isRight) {
-              accept(CertificateNames.user(name), user -> user.getPassword().equals(stored));
+              accept(
+                  CertificateNames.user(name),
+                  user -> user.getPassword().equals(stored),
+                  Optional.of(stored.getSalt()));
             } else {
               refuse("the user name or password is wrong");
             }
@@ -138,8 +146,8 @@ public final class Authenticator implements Logins {
     }
 
     /** Stale users refuse no login here, because {@code init} and probes must work without them. */
-    private void accept(String name, Predicate<UserRecord> isValid) {
-      Login login = new Login(name, isValid, users, rates, meter);
+    private void accept(String name, Predicate<UserRecord> isValid, Optional<ByteString> salt) {
+      Login login = new Login(name, isValid, salt, users, rates, meter);
       login
           .checkLogin()
           .filter(RpcFailure::isDenial)

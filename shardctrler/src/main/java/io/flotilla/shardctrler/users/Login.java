@@ -7,18 +7,20 @@ import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserRecord;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** A caller's rights, read from the node's current users at every check. Owned by the loop. */
-final class Login implements Access {
+public final class Login implements Access {
   private static final int SHOWN_BYTES_MAX = 64;
 
   private final String name;
   private final String userName;
   private final Predicate<UserRecord> isValid;
+  private final Optional<ByteString> passwordSalt;
   private final LocalUsers users;
   private final RequestRates rates;
   private final Meter meter;
@@ -32,12 +34,14 @@ final class Login implements Access {
   Login(
       String name,
       Predicate<UserRecord> isValid,
+      Optional<ByteString> passwordSalt,
       LocalUsers users,
       RequestRates rates,
       Meter meter) {
     this.name = name;
     this.userName = CertificateNames.userOf(name).orElse("");
     this.isValid = isValid;
+    this.passwordSalt = passwordSalt;
     this.users = users;
     this.rates = rates;
     this.meter = meter;
@@ -87,6 +91,29 @@ final class Login implements Access {
                 + role.name().toLowerCase(Locale.ROOT)
                 + " on "
                 + shown(prefix)));
+  }
+
+  /** Checks the login, and that the user may take a backup of all keys. */
+  public Optional<RpcFailure> checkBackup() {
+    if (user().filter(UserRecord::getMayBackUp).isPresent()) {
+      return checkLogin();
+    }
+    return check(Role.ADMIN, ByteString.EMPTY)
+        .map(
+            refusal ->
+                refusal.code() == Code.PERMISSION_DENIED
+                    ? new RpcFailure(refusal.code(), refusal.message() + ", or the backup right")
+                    : refusal);
+  }
+
+  /**
+   * The old salt, if a user who is no admin replaces the password by which it has logged in. A
+   * token or a certificate does not suffice, or its holder could outlast it.
+   */
+  public Optional<ByteString> saltOfOwnPassword(UserChange change) {
+    boolean isOwn = change.hasPassword() && change.getName().equals(userName);
+    boolean isAdmin = user().filter(UserRules::isAdmin).isPresent();
+    return isOwn && !isAdmin ? passwordSalt : Optional.empty();
   }
 
   @Override

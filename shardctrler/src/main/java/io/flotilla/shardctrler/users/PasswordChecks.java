@@ -16,14 +16,17 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Verifies passwords off the loop, one at a time for each host, with a pause after a wrong one.
- * Owned by the loop.
+ * Verifies passwords off the loop, one at a time for each host. After a wrong one, that host's
+ * other attempts for the same user name pause. Owned by the loop.
  *
- * <p>A connection that repeats its password gets the same verdict at once. Any other attempt waits
- * for its turn, even if the password is known to be right: a prompt answer would confirm a guess.
+ * <p>A connection that repeats its password gets the same verdict at once. So does a host that
+ * repeats a wrong one, which is no new guess: a stale client behind a proxy delays nobody. Any
+ * other attempt waits for its turn, even if the password is known to be right, because a prompt
+ * answer would confirm a guess.
  */
 public final class PasswordChecks {
-  static final int WAITING_PER_HOST_MAX = 64;
+  static final int WAITING_PER_NAME_MAX = 64;
+  static final int NAMES_PER_HOST_MAX = 64;
   private static final int HOSTS_MAX = 256;
   private static final int CALLS_PER_ATTEMPT_MAX = 1_024;
   private static final int CALLS_MAX = 16_384;
@@ -33,7 +36,7 @@ public final class PasswordChecks {
   private final EventLoop hashing;
   private final BiPredicate<ByteString, PasswordHash> matches;
   private final long delayNanos;
-  private final TreeMap<String, ArrayDeque<Attempt>> byHost = new TreeMap<>();
+  private final TreeMap<String, Host> byHost = new TreeMap<>();
 
   /** The last attempt by connection and user name. */
   private final LinkedHashMap<String, Attempt> last = new LinkedHashMap<>(16, 0.75f, true);
@@ -41,10 +44,15 @@ public final class PasswordChecks {
   /** The last right password by user name, so that a new connection needs no slow hash. */
   private final LinkedHashMap<String, Claim> verified = new LinkedHashMap<>();
 
+  /** The passwords that each host has had refused. */
+  private final LinkedHashMap<Guess, Boolean> wrong = new LinkedHashMap<>(16, 0.75f, true);
+
   private int calls;
 
   /** The claim that the header with this digest matches a stored hash. */
   private record Claim(String user, ByteString digest, PasswordHash stored) {}
+
+  private record Guess(String host, Claim claim) {}
 
   private static final class Attempt {
     final Claim claim;
@@ -86,21 +94,17 @@ public final class PasswordChecks {
       return await(earlier, then);
     }
     last.remove(connection);
-    String host = origin.host();
-    boolean isIdle = !byHost.containsKey(host);
-    ArrayDeque<Attempt> queue = byHost.getOrDefault(host, new ArrayDeque<>());
+    if (wrong.get(new Guess(origin.host(), claim)) != null) {
+      then.accept(false);
+      return true;
+    }
+    Host host = byHost.getOrDefault(origin.host(), new Host(origin.host()));
     Attempt attempt = new Attempt(claim, password);
-    if (queue.size() >= WAITING_PER_HOST_MAX
-        || (isIdle && byHost.size() >= HOSTS_MAX)
-        || !await(attempt, then)) {
+    if (!host.hasRoomFor(user) || !await(attempt, then)) {
       return false;
     }
     remember(last, connection, attempt);
-    queue.add(attempt);
-    if (isIdle) {
-      byHost.put(host, queue);
-      next(host, queue);
-    }
+    host.add(attempt);
     return true;
   }
 
@@ -117,24 +121,79 @@ public final class PasswordChecks {
     return true;
   }
 
-  private void next(String host, ArrayDeque<Attempt> queue) {
-    while (!queue.isEmpty() && isVerified(queue.element().claim)) {
-      decide(queue.remove(), true);
+  /** The attempts of one address. A name has a queue while it is hashed, waits or pauses. */
+  private final class Host {
+    private final String address;
+    private final TreeMap<String, ArrayDeque<Attempt>> byName = new TreeMap<>();
+
+    /** The first of these is being hashed. */
+    private final ArrayDeque<ArrayDeque<Attempt>> turns = new ArrayDeque<>();
+
+    Host(String address) {
+      this.address = address;
     }
-    if (queue.isEmpty()) {
-      byHost.remove(host);
-      return;
+
+    boolean hasRoomFor(String name) {
+      ArrayDeque<Attempt> queue = byName.get(name);
+      if (queue != null) {
+        return queue.size() < WAITING_PER_NAME_MAX;
+      }
+      return byName.isEmpty() ? byHost.size() < HOSTS_MAX : byName.size() < NAMES_PER_HOST_MAX;
     }
-    Attempt attempt = queue.element();
-    hashing.execute(
-        () -> {
-          boolean isRight = matches.test(attempt.password, attempt.claim.stored());
-          loop.execute(
-              () -> {
-                decide(queue.remove(), isRight);
-                loop.schedule(isRight ? 0 : delayNanos, () -> next(host, queue));
-              });
-        });
+
+    void add(Attempt attempt) {
+      String name = attempt.claim.user();
+      boolean isIdle = !byName.containsKey(name);
+      ArrayDeque<Attempt> queue = byName.computeIfAbsent(name, unused -> new ArrayDeque<>());
+      queue.add(attempt);
+      if (isIdle) {
+        byHost.put(address, this);
+        next(name, queue);
+      }
+    }
+
+    private void next(String name, ArrayDeque<Attempt> queue) {
+      while (!queue.isEmpty() && isKnown(queue.element().claim)) {
+        Attempt attempt = queue.remove();
+        decide(attempt, isVerified(attempt.claim));
+      }
+      if (queue.isEmpty()) {
+        byName.remove(name);
+        if (byName.isEmpty()) {
+          byHost.remove(address);
+        }
+        return;
+      }
+      turns.add(queue);
+      if (turns.size() == 1) {
+        hash(queue.element());
+      }
+    }
+
+    private boolean isKnown(Claim claim) {
+      return isVerified(claim) || wrong.containsKey(new Guess(address, claim));
+    }
+
+    private void hash(Attempt attempt) {
+      hashing.execute(
+          () -> {
+            boolean isRight = matches.test(attempt.password, attempt.claim.stored());
+            loop.execute(() -> hashed(isRight));
+          });
+    }
+
+    private void hashed(boolean isRight) {
+      ArrayDeque<Attempt> queue = turns.remove();
+      if (!turns.isEmpty()) {
+        hash(turns.element().element());
+      }
+      Attempt attempt = queue.remove();
+      if (!isRight) {
+        remember(wrong, new Guess(address, attempt.claim), true);
+      }
+      decide(attempt, isRight);
+      loop.schedule(isRight ? 0 : delayNanos, () -> next(attempt.claim.user(), queue));
+    }
   }
 
   private boolean isVerified(Claim claim) {
@@ -152,7 +211,7 @@ public final class PasswordChecks {
     attempt.callers.clear();
   }
 
-  private static <T> void remember(Map<String, T> cache, String key, T value) {
+  private static <K, V> void remember(Map<K, V> cache, K key, V value) {
     cache.put(key, value);
     if (cache.size() > REMEMBERED_MAX) {
       cache.remove(cache.keySet().iterator().next());

@@ -27,6 +27,8 @@ public final class UserRules {
   /** Nodes receive the whole table in one message. */
   private static final int TABLE_BYTES_MAX = 1 << 20;
 
+  private static final int THIRD_ROUNDS = 210_000;
+
   private UserRules() {}
 
   /** The change is invalid for these users. */
@@ -36,6 +38,23 @@ public final class UserRules {
     Refused(String reason) {
       super(reason);
     }
+  }
+
+  /** Whether only the rules of feature level 4 can make this change. */
+  public static boolean needsFourthLevel(UserChange change) {
+    PasswordHash hash = change.hasAdd() ? change.getAdd().getPassword() : change.getPassword();
+    return change.hasMayBackUp()
+        || !change.getOldSalt().isEmpty()
+        || hash.getIterations() > THIRD_ROUNDS;
+  }
+
+  /** The next version of the table, by the rules of feature level 3. */
+  public static UserTable applyAtThirdLevel(UserTable table, UserChange change) throws Refused {
+    // A leader of that level passes on the fields that it does not know, and ignores them.
+    UserChange known = change.toBuilder().clearOldSalt().build();
+    // SAFETY old-user-changes-keep-their-rules: replicas of two releases would hold different users
+    require(!needsFourthLevel(known), "this change needs feature level 4");
+    return apply(table, known);
   }
 
   /** The next version of the table. */
@@ -75,12 +94,16 @@ public final class UserRules {
     return new UserTable(list);
   }
 
-  private static boolean isAdmin(UserRecord user) {
+  static boolean isAdmin(UserRecord user) {
     return UserTable.allows(user, Access.Role.ADMIN, ByteString.EMPTY);
   }
 
   private static UserRecord changed(UserTable table, UserRecord.Builder user, UserChange change)
       throws Refused {
+    // SAFETY own-password-is-replaced-once: a thief's late change would undo an admin's reset
+    require(
+        change.getOldSalt().isEmpty() || change.getOldSalt().equals(user.getPassword().getSalt()),
+        "the password of " + user.getName() + " was changed meanwhile");
     switch (change.getChangeCase()) {
       case ADD -> {
         // Repeated grants count too, or they could push others out of the audit line.
@@ -109,6 +132,7 @@ public final class UserRules {
           require(
               dropTokens(user, token -> token.getId().equals(change.getRevokeToken())),
               user.getName() + " has no token with this id");
+      case MAY_BACK_UP -> user.setMayBackUp(change.getMayBackUp());
       case REMOVE, CHANGE_NOT_SET -> throw new Refused("the request names no change");
     }
     return user.build();
@@ -136,7 +160,7 @@ public final class UserRules {
   private static void setPassword(UserRecord.Builder user, PasswordHash hash) throws Refused {
     require(
         Secrets.isWellFormed(hash),
-        "a password hash has 32 bytes, a salt of 16 and 210000 iterations");
+        "a password hash has 32 bytes, a salt of 16 and 210000 to 2100000 iterations");
     user.setPassword(hash);
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.tls.CertificateNames;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.UserList;
 import io.flotilla.v1.UserRecord;
@@ -58,7 +59,17 @@ public final class UserTable {
 
   /** The users without salts and hashes. */
   public UserList listing() {
-    UserList.Builder shown = list.toBuilder();
+    return withoutHashes(list.toBuilder());
+  }
+
+  /** The same with only the user whose certificate would have this common name, if there is one. */
+  public UserList listing(String commonName) {
+    UserList.Builder shown = UserList.newBuilder().setVersion(version());
+    CertificateNames.userOf(commonName).flatMap(this::find).ifPresent(shown::addUsers);
+    return withoutHashes(shown);
+  }
+
+  private static UserList withoutHashes(UserList.Builder shown) {
     for (UserRecord.Builder user : shown.getUsersBuilderList()) {
       if (user.hasPassword()) {
         user.getPasswordBuilder().clearSalt().clearHash();

@@ -4,7 +4,7 @@ package io.flotilla.shardctrler.users;
  * A node's settings for users.
  *
  * @param staleAfterNanos how long it serves users without an answer from the controller
- * @param passwordDelayNanos the pause after a wrong password, for each address
+ * @param passwordDelayNanos the pause after a wrong password, for each address and user name
  * @param requestsPerSecond the limit for each user; 0 for none
  */
 public record UsersConfig(long staleAfterNanos, long passwordDelayNanos, int requestsPerSecond) {

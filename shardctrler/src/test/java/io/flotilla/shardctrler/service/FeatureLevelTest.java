@@ -43,6 +43,21 @@ final class FeatureLevelTest {
   }
 
   @Test
+  void theBackupRightWaitsForTheFourthLevel() {
+    UserChange.Builder add = UserChange.newBuilder().setName("ada");
+    add.getAddBuilder().addGrantsBuilder().setRole(Grant.Role.ADMIN);
+    UserChange right = UserChange.newBuilder().setName("ada").setMayBackUp(true).build();
+    cluster.servers.forEach(server -> server.install(FeatureLevel.THIRD));
+    cluster.simulation.runFor(40 * SECOND);
+    assertThat(cluster.ask(1, Methods.CHANGE_USER, add.build(), SECOND).failure()).isEmpty();
+    assertThat(cluster.ask(1, Methods.CHANGE_USER, right, SECOND).failure().orElseThrow().message())
+        .contains("feature level 4");
+
+    upgrade(cluster.servers);
+    assertThat(cluster.ask(1, Methods.CHANGE_USER, right, SECOND).failure()).isEmpty();
+  }
+
+  @Test
   void levelRisesWhenTheLastNodeWithAReplicaIsUpgraded() {
     cluster.join(1);
     for (SimServer server : cluster.servers) {

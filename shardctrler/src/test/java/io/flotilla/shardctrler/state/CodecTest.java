@@ -82,7 +82,8 @@ final class CodecTest {
     List<CtrlCommand> samples = new ArrayList<>(ALL);
     PLACEMENTS.forEach(command -> samples.add(command.entry()));
     samples.add(new CtrlCommand.Abandon(1, "why"));
-    samples.add(new CtrlCommand.ChangeUser(UserChange.getDefaultInstance()));
+    samples.add(new CtrlCommand.ChangeUser(UserChange.getDefaultInstance(), false));
+    samples.add(new CtrlCommand.ChangeUser(UserChange.getDefaultInstance(), true));
 
     assertThat(samples.stream().<Class<?>>map(Object::getClass))
         .contains(CtrlCommand.class.getPermittedSubclasses());

@@ -80,8 +80,72 @@ final class AuthenticatorTest {
   }
 
   @Test
+  void aStalePasswordBehindAProxyDelaysNoOtherLogin() throws UserRules.Refused {
+    change(UserChange.newBuilder().setName("bob").setAdd(admin().setPassword(hash("0"))));
+    byPassword("proxy:1", "stale");
+    logIn("proxy:2", "", Secrets.basic("bob", ByteString.copyFromUtf8("right")));
+    assertThat(accepted).hasSize(1);
+
+    simulation.runFor(SECOND);
+    for (int port = 3; port < 100; port++) {
+      byPassword("proxy:" + port, "stale");
+    }
+    byPassword("proxy:100", "right");
+    assertThat(accepted).hasSize(2);
+    assertThat(refused).hasSize(98).map(RpcFailure::code).containsOnly(Code.UNAUTHENTICATED);
+    assertThat(hashes).isEqualTo(3);
+  }
+
+  @Test
+  void aHostThatTriesManyNamesTakesTurnsWithOtherHosts() {
+    for (int i = 0; i <= PasswordChecks.NAMES_PER_HOST_MAX; i++) {
+      String header = Secrets.basic("eve" + i, ByteString.copyFromUtf8("guess"));
+      logins.logIn(new Origin("a:" + i, "", header), accepted::add, refused::add);
+    }
+    List<Integer> hashesAtLogin = new ArrayList<>();
+    logins.logIn(
+        new Origin("b:1", "", Secrets.basic("ada", ByteString.copyFromUtf8("right"))),
+        access -> hashesAtLogin.add(hashes),
+        refused::add);
+    simulation.runFor(SECOND / 2);
+
+    assertThat(hashesAtLogin).singleElement().matches(count -> count <= 3);
+    assertThat(refused).map(RpcFailure::code).containsOnlyOnce(Code.UNAVAILABLE);
+  }
+
+  @Test
+  void aLateChangeOfTheOwnPasswordDoesNotUndoAReset() throws UserRules.Refused {
+    UserChange.Builder own = ada().setPassword(hash("2")).setOldSalt(hash("0").getSalt());
+    UserRules.apply(users.table(), own.build());
+    for (UserChange.Builder reset :
+        List.of(ada().setPassword(hash("1")), ada().setRemovePassword(true))) {
+      change(reset);
+      assertThatThrownBy(() -> change(own)).hasMessageContaining("changed meanwhile");
+    }
+  }
+
+  @Test
+  void anEntryOfTheThirdLevelKeepsItsEffect() throws UserRules.Refused {
+    for (UserChange.Builder newer :
+        List.of(
+            ada().setMayBackUp(true),
+            ada().setPassword(hash("1").toBuilder().setIterations(210_001)))) {
+      assertThatThrownBy(() -> UserRules.applyAtThirdLevel(users.table(), newer.build()))
+          .isInstanceOf(UserRules.Refused.class);
+      change(newer);
+    }
+    UserChange pinned = ada().setPassword(hash("2")).setOldSalt(hash("9").getSalt()).build();
+    assertThat(
+            UserRules.applyAtThirdLevel(users.table(), pinned)
+                .find("ada")
+                .orElseThrow()
+                .getPassword())
+        .isEqualTo(hash("2"));
+  }
+
+  @Test
   void aHostHasABoundedQueue() {
-    for (int i = 0; i < PasswordChecks.WAITING_PER_HOST_MAX + 2; i++) {
+    for (int i = 0; i < PasswordChecks.WAITING_PER_NAME_MAX + 2; i++) {
       byPassword("a:1", "wrong" + i);
     }
     assertThat(refused)

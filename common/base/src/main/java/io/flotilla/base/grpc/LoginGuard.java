@@ -14,6 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,11 @@ final class LoginGuard implements ServerInterceptor {
     }
     // Several headers are joined as in HTTP, and are then malformed.
     Iterable<String> given = headers.getAll(GrpcRpc.AUTHORIZATION);
+    // Probes and load balancers have no user. The limits before a login still apply to them.
+    if (given == null
+        && HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return next.startCall(call, headers);
+    }
     Origin origin =
         new Origin(
             String.valueOf(connection.get(UnaryMethod.CALLER)),
