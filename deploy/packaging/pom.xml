@@ -99,6 +99,12 @@
                   </mapper>
                 </data>
                 <data>
+                  <type>file</type>
+                  <src>${project.basedir}/needrestart/flotilla.conf</src>
+                  <dst>/etc/needrestart/conf.d/flotilla.conf</dst>
+                  <conffile>true</conffile>
+                </data>
+                <data>
                   <type>directory</type>
                   <src>${project.basedir}/systemd</src>
                   <mapper>

@@ -37,6 +37,7 @@
       <outputDirectory></outputDirectory>
       <includes>
         <include>conf/**</include>
+        <include>needrestart/**</include>
         <include>systemd/**</include>
       </includes>
       <fileMode>0644</fileMode>
@@ -92,6 +93,11 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>${project.basedir}/../k8s/rollout</source>
+      <outputDirectory>deploy/k8s</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
     <file>
       <source>${maven.multiModuleProjectDirectory}/pom.xml</source>
       <outputDirectory>maven/io/flotilla/flotilla/${project.version}</outputDirectory>
