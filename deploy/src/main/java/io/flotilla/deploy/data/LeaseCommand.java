@@ -106,11 +106,10 @@ public final class LeaseCommand extends FlotillaCommand {
         throw CommandFailure.usage("--every must be at least 1ms");
       }
       Lease lease = parse(name);
-      requireAlive(await(client.keepAlive(lease)));
-      if (every.isPresent()) {
-        requireAlive(
-            Renewals.repeat(() -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell()));
-      }
+      requireAlive(
+          every.isPresent()
+              ? Renewals.repeat(() -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell())
+              : await(client.keepAlive(lease)));
       return Exit.DONE;
     }
 

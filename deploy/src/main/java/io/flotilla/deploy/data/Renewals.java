@@ -29,7 +29,7 @@ final class Renewals {
       Shell shell) {
     Duration retry = every.compareTo(RETRY_PAUSE_MAX) < 0 ? every : RETRY_PAUSE_MAX;
     boolean isFailing = false;
-    while (pause.test(isFailing ? retry : every)) {
+    do {
       try {
         if (!Await.end(renew.get())) {
           return false;
@@ -51,7 +51,7 @@ final class Renewals {
         }
         isFailing = true;
       }
-    }
+    } while (pause.test(isFailing ? retry : every));
     return true;
   }
 }

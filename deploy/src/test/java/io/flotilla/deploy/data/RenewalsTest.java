@@ -28,6 +28,7 @@ final class RenewalsTest {
     boolean isAlive =
         repeat(
             List.of(
+                completedFuture(true),
                 failed(Code.UNKNOWN_OUTCOME),
                 failed(Code.UNAVAILABLE),
                 failed(Code.SESSION_EXPIRED),
@@ -36,6 +37,11 @@ final class RenewalsTest {
     assertThat(isAlive).isFalse();
     assertThat(pauses).containsExactly(3_000L, 250L, 250L, 250L, 3_000L);
     assertThat(err.toString(UTF_8)).hasLineCount(2).contains("still trying", "renewed again");
+  }
+
+  @Test
+  void theyMayBeginInAnOutage() {
+    assertThat(repeat(List.of(failed(Code.UNAVAILABLE), completedFuture(false)))).isFalse();
   }
 
   @Test
