@@ -108,7 +108,8 @@ public final class LeaseCommand extends FlotillaCommand {
       Lease lease = parse(name);
       requireAlive(
           every.isPresent()
-              ? Renewals.repeat(() -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell())
+              ? Renewals.repeat(
+                  () -> client.keepAlive(lease), every.get(), KeepAlive::pause, shell())
               : await(client.keepAlive(lease)));
       return Exit.DONE;
     }

@@ -6,6 +6,7 @@ import io.flotilla.deploy.data.RowLayout.Cells;
 import io.flotilla.deploy.shell.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
@@ -25,6 +26,7 @@ final class RowReader implements RecordReader {
   private char separator;
   private boolean isSeparatorKnown;
   private boolean isFirstRow = true;
+  private boolean isValueFirst;
   private boolean followsQuotedCell;
   private long line;
 
@@ -93,12 +95,16 @@ final class RowReader implements RecordReader {
     if (layout.hasHeader()) {
       return true;
     }
-    boolean isObvious =
-        isCsv()
-            && row.key().strip().equalsIgnoreCase("key")
-            && row.value().strip().equalsIgnoreCase("value");
+    if (!isCsv()) {
+      return false;
+    }
+    String titles = (row.key().strip() + "," + row.value().strip()).toLowerCase(Locale.ROOT);
+    isValueFirst = titles.equals("value,key");
+    boolean isObvious = isValueFirst || titles.equals("key,value");
     if (isObvious) {
       warnings.accept(RowWarning.SKIPPED, line);
+    } else if (RowWarning.isKeyTitle(row.key())) {
+      warnings.accept(RowWarning.HEADER, line);
     }
     return isObvious;
   }
@@ -157,7 +163,7 @@ final class RowReader implements RecordReader {
     if (!rest.replace(separator, ' ').isBlank()) {
       throw new BadRecord("more than two columns");
     }
-    return new Row(key, value);
+    return isValueFirst ? new Row(value, key) : new Row(key, value);
   }
 
   private String cell() throws IOException, BadRecord {

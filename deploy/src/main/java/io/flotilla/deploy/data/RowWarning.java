@@ -64,6 +64,11 @@ enum RowWarning {
     return found;
   }
 
+  /** Whether {@code cell} is a usual title of a column of keys. */
+  static boolean isKeyTitle(String cell) {
+    return KEY_TITLE.matcher(cell).matches();
+  }
+
   /** Whether the row has backslashes, and only such as {@code scan} writes. */
   private static boolean hasEscapes(String row) {
     return row.contains("\\")

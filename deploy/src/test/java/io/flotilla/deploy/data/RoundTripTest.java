@@ -149,6 +149,7 @@ final class RoundTripTest {
         "a,\"1,5\"\nb,\"x \"\"y\"\"\nz\"\n",
         "Key,Value\r\n\"a\",\"1,5\"\r\n,\r\n\"b\",\"x \"\"y\"\"\r\nz\"",
         "\ufeffkey;value;\r\na;1,5;\r\n;;\r\nb;\"x \"\"y\"\"\nz\";\r\n",
+        "value,key\n\"1,5\",a\n\"x \"\"y\"\"\nz\",b\n",
         "sep=|\na|1,5\nb|\"x \"\"y\"\"\nz\"\n"
       })
   void csvIsReadAsSpreadsheetsSaveIt(String text) throws IOException {
@@ -157,6 +158,12 @@ final class RoundTripTest {
       assertThat(node.run("scan").out()).isEqualTo("a\t1,5\nb\tx \"y\"\\x0az\n");
       clear();
     }
+  }
+
+  @Test
+  void otherTitlesGetAWarning() {
+    assertThat(imported("id,city\n", "csv").succeeded().err()).contains("give --header");
+    assertThat(imported("id,city\n", "csv", "--header").err()).startsWith("imported 0 ");
   }
 
   @Test
