@@ -7,6 +7,7 @@ import io.flotilla.base.tls.Pem;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.cli.CommandResult;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -159,6 +160,15 @@ final class OwnCertificatesTest {
   }
 
   @Test
+  void configCheckRequiresBothAdvertisedHosts() throws Exception {
+    write(root.pem(), named("a.test", "b.test", "::1"), node.key());
+
+    check("a.test:7101", "[::1]:7301").succeeded();
+    check("c.test:7101", "b.test:7301").refused("DNS:c.test");
+    check("a.test:7101", "10.0.0.1:7301").refused("IP:10.0.0.1");
+  }
+
+  @Test
   void aReloadKeepsTheCertificateThatNamesTheHost() throws Exception {
     write(root.pem(), named("a.test", "b.test", "::1"), node.key());
     Tls watching = Tls.forNode(files, 1, true, List.of("a.test"));
@@ -178,10 +188,23 @@ final class OwnCertificatesTest {
   @Test
   void noCertificateOutlastsItsCa() throws Exception {
     new CertificateDirectory(dir, Duration.ofDays(1)).createAuthority();
-    new CertificateDirectory(dir, Duration.ofDays(365)).issueUser("ada");
 
+    assertThat(CommandResult.run("certs", "user", "ada", "--dir=" + dir).succeeded().err())
+        .contains("the CA ends then");
     assertThat(Pem.certificates(dir.resolve("ada.crt")).get(0).getNotAfter())
         .isEqualTo(Pem.certificates(files.ca()).get(0).getNotAfter());
+  }
+
+  private CommandResult check(String client, String peer) throws IOException {
+    String yaml =
+        """
+        node: {id: 1, dir: '%s'}
+        advertise: {client: '%s', peer: '%s'}
+        tls: {ca: '%s', cert: '%s', key: '%s'}
+        """
+            .formatted(dir.resolve("data"), client, peer, files.ca(), files.cert(), files.key());
+    return CommandResult.run(
+        "config", "check", Files.writeString(dir.resolve("node.yaml"), yaml).toString());
   }
 
   private void refused(String ca, String cert, String key, String message) throws IOException {

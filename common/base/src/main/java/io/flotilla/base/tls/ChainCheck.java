@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * Refuses an own certificate that the other side of a connection would refuse, and names the fault.
@@ -95,7 +96,7 @@ final class ChainCheck {
   }
 
   private String whyUnknown(X509Certificate last) {
-    String issuer = last.getIssuerX500Principal().toString();
+    String issuer = nameOf(last.getIssuerX500Principal());
     if (loaded.authorities().stream().anyMatch(each -> subject(each).equals(issuer))) {
       return "the CA " + issuer + " there has another key";
     }
@@ -183,7 +184,11 @@ final class ChainCheck {
   }
 
   private static String subject(X509Certificate certificate) {
-    return certificate.getSubjectX500Principal().toString();
+    return nameOf(certificate.getSubjectX500Principal());
+  }
+
+  private static String nameOf(X500Principal principal) {
+    return principal.toString().isEmpty() ? "an empty name" : principal.toString();
   }
 
   private TlsFileException fault(String problem) {
