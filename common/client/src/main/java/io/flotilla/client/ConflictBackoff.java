@@ -5,6 +5,8 @@ import io.flotilla.base.runtime.EventLoop;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 
 /**
  * Schedules the runs of optimistic transactions on the client's loop.
@@ -13,17 +15,19 @@ import java.util.Set;
  * a conflict. A closed client starts waiting runs at once, so that their calls fail.
  */
 final class ConflictBackoff {
-  private record Run(int conflicts, Runnable task) {}
+  private record Run(int conflicts, LongConsumer task) {}
 
   private final EventLoop loop;
+  private final RandomGenerator random;
   private final Backoff backoff;
   private final Inbox<Run> inbox;
   private final Set<Run> waiting = new LinkedHashSet<>();
 
   ConflictBackoff(ClientSeams seams) {
     this.loop = seams.loop();
+    this.random = seams.random();
     this.backoff = new Backoff(seams.random());
-    this.inbox = new Inbox<>(loop, this::take, run -> run.task().run());
+    this.inbox = new Inbox<>(loop, this::take, run -> run.task().accept(0));
   }
 
   /** A schedule that gives up at the first conflict after {@code nanos}. Any thread. */
@@ -50,16 +54,22 @@ final class ConflictBackoff {
   private void take(Run run) {
     // The winner of a first conflict has finished, so an immediate run usually succeeds.
     if (run.conflicts() <= 1) {
-      loop.runContinuation(run.task());
+      start(run);
     } else {
       waiting.add(run);
       loop.schedule(backoff.nanosAfter(run.conflicts() - 2), () -> wake(run));
     }
   }
 
+  private void start(Run run) {
+    long priority =
+        run.conflicts() < OptimisticTransaction.CONFLICTS_BEFORE_PRIORITIES ? 0 : random.nextLong();
+    loop.runContinuation(() -> run.task().accept(priority));
+  }
+
   private void wake(Run run) {
     if (waiting.remove(run)) {
-      loop.runContinuation(run.task());
+      start(run);
     }
   }
 }

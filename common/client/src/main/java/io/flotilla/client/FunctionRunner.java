@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Runs the functions of {@link KeyValueStore#atomically} with the deadline, back-off and executor
@@ -45,15 +46,28 @@ public abstract class FunctionRunner {
     return CompletableFuture.completedFuture((T) this);
   }
 
-  /** A runner that repeats a run at once, up to 100 times or until {@code isLate}. */
+  /**
+   * A runner that repeats a run at once, up to 100 times or until {@code isLate}.
+   *
+   * @param priorities gives each run a new number for {@link Operation#getPriority}, or 0 for no
+   *     priorities
+   */
   public static FunctionRunner immediate(
-      EventLoop loop, Optional<Executor> executor, BooleanSupplier isLate) {
+      EventLoop loop,
+      Optional<Executor> executor,
+      BooleanSupplier isLate,
+      LongSupplier priorities) {
     OptimisticTransaction.Schedule schedule =
         (conflicts, run) -> {
           if (conflicts == IMMEDIATE_RUNS_MAX || (conflicts > 0 && isLate.getAsBoolean())) {
             return false;
           }
-          executor.ifPresentOrElse(any -> run.run(), () -> loop.execute(run));
+          long priority =
+              conflicts < OptimisticTransaction.CONFLICTS_BEFORE_PRIORITIES
+                  ? 0
+                  : priorities.getAsLong();
+          executor.ifPresentOrElse(
+              any -> run.accept(priority), () -> loop.execute(() -> run.accept(priority)));
           return true;
         };
     OptimisticTransaction.Setting setting =
@@ -91,6 +105,6 @@ public abstract class FunctionRunner {
   }
 
   private static FunctionRunner ofUnknownStore() {
-    return immediate(new CallerLoop(), Optional.of(Runnable::run), () -> false);
+    return immediate(new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
   }
 }

@@ -1,24 +1,28 @@
 package io.flotilla.client;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * One call of {@link KeyValueStore#atomically}. Its steps run one after the other, on any thread.
  */
 final class OptimisticTransaction<T> {
+  /** Further runs take {@link KeyPriorities}, which costs rounds but ends the losing. */
+  static final int CONFLICTS_BEFORE_PRIORITIES = 2;
+
   /** Decides when the function runs. */
   interface Schedule {
-    /** Starts {@code run} now or later. Returns false to give up instead. */
-    boolean next(int conflicts, Runnable run);
+    /** Starts {@code run} now or later, with the number of its priorities or 0. False gives up. */
+    boolean next(int conflicts, LongConsumer run);
   }
 
   /**
@@ -34,6 +38,7 @@ final class OptimisticTransaction<T> {
   private final Function<TransactionScope, ? extends CompletionStage<T>> function;
   private final Setting setting;
   private final CompletableFuture<T> result;
+  private volatile long shortestRunNanos = Long.MAX_VALUE;
 
   OptimisticTransaction(
       KeyValueStore store,
@@ -47,14 +52,17 @@ final class OptimisticTransaction<T> {
   }
 
   CompletableFuture<T> start() {
-    next(0);
+    next(0, List.of());
     return result;
   }
 
-  private void next(int conflicts) {
+  /**
+   * @param keys those of the previous run
+   */
+  private void next(int conflicts, List<ByteString> keys) {
     if (!setting
         .schedule()
-        .next(conflicts, () -> Futures.execute(setting.runs(), () -> run(conflicts)))) {
+        .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
       fail(
           new FlotillaException(
               FlotillaException.Code.BUSY,
@@ -64,72 +72,99 @@ final class OptimisticTransaction<T> {
     }
   }
 
-  private void run(int conflicts) {
-    if (result.isDone()) {
-      return;
-    }
-    RunStages stages = new RunStages(setting.loop());
-    TransactionScope scope = new TransactionScope(store, setting.deliveries(), stages);
+  private void takePriorities(int conflicts, List<ByteString> keys, long id) {
+    KeyPriorities priorities = new KeyPriorities(store, id);
     var unused =
-        CompletableFuture.completedFuture(scope)
-            .thenCompose(function)
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    var unusedEnd =
-                        stages.ended().thenRun(() -> ended(scope, stages, conflicts, value));
-                  } else {
-                    failed(scope, conflicts, failure);
-                  }
-                  stages.leave();
-                });
+        priorities
+            .take(keys, shortestRunNanos, result::isDone)
+            .thenRun(
+                () ->
+                    Futures.execute(setting.runs(), () -> new Run(conflicts, priorities).start()));
   }
 
-  private void ended(TransactionScope scope, RunStages stages, int conflicts, T value) {
-    Optional<Throwable> lost = stages.lostFailure();
-    if (lost.isPresent()) {
-      failed(scope, conflicts, lost.get());
-    } else {
-      commit(scope.compares(), scope.writes(), conflicts, () -> result.complete(value));
+  /** One run of the function, and its commit. */
+  private final class Run {
+    private final int conflicts;
+    private final KeyPriorities priorities;
+    private final long startNanos = setting.loop().nanoTime();
+    private final RunStages stages = new RunStages(setting.loop());
+    private final TransactionScope scope =
+        new TransactionScope(store, setting.deliveries(), stages);
+
+    Run(int conflicts, KeyPriorities priorities) {
+      this.conflicts = conflicts;
+      this.priorities = priorities;
+    }
+
+    void start() {
+      if (result.isDone()) {
+        priorities.end();
+        return;
+      }
+      var unused =
+          CompletableFuture.completedFuture(scope)
+              .thenCompose(function)
+              .whenComplete(
+                  (value, failure) -> {
+                    if (failure == null) {
+                      var unusedEnd = stages.ended().thenRun(() -> ended(value));
+                    } else {
+                      failed(failure);
+                    }
+                    stages.leave();
+                  });
+    }
+
+    private void ended(T value) {
+      stages
+          .lostFailure()
+          .ifPresentOrElse(
+              this::failed, () -> commit(scope.writes(), () -> result.complete(value)));
+    }
+
+    private void failed(Throwable failure) {
+      if (causeOf(failure) instanceof FlotillaException) {
+        priorities.end();
+        fail(failure);
+      } else {
+        // The function may have failed only because its reads were of different moments.
+        commit(List.of(), () -> fail(failure));
+      }
+    }
+
+    private void commit(List<Write> writes, Runnable done) {
+      List<Compare> compares = scope.compares();
+      if (result.isDone() || (writes.isEmpty() && compares.size() <= 1)) {
+        priorities.end();
+        done.run();
+        return;
+      }
+      CompletableFuture<TransactionResult> commit =
+          send(priorities.pass(Transaction.when(compares).then(writes)));
+      Futures.onCancel(result, () -> commit.cancel(false));
+      var unused =
+          commit.whenComplete(
+              (outcome, failure) -> {
+                priorities.end();
+                if (failure != null) {
+                  fail(failure);
+                } else if (outcome.succeeded()) {
+                  done.run();
+                } else {
+                  shortestRunNanos =
+                      Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
+                  next(conflicts + 1, scope.keys());
+                }
+              });
     }
   }
 
-  private void failed(TransactionScope scope, int conflicts, Throwable failure) {
-    if (causeOf(failure) instanceof FlotillaException) {
-      fail(failure);
-    } else {
-      // The function may have failed only because its reads were of different moments.
-      commit(scope.compares(), List.of(), conflicts, () -> fail(failure));
-    }
-  }
-
-  private void commit(List<Compare> compares, List<Write> writes, int conflicts, Runnable done) {
-    if (result.isDone()) {
-      return;
-    }
-    if (writes.isEmpty() && compares.size() <= 1) {
-      done.run();
-      return;
-    }
-    CompletableFuture<TransactionResult> commit;
+  private CompletableFuture<TransactionResult> send(Transaction commit) {
     try {
-      commit = store.transact(Transaction.when(compares).then(writes));
+      return store.transact(commit);
     } catch (RuntimeException ofAWrapper) {
-      fail(ofAWrapper);
-      return;
+      return CompletableFuture.failedFuture(ofAWrapper);
     }
-    Futures.onCancel(result, () -> commit.cancel(false));
-    var unused =
-        commit.whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                fail(failure);
-              } else if (outcome.succeeded()) {
-                done.run();
-              } else {
-                next(conflicts + 1);
-              }
-            });
   }
 
   private void fail(Throwable failure) {

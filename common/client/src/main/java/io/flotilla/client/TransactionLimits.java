@@ -21,6 +21,9 @@ public final class TransactionLimits {
   /** The longest time for which an undecided transaction may ask to keep a lock. */
   public static final int HOLD_MILLIS_MAX = 8_000;
 
+  /** The longest time for which a caller that keeps losing may keep other writers waiting. */
+  public static final int PRIORITY_MILLIS_MAX = 1_000;
+
   /** The message for a transaction whose answer would be too large. */
   public static final String READS_TOO_LARGE =
       "a transaction reads at most " + BYTES_MAX + " bytes of values";

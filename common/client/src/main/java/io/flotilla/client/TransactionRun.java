@@ -37,6 +37,7 @@ final class TransactionRun {
 
   final Context context;
   private final TransactRequest request;
+  private final long priority;
   private final long deadlineNanos;
   private final CompletableFuture<TransactionResult> result;
   private final Consumer<TransactionRun> onOver;
@@ -52,7 +53,9 @@ final class TransactionRun {
       CompletableFuture<TransactionResult> result,
       Consumer<TransactionRun> onOver) {
     this.context = context;
-    this.request = request;
+    this.request =
+        request.getPriority() == 0 ? request : request.toBuilder().clearPriority().build();
+    this.priority = request.getPriority();
     this.deadlineNanos = deadlineNanos;
     this.result = result;
     this.onOver = onOver;
@@ -171,6 +174,7 @@ final class TransactionRun {
       Request request,
       Optional<PendingCall.Id> id,
       Consumer<Outcome> then) {
+    request.operation().setPriority(priority);
     PendingCall call = call(parts, request, id, deadlineNanos, new Reaction(then, this::fail));
     sent.removeIf(PendingCall::isDone);
     sent.add(call);

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The reads and writes of one run of {@link KeyValueStore#atomically}. Thread-safe.
@@ -85,6 +86,11 @@ public final class TransactionScope {
   /** Removes a key that is text. */
   public void delete(String key) {
     delete(ByteString.copyFromUtf8(key));
+  }
+
+  /** The keys that the run has read or written. */
+  List<ByteString> keys() {
+    return Stream.concat(reads.keySet().stream(), writes.keySet().stream()).toList();
   }
 
   List<Write> writes() {

@@ -18,6 +18,7 @@
  * ├ OptimisticTransaction                 runs the function of atomically until it commits
  * │ ├ TransactionScope, ConflictBackoff   its reads and writes; delays after conflicts
  * │ ├ RunStages, RunRead                  what a run waits for; one of its reads
+ * │ ├ KeyPriorities                       gives a run priority after conflicts
  * │ └ FunctionRunner                      finds the store behind a wrapper
  * ├ Calls                                 sends and retries until the deadline
  * │ ├ PendingCall, Attempt, AttemptTable  a call, one try, the tries under way

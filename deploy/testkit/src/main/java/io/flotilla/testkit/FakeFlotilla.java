@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ public final class FakeFlotilla implements KeyValueStore {
 
   private final List<FakeWatch> watches;
   private final FakeExpiry expiry;
+  private final FakePriority priority;
   private final AtomicBoolean isClosed;
   private final EventLoop loop;
   private final Duration deadline;
@@ -62,6 +64,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.rows = new FakeRows();
     this.watches = new CopyOnWriteArrayList<>();
     this.expiry = new FakeExpiry(rows, start);
+    this.priority = new FakePriority(rows);
     this.isClosed = new AtomicBoolean();
     this.loop = new CallerLoop();
     this.deadline = DEADLINE_DEFAULT;
@@ -72,6 +75,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.rows = store.rows;
     this.watches = store.watches;
     this.expiry = store.expiry;
+    this.priority = store.priority;
     this.isClosed = store.isClosed;
     this.loop = store.loop;
     this.deadline = deadline;
@@ -123,7 +127,13 @@ public final class FakeFlotilla implements KeyValueStore {
     if (FunctionRunner.isAskedFor(operation)) {
       return runner().asAnswer();
     }
-    return run(() -> {}, () -> new FakeOperations(rows, expiry).execute(operation.build()), result);
+    return run(
+        () -> {},
+        () -> {
+          priority.before(operation);
+          return new FakeOperations(rows, expiry).execute(operation.build());
+        },
+        result);
   }
 
   @Override
@@ -136,7 +146,10 @@ public final class FakeFlotilla implements KeyValueStore {
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
     return run(
         () -> Refusals.requireNo(TransactionLimits.problemOf(transaction.request())),
-        () -> new FakeTransactions(rows, expiry).execute(transaction.request()),
+        () -> {
+          priority.beforeCommit(transaction.request().getPriority());
+          return new FakeTransactions(rows, expiry).execute(transaction.request());
+        },
         outcome -> outcome);
   }
 
@@ -175,7 +188,8 @@ public final class FakeFlotilla implements KeyValueStore {
     return FunctionRunner.immediate(
         loop,
         executor,
-        () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos());
+        () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos(),
+        () -> ThreadLocalRandom.current().nextLong());
   }
 
   /** A client checks the arguments before it looks whether it is closed. */

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -192,6 +193,29 @@ interface AtomicallyContract {
     wrapper.commits().set(0);
     wrapper.atomically(tx -> tx.get("hot").thenRun(() -> tx.delete("hot"))).join();
     assertThat(wrapper.commits()).hasValue(1);
+  }
+
+  @Test
+  default void aSlowFunctionCommitsBesideAThreadThatKeepsWriting() {
+    Executor later = CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS);
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!isOver.get()) {
+                store().increment("contended", 1).join();
+              }
+            },
+            task -> new Thread(task).start());
+    try {
+      new Wrapper(store())
+          .atomically(tx -> tx.get("contended").thenRunAsync(() -> tx.put("won", "x"), later))
+          .join();
+    } finally {
+      isOver.set(true);
+      writer.join();
+    }
+    assertThat(store().get("won").join()).contains("x");
   }
 
   @Test

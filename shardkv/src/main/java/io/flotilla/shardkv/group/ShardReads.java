@@ -3,6 +3,7 @@ package io.flotilla.shardkv.group;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.rules.ExpiryIndex;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.OpId;
@@ -78,6 +79,12 @@ public final class ShardReads {
   public long leaseDeadline(int shard, long lease) throws StoreDamage {
     Namespace namespace = states.get().get(shard).namespace(shard);
     return guard.ask(() -> LeaseRows.deadline(rows, namespace, new Lifetime(0, lease)));
+  }
+
+  /** The keys of a lease; none if it is gone. */
+  public List<ByteString> leasedKeys(int shard, long lease) throws StoreDamage {
+    Namespace namespace = states.get().get(shard).namespace(shard);
+    return guard.ask(() -> ExpiryIndex.keysOf(rows, namespace, lease));
   }
 
   /** All local data rows of a shard, served or not, by key. */

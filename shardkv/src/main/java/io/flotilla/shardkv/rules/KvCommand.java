@@ -155,6 +155,11 @@ public sealed interface KvCommand {
       List<Decision.Participant> participants,
       boolean mayWait)
       implements KvCommand {
+    /** A decide that aborts this try and frees its locks. */
+    public Decide aborted() {
+      return new Decide(shard, id, Part.EMPTY, List.of(), Branch.NONE, participants, false);
+    }
+
     TransactionId transaction() {
       return TransactionId.of(shard, id);
     }

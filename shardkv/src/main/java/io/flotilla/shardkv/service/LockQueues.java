@@ -1,7 +1,9 @@
 package io.flotilla.shardkv.service;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -14,16 +16,20 @@ import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.service.ParkedCalls.Place;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
+import io.flotilla.shardkv.service.message.TransactionIntake;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Holds writes that a lock would refuse, in one queue for each shard. When the shard's locks
  * change, its calls are admitted again in order. A prepare also yields to the calls ahead of it, so
- * that new locks cannot starve them.
+ * that new locks cannot starve them. Calls also wait here for the {@link Priorities} of others, and
+ * for their own.
  *
  * <p>This only orders proposals. The rules check the locks again. Owned by the loop.
  */
@@ -39,6 +45,7 @@ public final class LockQueues {
   private final Writes.Admission admission;
   private final ExpiryGate expiry;
   private final ParkedCalls parked;
+  private final Priorities priorities;
   private final TreeMap<Place, KeyUses> queued = new TreeMap<>();
   private final TreeSet<Place> changed = new TreeSet<>();
 
@@ -58,6 +65,7 @@ public final class LockQueues {
     this.meter = meter;
     this.admission = admission;
     this.parked = new ParkedCalls(loop);
+    this.priorities = new Priorities(loop);
   }
 
   /** Proposes steps, and behind them the calls that waited for their locks. */
@@ -91,28 +99,112 @@ public final class LockQueues {
   /** Returns true if the command may be proposed. Otherwise the call was queued or answered. */
   boolean pass(OpenGroup group, PendingOperation operation, KvCommand command) {
     LockIndex locks = group.machine().transactions().index();
-    if (locks.isEmpty() && locking.isEmpty() && queued.isEmpty()) {
+    if (locks.isEmpty() && locking.isEmpty() && queued.isEmpty() && priorities.isEmpty()) {
       return true;
     }
+    if (operation.request().hasLease()) {
+      return !operation.request().getLease().hasRevoke() || passRevoke(group, operation);
+    }
     boolean isPrepare = command instanceof KvCommand.Prepare;
-    List<Part.Claim> claims = claims(command, locks);
+    List<Part.Claim> claims = AwaitedKeys.of(command, locks);
+    Optional<Place> obstacle = obstacle(group, operation, claims);
+    if (obstacle.isPresent() && isPrepare && !mayWait(operation)) {
+      operation.complete(TransactionAnswers.LOCKED);
+    } else {
+      obstacle.ifPresent(place -> enqueue(place, operation, claims));
+    }
+    return obstacle.isEmpty();
+  }
+
+  /** Whether a decide has to abort, because it would have to wait for the priority of another. */
+  boolean mustYield(PendingOperation operation) {
+    Operation request = operation.request();
+    return !priorities.isEmpty()
+        && !mayWait(operation)
+        && TransactionLimits.keys(request.getDecide().getPart()).stream()
+            .anyMatch(
+                key ->
+                    priorities.holder(key) != 0 && priorities.holder(key) != request.getPriority());
+  }
+
+  /**
+   * Takes or ends the priority of a get. Returns true if the get may be read. Otherwise it is
+   * admitted again later.
+   */
+  boolean passGet(OpenGroup group, PendingOperation operation) {
+    Operation request = operation.request();
+    ByteString key = request.getGet().getKey();
+    if (request.getPriorityMillis() == 0) {
+      priorities.end(key, request.getPriority());
+      return true;
+    }
+    if (operation.hasHadPriority() || priorities.holder(key) == request.getPriority()) {
+      return true;
+    }
+    List<Part.Claim> claims = List.of(AwaitedKeys.write(request.getShard(), key));
+    Optional<Place> obstacle = obstacle(group, operation, claims);
+    if (obstacle.isPresent()) {
+      enqueue(obstacle.get(), operation, claims);
+      return false;
+    }
+    long millis = Integer.toUnsignedLong(request.getPriorityMillis());
+    if (!priorities.begin(
+        key, request.getPriority(), millis, () -> changed(group, request.getShard()))) {
+      return true;
+    }
+    operation.gotPriority();
+    // An empty entry is applied after the writes that are under way, which would win otherwise.
+    settle(group, new KvCommand.Settle(List.of()), result -> admission.admit(operation, false));
+    return false;
+  }
+
+  /** A prepare or decide was applied, so the priorities that it came with are over. */
+  void endPriorities(Operation request) {
+    if (request.getPriority() != 0 && TransactionIntake.covers(request)) {
+      TransactionLimits.keys(TransactionIntake.request(request))
+          .forEach(key -> priorities.end(key, request.getPriority()));
+    }
+  }
+
+  private boolean passRevoke(OpenGroup group, PendingOperation operation) {
+    int shard = operation.request().getShard();
+    long lease = operation.request().getLease().getRevoke();
+    try {
+      List<Part.Claim> claims = AwaitedKeys.ofRevoke(group, shard, lease);
+      if (group.machine().transactions().index().putsUnder(shard, lease) == 0
+          && obstacle(group, operation, claims).isEmpty()) {
+        return true;
+      }
+      enqueue(place(group, shard), operation, claims);
+    } catch (StoreDamage damage) {
+      operation.complete(Refusals.notLeader(0));
+    }
+    return false;
+  }
+
+  /** The queue that a call must join. A prepare also yields to the calls ahead of it. */
+  private Optional<Place> obstacle(
+      OpenGroup group, PendingOperation operation, List<Part.Claim> claims) {
+    // The calls ahead of one with priority may be waiting for that priority.
+    boolean yields = operation.request().hasPrepare() && operation.request().getPriority() == 0;
+    LockIndex locks = group.machine().transactions().index();
     for (Part.Claim claim : claims) {
       Place place = place(group, claim.key().shard());
-      if (isLocked(locks, claim) || (isPrepare && isAwaited(place, claim))) {
-        if (isPrepare && !mayWait(operation)) {
-          operation.complete(TransactionAnswers.LOCKED);
-        } else {
-          enqueue(place, operation, claims);
-        }
-        return false;
+      long holder = priorities.holder(claim.key().bytes());
+      boolean isBehind =
+          holder == 0
+              ? yields && isAwaited(place, claim)
+              : holder != operation.request().getPriority();
+      if (isBehind || isLocked(locks, claim)) {
+        return Optional.of(place);
       }
     }
-    return true;
+    return Optional.empty();
   }
 
   /** Treats the keys of a prepare as locked until the result is run. */
   Runnable reserve(OpenGroup group, KvCommand.Prepare prepare) {
-    List<Part.Claim> claims = prepare.part().claims();
+    List<Part.Claim> claims = AwaitedKeys.ofPrepare(prepare);
     claims.forEach(locking::add);
     return () -> {
       claims.forEach(locking::remove);
@@ -130,19 +222,6 @@ public final class LockQueues {
             release(place);
           });
     }
-  }
-
-  /** The uses of keys for which a command waits. */
-  private static List<Part.Claim> claims(KvCommand command, LockIndex locks) {
-    if (command instanceof KvCommand.Mutate mutate) {
-      return List.of(new Part.Claim(new Part.Key(mutate.shard(), mutate.key()), true));
-    }
-    if (command instanceof KvCommand.Prepare prepare && locks.get(prepare.lock()).isEmpty()) {
-      return prepare.part().claims();
-    }
-    return command instanceof KvCommand.Decide decide && decide.mayWait()
-        ? decide.part().claims()
-        : List.of();
   }
 
   private boolean isLocked(LockIndex locks, Part.Claim claim) {

@@ -226,13 +226,18 @@ public final class Operations {
     } else if (LevelGate.levelOf(operation.request()) > level()) {
       operation.complete(Refusals.unsupported(LevelGate.levelOf(operation.request()), level()));
     } else if (gate.pass(group, operation)) {
-      if (Intake.isRead(operation.request())) {
+      if (!Intake.isRead(operation.request())) {
+        writes.write(group, operation, mayDelay);
+      } else if (!isForPriority(operation.request()) || locks.passGet(group, operation)) {
         operation.admitted(now);
         reads.readOnLeader(group, operation);
-      } else {
-        writes.write(group, operation, mayDelay);
       }
     }
+  }
+
+  /** A priority proposes a command of transactions, so it needs their level. */
+  private boolean isForPriority(Operation request) {
+    return request.getPriority() != 0 && request.hasGet() && level() >= FeatureLevel.THIRD;
   }
 
   /** Readmits the shard's parked calls, if it is now served or has moved away. */

@@ -14,6 +14,7 @@ public final class PendingOperation {
   private final Caller caller;
   private final OperationStats stats;
   private boolean needsTime;
+  private boolean hasHadPriority;
   private short lockQueues;
   private short lockShard = -1;
   private long admittedNanos = RoundTiming.NEVER;
@@ -96,6 +97,15 @@ public final class PendingOperation {
 
   boolean needsTime() {
     return needsTime;
+  }
+
+  /** The get has got its priority, and does not queue again if that is over before the read. */
+  void gotPriority() {
+    hasHadPriority = true;
+  }
+
+  boolean hasHadPriority() {
+    return hasHadPriority;
   }
 
   boolean isRefused() {

@@ -96,7 +96,7 @@ final class Writes {
 
   private void propose(OpenGroup group, PendingOperation operation, KvCommand dated) {
     KvCommand command = dated.bare();
-    if (!operation.request().hasLease() && !locks.pass(group, operation, command)) {
+    if (!locks.pass(group, operation, command)) {
       return;
     }
     ByteString entry = KvCommandCodec.encode(dated);
@@ -117,13 +117,15 @@ final class Writes {
     operation.joined(group.raft().proposalRound());
   }
 
-  private static KvCommand command(PendingOperation operation, Now now) {
+  private KvCommand command(PendingOperation operation, Now now) {
     Operation request = operation.request();
     if (TimedCalls.isTimed(request)) {
       return Intake.command(request, new Change.Timed(now, TimedCalls.action(request)));
     }
     if (request.hasDecide()) {
-      return TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
+      KvCommand.Decide decide =
+          TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
+      return locks.mustYield(operation) ? decide.aborted() : decide;
     }
     return request.hasPrepare() ? TransactionIntake.prepare(request, now) : Intake.command(request);
   }
@@ -142,6 +144,9 @@ final class Writes {
   }
 
   private void applied(PendingOperation operation, KvResult result) {
+    if (result instanceof KvResult.Answered || result instanceof KvResult.Prepared) {
+      locks.endPriorities(operation.request());
+    }
     if (result instanceof KvResult.Answered answered) {
       Outcome outcome = Answers.of(operation.request(), answered.answer());
       if (outcome.hasDecide()) {

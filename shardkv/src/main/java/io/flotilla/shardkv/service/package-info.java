@@ -11,6 +11,7 @@
  * ├ Writes, WriteBrake         propose; slow writes during an export
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota
  * ├ LockQueues, KeyUses        hold writes that meet a lock
+ * │ └ AwaitedKeys, Priorities  what a call waits for; keys kept for a caller that lost
  * ├ LockedReads                holds reads that meet a lock
  * ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile
  * │ └ Deadlines                tells due keys from those that a lock keeps alive

@@ -1,0 +1,57 @@
+package io.flotilla.shardkv.service;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import java.util.TreeMap;
+
+/**
+ * The keys that are kept for a caller that has lost several conflicts. A priority only delays the
+ * proposals of others and is not replicated, so its loss costs no more than a conflict. Owned by
+ * the loop.
+ */
+final class Priorities {
+  private static final int PRIORITIES_MAX = 4_096;
+  private static final long MILLI_NANOS = 1_000_000;
+
+  private record Priority(long holder, Timeout expiry, Runnable onEnd) {}
+
+  private final EventLoop loop;
+  private final TreeMap<ByteString, Priority> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
+
+  Priorities(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  boolean isEmpty() {
+    return byKey.isEmpty();
+  }
+
+  /** Who has priority on {@code key}; 0 for nobody. */
+  long holder(ByteString key) {
+    Priority priority = byKey.get(key);
+    return priority == null ? 0 : priority.holder();
+  }
+
+  /** Gives priority on a key that has none. False if there are too many. */
+  boolean begin(ByteString key, long holder, long millis, Runnable onEnd) {
+    if (byKey.size() >= PRIORITIES_MAX) {
+      return false;
+    }
+    long nanos = Math.min(millis, TransactionLimits.PRIORITY_MILLIS_MAX) * MILLI_NANOS;
+    byKey.put(key, new Priority(holder, loop.schedule(nanos, () -> end(key, holder)), onEnd));
+    return true;
+  }
+
+  /** Ends the priority if {@code holder} still has it. */
+  void end(ByteString key, long holder) {
+    Priority priority = byKey.get(key);
+    if (priority != null && priority.holder() == holder) {
+      byKey.remove(key);
+      priority.expiry().cancel();
+      priority.onEnd().run();
+    }
+  }
+}
