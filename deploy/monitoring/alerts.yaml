@@ -36,6 +36,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} found replicas that differ"
           description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+      - alert: FlotillaDiskAboveQuota
+        expr: flotilla_disk_above_quota == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is above its quota"
+          description: Writes that add data fail with NO_SPACE. Delete data, add a node or grow the volume.
       - alert: FlotillaDiskFull
         expr: flotilla_wal_full == 1
         for: 1m

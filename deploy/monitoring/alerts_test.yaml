@@ -77,6 +77,20 @@ tests:
             exp_annotations:
               summary: a found replicas that differ
               description: Run flotilla ctl verify, and keep the result of flotilla ctl bundle.
+  - name: FlotillaDiskAboveQuota
+    interval: 1m
+    input_series:
+      - series: 'flotilla_disk_above_quota{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaDiskAboveQuota, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaDiskAboveQuota
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla, instance: a}
+            exp_annotations:
+              summary: The disk of a is above its quota
+              description: Writes that add data fail with NO_SPACE. Delete data, add a node or grow the volume.
   - name: FlotillaDiskFull
     interval: 1m
     input_series:

@@ -18,7 +18,8 @@ public enum Drill {
   ROLLING_RESTART("the nodes are restarted one by one", true),
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
   REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
-  TRANSFERS("money is transferred during kills, moves and partitions", true);
+  TRANSFERS("money is transferred during kills, moves and partitions", true),
+  FULL_DISK("the disks fill up, and deleting or a new node makes room", true);
 
   private final String about;
   private final boolean needsProcesses;
@@ -58,6 +59,11 @@ public enum Drill {
     return this == PARTITION || this == TRANSFERS;
   }
 
+  /** Whether the nodes need disks that it can fill. */
+  public boolean needsSmallDisks() {
+    return this == FULL_DISK;
+  }
+
   /** Whether it needs a node more than a group has replicas. */
   public boolean needsSpareNode() {
     return this == WIPE_NODE || this == REPLACE_NODE;
@@ -84,6 +90,7 @@ public enum Drill {
       case WIPE_NODE -> ReplicaChanges.wipeNode(stage);
       case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
       case TRANSFERS -> Transfers.play(stage);
+      case FULL_DISK -> FullDisk.play(stage);
     }
   }
 }

@@ -49,6 +49,11 @@ public interface DrillSite {
     await(node);
   }
 
+  /** Starts a node that the cluster has never seen, and returns its id when it serves. */
+  default int addNode() throws IOException {
+    throw new IOException("no node can be added to this cluster");
+  }
+
   /** Keeps a server from running, as SIGSTOP does; its connections stay open. */
   void freeze(int node) throws IOException;
 

@@ -24,6 +24,7 @@ final class ConfigCheck {
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
   private static final HostPort ADMIN_DEFAULT = new HostPort("127.0.0.1", 7201);
   private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
+  private static final long DISK_BYTES_MIN = 256L << 20;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
 
@@ -65,11 +66,22 @@ final class ConfigCheck {
         placement(),
         users(),
         new RaftSettings(settings).config(),
+        diskBytes(),
         diskReserve(dir),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
         LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         settings.number(Keys.FEATURE_LEVEL, FeatureLevel.LATEST));
+  }
+
+  private long diskBytes() throws ConfigException {
+    long bytes = settings.bytes(Keys.DISK, 0);
+    if (bytes != 0 && bytes < DISK_BYTES_MIN) {
+      throw settings
+          .need(Keys.DISK)
+          .wrong("'limits.disk' must be at least 256MiB, or 0B for the whole volume");
+    }
+    return bytes;
   }
 
   private UsersConfig users() throws ConfigException {

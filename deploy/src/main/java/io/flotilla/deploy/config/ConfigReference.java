@@ -63,6 +63,7 @@ public final class ConfigReference {
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
       case WAITING_READS -> raft.maxWaitingReads();
       case WATCH_HISTORY -> size(config.watchHistoryBytes());
+      case DISK -> size(config.diskBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case LOGIN_CONNECTIONS -> listen.limits().connections();
       case LOGIN_BYTES -> size(listen.limits().bytes());

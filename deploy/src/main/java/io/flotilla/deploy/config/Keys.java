@@ -120,6 +120,11 @@ enum Keys {
       Kind.DURATION,
       "1s",
       "The pause after a wrong password before the next one from that address is checked."),
+  DISK(
+      "limits.disk",
+      Kind.SIZE,
+      "0B",
+      "The most that the data directory may hold. At least 256MiB, or 0B for the whole volume."),
   DISK_RESERVE(
       "limits.disk-reserve",
       Kind.SIZE,

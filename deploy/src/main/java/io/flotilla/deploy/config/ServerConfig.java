@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param placement its settings for automatic placement
  * @param users its settings for users
  * @param raft how its groups behave
+ * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes memory for the recent changes that watches read
  * @param log the level and format of its log
@@ -45,6 +46,7 @@ public record ServerConfig(
     PlacementConfig placement,
     UsersConfig users,
     RaftConfig raft,
+    long diskBytes,
     long diskReserveBytes,
     long watchHistoryBytes,
     LogConfig log,

@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, transfers, or all of them;"
+            + " partition, rolling-restart, wipe-node, replace-node, transfers, full-disk, or all of them;"
             + " upgrade --from DIR; manual, for your own steps on the cluster at --endpoints."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
@@ -158,7 +159,11 @@ public final class DrillCommand extends TlsCommand {
       DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(drill.word()));
       DrillScript script = DrillScript.of(drill);
       if (endpoints.isEmpty()) {
-        DrillGround ground = ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
+        DrillGround ground =
+            drill.needsSmallDisks()
+                ? DrillGround.withSmallDisks(
+                    emptyDirectory(plan), freeBasePort(), progress(drill.word()))
+                : ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
         reports.add(onOwnCluster(script, ground, plan));
       } else {
         reports.add(onGiven(script, plan));
@@ -221,14 +226,21 @@ public final class DrillCommand extends TlsCommand {
 
   private DrillGround ground(String word, DrillRun.Plan plan, boolean withCuts, boolean withSpare)
       throws IOException {
+    return DrillGround.at(
+        emptyDirectory(plan), freeBasePort(), withCuts, withSpare, progress(word));
+  }
+
+  private Consumer<String> progress(String word) {
+    return line -> shell().say("drill %s: %s", word, line);
+  }
+
+  private static Path emptyDirectory(DrillRun.Plan plan) throws IOException {
     Path dir = plan.directory().resolve("cluster");
     if (Files.exists(dir)) {
       throw CommandFailure.usage(
           "%s holds the cluster of an earlier drill; choose another --report", plan.directory());
     }
-    Files.createDirectories(dir);
-    return DrillGround.at(
-        dir, freeBasePort(), withCuts, withSpare, line -> shell().say("drill %s: %s", word, line));
+    return Files.createDirectories(dir);
   }
 
   private DrillReport onOwnCluster(DrillScript drill, DrillGround ground, DrillRun.Plan plan)

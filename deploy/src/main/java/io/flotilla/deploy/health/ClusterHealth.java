@@ -171,7 +171,9 @@ public final class ClusterHealth implements JsonText {
     if (!report.getNotReady().isEmpty()) {
       problems.add(node + " is not ready: " + report.getNotReady());
     }
-    if (report.getDiskFull()) {
+    if (!report.getNoSpace().isEmpty()) {
+      problems.add(report.getNoSpace());
+    } else if (report.getDiskFull()) {
       problems.add("the disk of " + node + " is full");
     }
     if (report.getClockStepMs() > 0) {

@@ -2,6 +2,7 @@ package io.flotilla.deploy.monitor;
 
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
+import java.util.Optional;
 
 /** Logs when the disk of a node becomes full or slow, and when that ends. Owned by the loop. */
 final class DiskWatch {
@@ -15,6 +16,7 @@ final class DiskWatch {
   private final EventLog log;
   private boolean isFull;
   private boolean isSlow;
+  private boolean isAboveQuota;
 
   /** The delay is an average, and stays high for a while after the log has waited for space. */
   private boolean isDelayFromFullDisk;
@@ -40,6 +42,18 @@ final class DiskWatch {
       isSlow = false;
       log.info(Kind.DISK, "the disk of node %d is no longer slow", node);
     }
+  }
+
+  /**
+   * @param shortage names the disk if it is above its quota
+   */
+  void sampleQuota(Optional<String> shortage) {
+    if (shortage.isPresent() && !isAboveQuota) {
+      log.warn(Kind.DISK, "%s; delete data, add a node or free space there", shortage.get());
+    } else if (shortage.isEmpty() && isAboveQuota) {
+      log.info(Kind.DISK, "the disk of node %d is below its quota again", node);
+    }
+    isAboveQuota = shortage.isPresent();
   }
 
   boolean isSlow() {

@@ -40,6 +40,7 @@ record HealthReporter(
             .setCluster(node.identity().cluster())
             .addAllLinksDown(host.linksDown())
             .setDiskFull(host.isDiskFull())
+            .setNoSpace(host.space().shortage().orElse(""))
             .setTopology(topology(knownMapVersion));
     data.map(DataNode::time)
         .ifPresent(

@@ -150,6 +150,7 @@ public final class NodeMonitor {
     quorums.sample(now, groups, host.linksDown());
     disk.sample(host.isDiskFull(), host.writeDelayMillis());
     failures.sample(now);
+    disk.sampleQuota(host.space().shortage());
     cluster.sample(now, controller.leads());
     sampleController();
     export(groups.values());
@@ -191,6 +192,8 @@ public final class NodeMonitor {
         "flotilla_raft_unapplied_entries",
         (double)
             groups.stream().mapToLong(each -> each.commitIndex() - each.applied().index()).sum());
+    meter.gauge("flotilla_disk_above_quota", node.host().space().shortage().isPresent() ? 1 : 0);
+    meter.gauge("flotilla_disk_headroom_bytes", (double) node.host().space().headroomBytes());
     meter.gauge("flotilla_wal_write_delay_seconds", node.host().writeDelayMillis() / 1e3);
     meter.gauge(
         "flotilla_shard_operations_parked",

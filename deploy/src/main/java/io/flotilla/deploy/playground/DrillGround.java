@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +24,16 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   private static final int GROUPS = 3;
   private static final int SHARDS = 64;
 
-  private final Layout layout;
+  /** A fourth node can relieve all three only if each of them has several replicas. */
+  private static final int GROUPS_TO_SHARE = 12;
+
+  private static final String SMALL_DISK = "limits:\n  disk: 256MiB\n";
+
   private final Optional<Relay> relay;
   private final ProcessServers servers;
   private final Playground playground;
   private final Consumer<String> progress;
+  private Layout layout;
 
   private DrillGround(Layout layout, Optional<Relay> relay, Consumer<String> progress) {
     this.progress = progress;
@@ -60,6 +66,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
     return new DrillGround(
         layout,
         withCuts ? Optional.of(new Relay(nodesOfPorts(layout))) : Optional.empty(),
+        progress);
+  }
+
+  /** The same for three nodes whose disks are easy to fill. */
+  public static DrillGround withSmallDisks(Path dir, int basePort, Consumer<String> progress) {
+    return new DrillGround(
+        new Layout(REPLICAS, GROUPS_TO_SHARE, REPLICAS, SHARDS, dir, basePort, false, SMALL_DISK),
+        Optional.empty(),
         progress);
   }
 
@@ -166,6 +180,15 @@ public final class DrillGround implements DrillSite, AutoCloseable {
     } catch (CommandFailure dead) {
       throw new IOException(CommandFailure.reasonOf(dead), dead);
     }
+  }
+
+  @Override
+  public int addNode() throws IOException {
+    layout = layout.grown();
+    int node = layout.nodes();
+    Files.writeString(layout.configFile(node), layout.config(node));
+    start(node);
+    return node;
   }
 
   @Override

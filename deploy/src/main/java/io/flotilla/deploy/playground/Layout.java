@@ -23,9 +23,17 @@ import java.util.stream.IntStream;
  * @param dir the root directory, absolute
  * @param basePort node i: clients at base + i, admin at base + 100 + i, peers at base + 200 + i
  * @param isSecure whether the nodes require TLS
+ * @param settings further YAML sections for every node
  */
 record Layout(
-    int nodes, int groups, int replicas, int shards, Path dir, int basePort, boolean isSecure) {
+    int nodes,
+    int groups,
+    int replicas,
+    int shards,
+    Path dir,
+    int basePort,
+    boolean isSecure,
+    String settings) {
   private static final String HOST = "127.0.0.1:";
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;
@@ -53,6 +61,12 @@ record Layout(
     }
   }
 
+  /** A playground with the default settings. */
+  Layout(
+      int nodes, int groups, int replicas, int shards, Path dir, int basePort, boolean isSecure) {
+    this(nodes, groups, replicas, shards, dir, basePort, isSecure, "");
+  }
+
   /** A playground without TLS. */
   Layout(int nodes, int groups, int replicas, int shards, Path dir, int basePort) {
     this(nodes, groups, replicas, shards, dir, basePort, false);
@@ -60,7 +74,12 @@ record Layout(
 
   /** The same in another directory. */
   Layout in(Path home) {
-    return new Layout(nodes, groups, replicas, shards, home, basePort, isSecure);
+    return new Layout(nodes, groups, replicas, shards, home, basePort, isSecure, settings);
+  }
+
+  /** The same with one more node. */
+  Layout grown() {
+    return new Layout(nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings);
   }
 
   /** Ids of all nodes. */
@@ -160,7 +179,7 @@ record Layout(
         HOST + peerPort(node),
         HOST + (basePort + ADMIN_OFFSET + node),
         controllers,
-        isSecure ? tlsSection(node) : "");
+        (isSecure ? tlsSection(node) : "") + settings);
   }
 
   private String tlsSection(int node) {

@@ -62,8 +62,7 @@ final class Monitoring implements AutoCloseable {
 
   /** Registers the metrics of the process and binds the Monitor service. */
   void expose(Seams seams, PrometheusRegistry registry) {
-    SystemMetrics.register(
-        registry, config.dir(), config.diskReserveBytes(), () -> notReady().isEmpty());
+    SystemMetrics.register(registry, config, seams.disk(), () -> notReady().isEmpty());
     service.bind(
         seams.server(),
         seams.loop(),

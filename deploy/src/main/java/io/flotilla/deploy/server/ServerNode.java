@@ -216,7 +216,9 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void begin() throws DiskException {
-    FileDisk disk = FileDisk.open(config.dir(), config.diskReserveBytes());
+    FileDisk disk =
+        FileDisk.open(config.dir(), config.diskReserveBytes())
+            .limitedTo(config.diskBytes(), loop::nanoTime);
     Seams seams =
         new Seams(
             loop,

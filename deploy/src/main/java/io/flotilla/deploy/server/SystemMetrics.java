@@ -1,6 +1,9 @@
 package io.flotilla.deploy.server;
 
 import com.google.common.base.Suppliers;
+import io.flotilla.base.runtime.Disk;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.deploy.config.ServerConfig;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
@@ -11,7 +14,6 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.File;
-import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
@@ -21,8 +23,9 @@ final class SystemMetrics {
   private SystemMetrics() {}
 
   static void register(
-      PrometheusRegistry registry, Path dir, long reserveBytes, BooleanSupplier isReady) {
-    File volume = dir.toFile();
+      PrometheusRegistry registry, ServerConfig config, Disk disk, BooleanSupplier isReady) {
+    File volume = config.dir().toFile();
+    long limit = config.diskBytes() == 0 ? Long.MAX_VALUE : config.diskBytes();
     gauge(
         registry,
         "flotilla_node_ready",
@@ -31,13 +34,13 @@ final class SystemMetrics {
     gauge(
         registry,
         "flotilla_disk_size_bytes",
-        "Size of the volume of the data directory.",
-        () -> (double) volume.getTotalSpace());
+        "Size of the volume of the data directory, or limits.disk if that is less.",
+        () -> (double) Math.min(limit, volume.getTotalSpace()));
     gauge(
         registry,
         "flotilla_disk_available_bytes",
-        "Free space of that volume, less limits.disk-reserve.",
-        () -> (double) Math.max(0, volume.getUsableSpace() - reserveBytes));
+        "Free space of that volume, less limits.disk-reserve and within limits.disk.",
+        () -> freeBytes(disk));
     Info.builder()
         .name("flotilla_build_info")
         .help("The release that this node runs.")
@@ -48,6 +51,14 @@ final class SystemMetrics {
     Supplier<PrometheusRegistry> jvm = Suppliers.memoize(SystemMetrics::jvm);
     MultiCollector lazy = () -> jvm.get().scrape();
     registry.register(lazy);
+  }
+
+  private static double freeBytes(Disk disk) {
+    try {
+      return (double) disk.freeSpace();
+    } catch (DiskException unknown) {
+      return Double.NaN;
+    }
   }
 
   private static PrometheusRegistry jvm() {

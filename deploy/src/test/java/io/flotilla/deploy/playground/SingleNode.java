@@ -21,7 +21,13 @@ public final class SingleNode implements AutoCloseable {
 
   /** A secure node requires TLS. Its certificates are in {@code certs} of its directory. */
   public SingleNode(Path directory, boolean isSecure) throws IOException {
-    Layout layout = new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure);
+    this(directory, isSecure, "");
+  }
+
+  /** A node with further sections in its configuration. */
+  SingleNode(Path directory, boolean isSecure, String settings) throws IOException {
+    Layout layout =
+        new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure, settings);
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     try {
       playground.start(line -> {});

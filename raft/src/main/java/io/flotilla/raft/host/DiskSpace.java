@@ -32,6 +32,11 @@ public final class DiskSpace {
    */
   private static final long HAND_OVER_NANOS = 2 * SECOND;
 
+  /**
+   * A node whose log still grows waits longer, because trimming the log often ends its shortage.
+   */
+  private static final long ABOVE_QUOTA_NANOS = 6 * SECOND;
+
   /** Free space that limits nothing and cannot overflow. */
   private static final long AMPLE_BYTES = Long.MAX_VALUE / 2;
 
@@ -75,9 +80,9 @@ public final class DiskSpace {
     return rules.headroom(usage());
   }
 
-  /** Names this node's disk, for operators. */
-  public String name() {
-    return nameOf(node, quota.map(DiskQuota::directory).orElse(""));
+  /** Says that this node's disk is above its quota or full; empty if it has room. */
+  public Optional<String> shortage() {
+    return state == DiskState.ROOM ? Optional.empty() : Optional.of(describe(node));
   }
 
   /** Why a group that is led here must take no more data; empty if its disks have room. */
@@ -86,6 +91,11 @@ public final class DiskSpace {
       return Optional.empty();
     }
     return disksOf(group.status().membership()).bottleneck().map(this::describe);
+  }
+
+  /** Whether dead data should go at once, before it makes the node refuse writes. */
+  boolean isShort() {
+    return state != DiskState.ROOM || headroomBytes() < rules.marginBytes();
   }
 
   GroupDisks disksOf(Membership members) {
@@ -109,7 +119,7 @@ public final class DiskSpace {
     if (hasChanged) {
       state = next;
       changedNanos = now;
-      handOverNanos = now + HAND_OVER_NANOS;
+      handOverNanos = now + (next.canWrite() ? ABOVE_QUOTA_NANOS : HAND_OVER_NANOS);
       links.report(new DiskReport(next, quota.map(DiskQuota::directory).orElse("")));
     } else if (state != DiskState.ROOM && now - handOverNanos >= 0) {
       handOverNanos = now + HAND_OVER_NANOS;
@@ -163,11 +173,9 @@ public final class DiskSpace {
 
   private String describe(int member) {
     DiskReport report = links.diskOf(member);
-    return nameOf(member, report.directory())
+    return "the disk of node "
+        + member
+        + (report.directory().isEmpty() ? "" : " (" + report.directory() + ")")
         + (report.state() == DiskState.ABOVE_QUOTA ? " is above its quota" : " is full");
-  }
-
-  private static String nameOf(int member, String directory) {
-    return "the disk of node " + member + (directory.isEmpty() ? "" : " (" + directory + ")");
   }
 }

@@ -2,7 +2,6 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
-import io.flotilla.raft.DiskState;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
@@ -439,7 +438,7 @@ public final class RaftHost {
       links.flush();
     }
     budget.tick(runners.values());
-    keeper.tick(space.state() != DiskState.ROOM);
+    keeper.tick(space.isShort());
     seams.meter().gauge("flotilla_raft_log_bytes", (double) budget.bytes());
   }
 

@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param nodes where its replicas are once {@code change} has ended
  * @param live the nodes whose replicas work. A node that only the group's leader reaches is one.
  * @param leader 0 if there is none
+ * @param bytes of its keys and values
+ * @param fileBytes the size of its largest replica on disk; at least {@code bytes}
  * @param operations of clients, in about the last minute
  * @param isManual whether an operator chose its nodes
  * @param isLeaderManual whether an operator chose its present leader
@@ -21,6 +23,7 @@ public record GroupFacts(
     int leader,
     Optional<Change> change,
     long bytes,
+    long fileBytes,
     long operations,
     boolean isManual,
     boolean isLeaderManual) {

@@ -69,6 +69,15 @@ final class Layout {
     return freeBytes(node) < usageOf(node).bytes / 8;
   }
 
+  boolean isAboveQuota(int node) {
+    return freeBytes(node) <= 0;
+  }
+
+  /** Whether the node stays below its quota, so that it need not pass the replica on. */
+  boolean fitsTightly(GroupFacts group, int node) {
+    return freeBytes(node) > group.fileBytes() + group.fileBytes() / 4;
+  }
+
   /** A merge of the replica's files needs its size a second time. */
   boolean fits(GroupFacts group, int node) {
     return freeBytes(node) > 2 * group.bytes();

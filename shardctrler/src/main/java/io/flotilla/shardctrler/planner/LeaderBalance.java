@@ -25,6 +25,8 @@ final class LeaderBalance {
   LeaderBalance(ClusterFacts facts, Layout layout) {
     this.layout = layout;
     this.nodes = new LinkedHashSet<>(facts.dataNodes());
+    // Such a node would hand its leaderships back.
+    nodes.removeIf(layout::isAboveQuota);
     facts.dataGroups().stream()
         .filter(group -> layout.nodesOf(group).contains(group.leader()))
         .forEach(group -> ledBy(group.leader()).add(group));

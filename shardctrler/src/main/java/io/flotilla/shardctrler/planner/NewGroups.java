@@ -17,7 +17,10 @@ final class NewGroups {
   private NewGroups() {}
 
   static void plan(ClusterFacts facts, Layout layout) {
-    List<Integer> nodes = facts.dataNodes();
+    List<Integer> nodes =
+        facts.dataNodes().stream()
+            .filter(node -> facts.groupsMade() == 0 || !layout.isAboveQuota(node))
+            .toList();
     // Stored data must not move into a group with too few replicas.
     if (nodes.size() < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
       return;

@@ -5,7 +5,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
 /**
  * What the planner knows about one node.
  *
- * @param freeBytes on its disk
+ * @param freeBytes below the quota of its disk; 0 if it is above
  * @param backoff why it gets nothing for now; empty if no step to it has failed recently
  */
 public record NodeFacts(

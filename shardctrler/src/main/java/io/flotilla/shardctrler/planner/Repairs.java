@@ -3,8 +3,10 @@ package io.flotilla.shardctrler.planner;
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 
-/** Gives each group a full set of replicas on nodes that stay. */
+/** Gives each group a full set of replicas on nodes that stay and have room. */
 final class Repairs {
   private static final int CONTROLLER_REPLICAS = 3;
 
@@ -27,6 +29,46 @@ final class Repairs {
     }
     serving.forEach(this::drain);
     serving.stream().filter(group -> group.isHealthy() && !group.isManual()).forEach(this::grow);
+    facts.holders().stream().sorted().forEach(this::relieve);
+  }
+
+  /**
+   * A node above its quota stops the writes of all its groups. So it gives up a replica even if
+   * that only just fits elsewhere, and even while shards move: they may be waiting for its space.
+   */
+  private void relieve(int from) {
+    if (layout.isFull() || !facts.node(from).responds() || !layout.isAboveQuota(from)) {
+      return;
+    }
+    List<GroupFacts> largestFirst =
+        layout.groupsOn(from).stream()
+            .filter(group -> !group.isController() && !group.isManual() && group.isHealthy())
+            .filter(
+                group -> group.change().isEmpty() && group.nodes().equals(layout.nodesOf(group)))
+            .filter(group -> group.bytes() > 0)
+            .sorted(Comparator.comparingLong(GroupFacts::bytes).reversed())
+            .toList();
+    if (!moveOne(largestFirst, from, node -> !layout.isLowOnDisk(node))) {
+      moveOne(largestFirst, from, node -> true);
+    }
+  }
+
+  private boolean moveOne(List<GroupFacts> groups, int from, Predicate<Integer> isTarget) {
+    for (GroupFacts group : groups) {
+      List<Integer> members = layout.nodesOf(group);
+      int overlap = layout.overlap(members, from, from);
+      Optional<Integer> to =
+          facts.dataNodes().stream()
+              .filter(isTarget)
+              .filter(node -> !members.contains(node) && layout.fitsTightly(group, node))
+              .filter(node -> layout.overlap(members, from, node) <= overlap)
+              .min(layout.preference(members, from));
+      if (to.isPresent()) {
+        layout.move(Cause.ABOVE_QUOTA, group, from, to.get());
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A change of a group without a majority would never end, and would hinder its recovery. */

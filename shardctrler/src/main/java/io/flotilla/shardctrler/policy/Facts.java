@@ -135,6 +135,10 @@ final class Facts {
         leader,
         change.map(live -> new GroupFacts.Change(live.from(), live.to())),
         replicas.values().stream().mapToLong(ReplicaStatus::getLiveBytes).max().orElse(0),
+        replicas.values().stream()
+            .mapToLong(each -> Math.max(each.getLiveBytes(), each.getFileBytes()))
+            .max()
+            .orElse(0),
         operations.getOrDefault(gid, 0L),
         state.placement().isManual(gid) || state.leaving().contains(gid),
         state.placement().isManualLeader(gid, leader));

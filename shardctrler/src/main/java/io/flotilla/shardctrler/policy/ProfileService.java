@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.internal.v1.ProfileResponse;
+import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.NodeAccess;
 
 /** Reports this node's settings and free disk space to the controller. Owned by the loop. */
@@ -40,13 +41,20 @@ public final class ProfileService {
             .setWithoutData(!node.config().holdsData())
             .setPaused(!config.isAuto())
             .setDiskFailed(node.host().isLatched())
-            .setFreeBytes(freeBytes)
+            .setFreeBytes(belowQuota())
             .build()
             .toByteString());
     if (!isMeasuring) {
       isMeasuring = true;
       node.seams().readLoop().execute(this::measure);
     }
+  }
+
+  private long belowQuota() {
+    DiskSpace space = node.host().space();
+    return space.shortage().isPresent()
+        ? 0
+        : Math.min(freeBytes, Math.max(0, space.headroomBytes()));
   }
 
   private void measure() {

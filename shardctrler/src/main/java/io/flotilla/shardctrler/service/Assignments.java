@@ -5,13 +5,18 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.shardctrler.state.ControllerMachine;
 import io.flotilla.shardctrler.state.CtrlCommand.Assign;
+import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.v1.MoveRequest;
+import io.flotilla.v1.ReplaceRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Assigns single shards, but only to groups with a leader. A shard that is moving to a dead group
- * cannot move elsewhere until that group returns, even if the move is aborted. Owned by the loop.
+ * Assigns single shards and replicas, but only where there is room. A shard goes only to a group
+ * with a leader. A shard that is moving to a dead group cannot move elsewhere until that group
+ * returns, even if the move is aborted. Owned by the loop.
  */
 final class Assignments {
   /** Longer than a group takes to elect a leader. */
@@ -47,6 +52,28 @@ final class Assignments {
     log.read(reply, () -> assign(assign, until, reply));
   }
 
+  /** Moves a replica, unless the node that should take it is above its quota. */
+  void serve(ReplaceRequest request, RpcReply reply) {
+    Replace replace = new Replace(request.getGid(), request.getFrom(), request.getTo());
+    survey.ask(
+        Stream.ofNullable(machine.state().nodes().get(request.getTo())).toList(),
+        Methods.REPLICAS,
+        replicas -> {
+          List<String> shortages = Loads.shortages(replicas);
+          if (shortages.isEmpty()) {
+            changes.change(replace, reply);
+          } else {
+            reply.fail(Failures.invalid(shortages.get(0) + ", so it takes no replica"));
+          }
+        });
+  }
+
+  private boolean isOwner(Assign assign) {
+    return assign.shard() >= 0
+        && assign.shard() < machine.state().map().shardCount()
+        && machine.state().map().shard(assign.shard()).owner() == assign.gid();
+  }
+
   private void assign(Assign assign, long untilNanos, RpcReply reply) {
     Optional<GroupMembers> group =
         Optional.ofNullable(machine.state().map().groups().get(assign.gid()));
@@ -58,7 +85,12 @@ final class Assignments {
         group.get().nodes(),
         Methods.REPLICAS,
         replicas -> {
-          if (Loads.of(machine.state().map(), replicas).isKnown(assign.gid())) {
+          List<String> shortages = Loads.shortages(replicas);
+          if (!shortages.isEmpty() && !isOwner(assign)) {
+            reply.fail(
+                Failures.invalid(
+                    "group " + assign.gid() + " cannot take a shard: " + shortages.get(0)));
+          } else if (Loads.of(machine.state().map(), replicas).isKnown(assign.gid())) {
             changes.change(assign, reply);
           } else if (loop.nanoTime() - untilNanos < 0) {
             loop.schedule(RETRY_NANOS, () -> assign(assign, untilNanos, reply));

@@ -13,7 +13,6 @@ import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PinRequest;
-import io.flotilla.v1.ReplaceRequest;
 
 /** Serves the administrative calls that change state. Owned by the loop. */
 final class Changes {
@@ -42,11 +41,6 @@ final class Changes {
           change(new CtrlCommand.Pin(PinRequest.parseFrom(bytes).getShard(), true), reply);
       case Methods.UNPIN ->
           change(new CtrlCommand.Pin(PinRequest.parseFrom(bytes).getShard(), false), reply);
-      case Methods.REPLACE -> {
-        ReplaceRequest replace = ReplaceRequest.parseFrom(bytes);
-        change(
-            new CtrlCommand.Replace(replace.getGid(), replace.getFrom(), replace.getTo()), reply);
-      }
 
       default -> {
         return false;

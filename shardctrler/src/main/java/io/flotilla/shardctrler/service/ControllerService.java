@@ -31,6 +31,7 @@ import io.flotilla.v1.MovesRequest;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.RebalanceRequest;
+import io.flotilla.v1.ReplaceRequest;
 import io.flotilla.v1.WatchRequest;
 import java.util.List;
 import java.util.Locale;
@@ -142,6 +143,7 @@ final class ControllerService implements Backend {
       case Methods.STATUS -> log.read(reply, () -> status(reply));
       case Methods.MOVE ->
           assignments.serve(MoveRequest.parseFrom(bytes), call.remainingNanos(), reply);
+      case Methods.REPLACE -> assignments.serve(ReplaceRequest.parseFrom(bytes), reply);
       case Methods.EVACUATE ->
           new EvacuateCall(log, machine, EvacuateRequest.parseFrom(bytes), reply).serve();
       case Methods.REBALANCE -> rebalancing.serve(RebalanceRequest.parseFrom(bytes), reply);
@@ -195,6 +197,10 @@ final class ControllerService implements Backend {
                 Views.status(cluster, log.leader(), state(), replicas).toBuilder()
                     .addAllControllers(voting())
                     .addAllLinksDown(links.all())
+                    .addAllWarnings(
+                        Loads.shortages(replicas).stream()
+                            .map(disk -> disk + "; delete data, add a node or free space there")
+                            .toList())
                     .addAllWarnings(placement.warnings(replicas, links))
                     .build()
                     .toByteString()));

@@ -69,6 +69,14 @@ final class Loads {
     }
   }
 
+  /** Names the disks that are above their quota or full, from the same answers. */
+  static List<String> shortages(SortedMap<Integer, ByteString> answers) {
+    return answers.values().stream()
+        .map(answer -> replicas(answer).getNoSpace())
+        .filter(words -> !words.isEmpty())
+        .toList();
+  }
+
   List<Load> byShard() {
     return byShard;
   }

@@ -119,6 +119,7 @@ final class ModelCluster {
                   group.leader,
                   group.change,
                   GROUP_BYTES,
+                  2 * GROUP_BYTES,
                   group.operations,
                   group.isManual,
                   false));

@@ -130,10 +130,28 @@ final class PlannerTest {
     cluster.converge();
     assertThat(cluster.replicasOn(5)).isEqualTo(3);
 
-    small.diskBytes = 6 * ModelCluster.GROUP_BYTES;
+    small.diskBytes = 6 * ModelCluster.GROUP_BYTES + 1;
     assertThat(warnings(cluster)).contains("node 5 is low on disk space", "counts are uneven");
     assertThat(cluster.converge().get(0).cause()).isEqualTo(Cause.LOW_DISK);
     assertThat(cluster.replicasOn(5)).isEqualTo(2);
+  }
+
+  @Test
+  void nodesAboveTheirQuotaUseATightFitEvenWhileShardsMove() {
+    ModelCluster cluster = ModelCluster.of(3);
+    long full = 2 * ModelCluster.GROUP_BYTES * cluster.replicasOn(1);
+    cluster.machines.values().forEach(machine -> machine.diskBytes = full);
+    cluster.add("", "new").diskBytes = 7 * ModelCluster.GROUP_BYTES;
+    ClusterFacts idle = cluster.facts();
+    ClusterFacts moving =
+        new ClusterFacts(
+            idle.nodes(), idle.groups(), 3, idle.shards(), idle.groupsMade(), idle.nextGid(), 1);
+
+    assertThat(Planner.plan(moving).next())
+        .extracting(PlacementStep::cause)
+        .containsExactly(Cause.ABOVE_QUOTA);
+    cluster.converge();
+    assertThat(cluster.facts().nodes().values()).allMatch(node -> node.freeBytes() > 0);
   }
 
   @Test

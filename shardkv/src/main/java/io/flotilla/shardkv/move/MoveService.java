@@ -251,6 +251,12 @@ public final class MoveService {
     KvCommand.Piece piece =
         MoveMessages.piece(PieceRequest.parseFrom(call.request()))
             .orElseThrow(MoveService::unreadable);
+    Optional<String> shortage = operations.shortage(piece.stamp().group());
+    // A frozen shard serves nobody, so its last pieces may use the space above the quota.
+    if (shortage.isPresent() && !piece.isAwaited()) {
+      reply.fail(new RpcFailure(RpcFailure.Code.NO_SPACE, shortage.get()));
+      return;
+    }
     // The log stores the request as it came, which saves encoding and checksumming it again.
     ByteString command = KvCommandCodec.encodePiece(call.request());
     piece(piece.stamp().group(), command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);

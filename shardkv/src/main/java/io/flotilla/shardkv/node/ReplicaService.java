@@ -42,6 +42,7 @@ final class ReplicaService {
       response.addReplicas(status(group).setDamaged(damaged.contains(group.raft().id())));
     }
     addLoads(response);
+    host.space().shortage().ifPresent(response::setNoSpace);
     reply.answer(response.build().toByteString());
   }
 
@@ -85,6 +86,7 @@ final class ReplicaService {
             .setLastTerm(raft.last().term())
             .setLastIndex(raft.last().index())
             .setLiveBytes(machine.stats().liveBytes())
+            .setFileBytes(machine.fileBytes())
             .setRows(machine.stats().rows())
             .addAllDiverged(chains.diverged(group.raft().id()));
     for (int shard : machine.servedShards()) {

@@ -27,6 +27,7 @@ public final class Operations {
   private final IntSupplier level;
   private final ParkedCalls parkedCalls;
   private final ShardGate gate;
+  private final Shortages shortages;
   private final Traffic traffic;
   private final OperationStats stats;
   private final ExpiryGate expiry;
@@ -60,6 +61,7 @@ public final class Operations {
   public Operations(
       EventLoop loop, Meter meter, IntSupplier level, GroupTime time, Shortages shortages) {
     this.level = level;
+    this.shortages = shortages;
     this.loop = loop;
     this.parkedCalls = new ParkedCalls(loop);
     this.gate = new ShardGate(parkedCalls, this::map);
@@ -134,6 +136,11 @@ public final class Operations {
   /** The local replica of this incarnation of the group, if there is one. */
   public Optional<OpenGroup> group(GroupId id) {
     return group(id.gid()).filter(open -> open.raft().id().equals(id));
+  }
+
+  /** Names the disk that keeps a group that is led here from taking more data, if there is one. */
+  public Optional<String> shortage(GroupId id) {
+    return group(id).filter(OpenGroup::isLedHere).flatMap(group -> shortages.of(group.raft()));
   }
 
   /** All replicas here, by gid. */

@@ -16,11 +16,13 @@ import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.raft.host.DiskQuota;
+import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.AppendRequest;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
+import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.OpenSessionRequest;
 import io.flotilla.v1.OpenSessionResponse;
@@ -47,6 +49,7 @@ final class NoSpaceTest {
   private final Scene scene = new Scene(new Simulation(1), ClusterConfig.smallest().with(3, 2));
   private final FlotillaClient client = scene.client("client", Duration.ofSeconds(10));
   private final Rpc plain = scene.simulation().network().rpc(scene.simulation().node("plain"));
+  private int shard;
   private int gid;
 
   @BeforeEach
@@ -60,7 +63,8 @@ final class NoSpaceTest {
     scene.cluster().awaitLatestLevel();
     scene.await(client.put(KEY, VALUE));
     var map = scene.await(client.admin().query(-1));
-    gid = map.shard(map.shardOf(KEY)).owner();
+    shard = map.shardOf(KEY);
+    gid = map.shard(shard).owner();
   }
 
   @Test
@@ -181,11 +185,37 @@ final class NoSpaceTest {
   }
 
   @Test
+  void statusNamesTheDiskAndNoShardOrReplicaIsSentThere() {
+    exceedQuota(2);
+    String disk = "the disk of node 2 (/data/2) is above its quota";
+
+    assertThat(scene.await(client.admin().status()).getWarningsList())
+        .anyMatch(line -> line.startsWith(disk));
+    assertThat(failureOf(client.admin().move(shard, 3 - gid))).hasMessageContaining(disk);
+    assertThat(failureOf(client.admin().replace(gid, 1, 2))).hasMessageContaining(disk);
+  }
+
+  @Test
+  void aCopyWaitsWhileItsDestinationIsAboveTheQuota() {
+    for (int i = 0; i < 8; i++) {
+      scene.await(client.put("{k}" + i, "x".repeat(50_000)));
+    }
+    exceedQuota(2);
+    scene.await(client.admin().leave(LeaveRequest.newBuilder().addGids(gid).build()));
+    scene.pass(10 * SECOND);
+    assertThat(scene.phase(gid, shard)).isEqualTo(Phase.EXPORTING);
+    assertThat(scene.await(client.get(KEY))).contains(VALUE);
+
+    grow(2);
+    scene.until("the shard has arrived", () -> scene.phase(3 - gid, shard) == Phase.SERVING);
+  }
+
+  @Test
   void anIdleLeaderLeavesANodeAboveItsQuotaAndReturnsToNone() {
     int first = leader();
     scene.pass(20 * SECOND);
     exceedQuota(first);
-    scene.pass(3 * SECOND);
+    scene.pass(7 * SECOND);
 
     for (int second = 0; second < 45; second++) {
       assertThat(leader()).isNotEqualTo(first);

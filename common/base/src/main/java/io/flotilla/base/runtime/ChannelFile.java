@@ -36,6 +36,7 @@ final class ChannelFile implements DiskFile {
     if (disk.freeSpace() < length - size) {
       throw new DiskException.Full("no space for " + (length - size) + " more bytes of " + path);
     }
+    disk.willReach(this, length);
     try {
       // Zeros are really written: a hole would promise space that a later write may not find.
       for (long position = size; position < length; ) {
@@ -63,6 +64,7 @@ final class ChannelFile implements DiskFile {
   @Override
   public void write(long position, ByteBuffer source) throws DiskException {
     int bytes = source.remaining();
+    disk.willReach(this, position + bytes);
     try {
       long next = position;
       while (source.hasRemaining()) {

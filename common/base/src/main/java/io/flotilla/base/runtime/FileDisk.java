@@ -14,11 +14,13 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * A {@link Disk} that is a directory of the machine's file system.
  *
- * <p>Stateless but for the root; any thread may call it, and every call may block.
+ * <p>Any thread may call it, and every call may block.
  */
 public final class FileDisk implements Disk {
   /** File systems refuse writes while they still report a little free space. */
@@ -26,8 +28,14 @@ public final class FileDisk implements Disk {
 
   private final Path root;
   private final long reserveBytes;
+  private final long limitBytes;
 
-  private FileDisk(Path root, long reserveBytes) {
+  /** Present only with a limit. */
+  private final Optional<DirectorySize> size;
+
+  private FileDisk(Path root, long reserveBytes, long limitBytes, Optional<DirectorySize> size) {
+    this.limitBytes = limitBytes;
+    this.size = size;
     this.root = root;
 
     this.reserveBytes = reserveBytes;
@@ -51,12 +59,23 @@ public final class FileDisk implements Disk {
       if (!Files.isWritable(real)) {
         throw new DiskException.Broken(real + " is not writable");
       }
-      return new FileDisk(real, reserveBytes);
+      return new FileDisk(real, reserveBytes, 0, Optional.empty());
     } catch (DiskException e) {
       throw e;
     } catch (IOException e) {
       throw new DiskException.Broken("cannot use directory " + root + ": " + reason(e), e);
     }
+  }
+
+  /**
+   * The same disk, which counts as full when its files take {@code bytes}; 0 for no limit.
+   *
+   * @param clock in nanoseconds; paces the measurements of the directory
+   */
+  public FileDisk limitedTo(long bytes, LongSupplier clock) {
+    return bytes == 0
+        ? this
+        : new FileDisk(root, reserveBytes, bytes, Optional.of(new DirectorySize(root, clock)));
   }
 
   /** A power loss could otherwise drop the new directory with everything that was synced in it. */
@@ -156,7 +175,15 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeSpace() throws DiskException {
-    return Math.max(0, usableBytes() - reserveBytes);
+    long belowLimit = size.map(used -> limitBytes - used.bytes()).orElse(Long.MAX_VALUE);
+    return Math.max(0, Math.min(belowLimit, usableBytes() - reserveBytes));
+  }
+
+  /** Counts against the limit that {@code file} is about to be written up to {@code end}. */
+  void willReach(DiskFile file, long end) throws DiskException {
+    if (size.isPresent()) {
+      size.get().grew(Math.max(0, end - file.size()));
+    }
   }
 
   @Override
