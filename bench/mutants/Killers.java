@@ -55,7 +55,7 @@ final class Killers implements TestExecutionListener {
       PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
       SeedRunner runner = new SeedRunner(out, Runnable::run);
       try {
-        runner.run(Mix.PLAIN, seed, seed, () -> false);
+        runner.run(Mix.DRAWN, seed, seed, () -> false);
       } catch (RuntimeException | Error broken) {
         red("SeedsTest", Long.toString(seed), broken.toString());
       }

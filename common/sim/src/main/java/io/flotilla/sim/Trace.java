@@ -1,6 +1,7 @@
 package io.flotilla.sim;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public final class Trace {
   private long count;
   private long hash = 0x243F6A8885A308D3L;
   private Optional<Consumer<String>> sink = Optional.empty();
-  private Optional<Listener> listener = Optional.empty();
+  private final List<Listener> listeners = new ArrayList<>();
 
   /** Observes events as they happen. */
   public interface Listener {
@@ -49,9 +50,9 @@ public final class Trace {
     sink = Optional.of(lines);
   }
 
-  /** Reports every later event to the listener. */
+  /** Reports every later event to this listener too. */
   public void listen(Listener heard) {
-    listener = Optional.of(heard);
+    listeners.add(heard);
   }
 
   /** The last lines, oldest first; at most {@code linesMax} and at most 512. */
@@ -87,8 +88,8 @@ public final class Trace {
     if (sink.isPresent()) {
       sink.get().accept(line(at));
     }
-    if (listener.isPresent()) {
-      listener.get().happened(node, label, digest);
+    for (int i = 0; i < listeners.size(); i++) {
+      listeners.get(i).happened(node, label, digest);
     }
   }
 

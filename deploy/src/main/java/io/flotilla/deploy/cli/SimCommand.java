@@ -60,7 +60,7 @@ final class SimCommand extends FlotillaCommand {
 
   @Option(
       names = "--transactions",
-      description = "add transactions to the load, and judge strict serializability")
+      description = "run transactions in every seed, not only in those that draw them")
   private boolean hasTransactions;
 
   @Option(
@@ -70,13 +70,14 @@ final class SimCommand extends FlotillaCommand {
 
   @Option(
       names = "--shrink",
-      description = "when the seed fails, leave out faults and clients while it fails the same way")
+      description =
+          "when the seed fails, leave out features, faults and clients while it fails alike")
   private boolean isShrunk;
 
   @Option(
       names = "--without",
       paramLabel = "FAULT,..",
-      description = "leave these faults out of the seed: ${COMPLETION-CANDIDATES}",
+      description = "leave these faults and features out of the seed: ${COMPLETION-CANDIDATES}",
       completionCandidates = FaultNames.class)
   private Optional<String> without = Optional.empty();
 
@@ -145,7 +146,7 @@ final class SimCommand extends FlotillaCommand {
   }
 
   private Mix mix() {
-    return hasTransactions ? Mix.TRANSACTIONS : Mix.PLAIN;
+    return hasTransactions ? Mix.TRANSACTIONS : Mix.DRAWN;
   }
 
   private Exclusions exclusions() {

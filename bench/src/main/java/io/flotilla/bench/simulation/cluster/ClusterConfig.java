@@ -80,6 +80,14 @@ record ClusterConfig(
         otherNodes, otherGroups, replicas, shards, raft, wal, controller, moves, store);
   }
 
+  ClusterConfig with(RaftConfig other) {
+    return new ClusterConfig(nodes, groups, replicas, shards, other, wal, controller, moves, store);
+  }
+
+  ClusterConfig with(ControllerConfig other) {
+    return new ClusterConfig(nodes, groups, replicas, shards, raft, wal, other, moves, store);
+  }
+
   int controllers() {
     return Math.min(CONTROLLERS_MAX, nodes);
   }

@@ -2,6 +2,9 @@ package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.client.Secrets;
@@ -29,6 +32,7 @@ import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** One server of a simulated cluster: the components of a server process over simulated seams. */
@@ -36,9 +40,6 @@ final class ClusterNode {
   private static final String IO_ERROR = "input/output error";
   private static final String NO_SPACE = "no space";
   private static final String OLDER_COPY = "older copy";
-
-  /** The wall time at which every simulation starts. */
-  private static final long START_MILLIS = 1_800_000_000_000L;
 
   private final Simulation simulation;
   private final SimNode process;
@@ -61,6 +62,10 @@ final class ClusterNode {
   private Optional<Logins> logins = Optional.empty();
   private long wallErrorMillis;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
+  private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
+  private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
+  private long placementSteps;
+  private int featureLevel;
   private final List<String> lines = new ArrayList<>();
 
   ClusterNode(Simulation simulation, ClusterConfig config, int id, SimCluster.Tap tap) {
@@ -142,7 +147,7 @@ final class ClusterNode {
   }
 
   private long wallMillis() {
-    return START_MILLIS + simulation.now() / 1_000_000 + wallErrorMillis;
+    return SimCluster.trueMillis(simulation) + wallErrorMillis;
   }
 
   /** Makes checkpoints wait for {@code nanos}. */
@@ -175,6 +180,32 @@ final class ClusterNode {
   /** Changes its configuration from the next start on. */
   void configure(UnaryOperator<NodeConfig> change) {
     settings = change;
+  }
+
+  /** The same, in addition to the earlier changes. */
+  void configureMore(UnaryOperator<NodeConfig> change) {
+    UnaryOperator<NodeConfig> earlier = settings;
+    settings = config -> change.apply(earlier.apply(config));
+  }
+
+  /** Wraps its calls to other nodes from the next start on. The wrapper also gets its loop. */
+  void wrapRpc(BiFunction<Rpc, EventLoop, Rpc> wrapper) {
+    rpcWrapper = wrapper;
+  }
+
+  /** Wraps its client port from the next start on. */
+  void wrapServer(UnaryOperator<RpcServer> wrapper) {
+    serverWrapper = wrapper;
+  }
+
+  /** The highest feature level that it has announced since its last start. */
+  int featureLevel() {
+    return featureLevel;
+  }
+
+  /** How many steps of automatic placement it has begun. */
+  long placementSteps() {
+    return placementSteps;
   }
 
   /** Follows the users from the next start on, as a node with TLS does. */
@@ -212,28 +243,38 @@ final class ClusterNode {
     for (int each = 1; each <= config.controllers(); each++) {
       controllers.add(clientAddress(each));
     }
-    Seams seams =
-        ClusterInit.seams(
-            simulation,
-            process,
-            client,
-            new TappedWire(simulation.network().wire(process, peer), item -> tap.sent(this, item)));
+    Seams seams = seams(client, peer);
     running = Optional.of(seams);
     ControllerRole controllerRole =
         new ControllerRole(
             config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
     controller = Optional.of(controllerRole);
     roles.add(0, controllerRole);
-    Node assembled =
-        new Node(
-            seams,
-            settings.apply(
-                new NodeConfig(
-                    id, client, peer, controllers, isController, config.raft(), config.wal())),
-            roles,
-            new Listener());
+    NodeConfig nodeConfig =
+        settings.apply(
+            new NodeConfig(
+                id, client, peer, controllers, isController, config.raft(), config.wal()));
+    featureLevel = nodeConfig.featureLevel();
+    Node assembled = new Node(seams, nodeConfig, roles, new Listener());
     node = Optional.of(assembled);
     assembled.start();
+  }
+
+  private Seams seams(String client, String peer) {
+    Wire wire =
+        new TappedWire(simulation.network().wire(process, peer), item -> tap.sent(this, item));
+    Seams plain = ClusterInit.seams(simulation, process, client, wire);
+    return new Seams(
+        plain.loop(),
+        plain.logLoop(),
+        plain.fileLoop(),
+        plain.readLoop(),
+        plain.disk(),
+        rpcWrapper.apply(plain.rpc(), plain.loop()),
+        serverWrapper.apply(plain.server()),
+        wire,
+        plain.random(),
+        plain.meter());
   }
 
   private LocalUsers startLogins(Seams seams, UsersConfig limits) {
@@ -294,6 +335,11 @@ final class ClusterNode {
     @Override
     public void noticed(String line) {
       lines.add(line);
+    }
+
+    @Override
+    public void decided(String step) {
+      placementSteps++;
     }
 
     @Override

@@ -1,35 +1,48 @@
 package io.flotilla.bench.simulation.cluster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The parts of a seed's run that are left out, by the user or by {@link Shrinker}. The same seed
  * with the same exclusions gives the same run.
  *
  * @param kinds faults that are disabled
+ * @param features features that are disabled
  * @param clients the maximum number of clients
  * @param firstStrike the number of the first nemesis fault to inject
  * @param lastStrike the number of the last one
  */
 public record Exclusions(
-    SortedSet<FaultKind> kinds, int clients, long firstStrike, long lastStrike) {
+    SortedSet<FaultKind> kinds,
+    SortedSet<Feature> features,
+    int clients,
+    long firstStrike,
+    long lastStrike) {
   /** Leaves nothing out. */
   public static final Exclusions NONE =
-      new Exclusions(new TreeSet<>(), Integer.MAX_VALUE, 1, Long.MAX_VALUE);
+      new Exclusions(new TreeSet<>(), new TreeSet<>(), Integer.MAX_VALUE, 1, Long.MAX_VALUE);
 
   public Exclusions {
     kinds = Collections.unmodifiableSortedSet(new TreeSet<>(kinds));
+    features = Collections.unmodifiableSortedSet(new TreeSet<>(features));
   }
 
   /** Whether faults of {@code kind} happen. */
   boolean has(FaultKind kind) {
     return !kinds.contains(kind);
+  }
+
+  /** Whether a seed that draws {@code feature} has it. */
+  boolean has(Feature feature) {
+    return !features.contains(feature);
   }
 
   /** Whether the fault with this number happens. */
@@ -40,29 +53,40 @@ public record Exclusions(
   Exclusions without(FaultKind kind) {
     SortedSet<FaultKind> more = new TreeSet<>(kinds);
     more.add(kind);
-    return new Exclusions(more, clients, firstStrike, lastStrike);
+    return new Exclusions(more, features, clients, firstStrike, lastStrike);
+  }
+
+  Exclusions without(Feature feature) {
+    SortedSet<Feature> more = new TreeSet<>(features);
+    more.add(feature);
+    return new Exclusions(kinds, more, clients, firstStrike, lastStrike);
   }
 
   Exclusions withClients(int most) {
-    return new Exclusions(kinds, most, firstStrike, lastStrike);
+    return new Exclusions(kinds, features, most, firstStrike, lastStrike);
   }
 
   Exclusions withStrikes(long first, long last) {
-    return new Exclusions(kinds, clients, first, last);
+    return new Exclusions(kinds, features, clients, first, last);
   }
 
-  /** Adds faults to leave out, by their names and separated by commas; empty if one is unknown. */
+  /** Leaves out more faults and features, named with commas between; empty if one is unknown. */
   public Optional<Exclusions> without(String names) {
     Exclusions exclusions = this;
     for (String name : names.split(",", -1)) {
       Optional<FaultKind> kind =
-          List.of(FaultKind.values()).stream()
+          Stream.of(FaultKind.values())
               .filter(each -> each.label().equals(name.strip()))
               .findFirst();
-      if (kind.isEmpty()) {
+      Optional<Feature> feature =
+          Stream.of(Feature.values()).filter(each -> each.label().equals(name.strip())).findFirst();
+      if (kind.isEmpty() && feature.isEmpty()) {
         return Optional.empty();
       }
-      exclusions = exclusions.without(kind.get());
+      exclusions =
+          kind.isPresent()
+              ? exclusions.without(kind.get())
+              : exclusions.without(feature.orElseThrow());
     }
     return Optional.of(exclusions);
   }
@@ -77,19 +101,23 @@ public record Exclusions(
     return withStrikes(first, last);
   }
 
-  /** The names of all kinds of faults. */
+  /** The names of all kinds of faults, and of all features. */
   public static String names() {
-    return List.of(FaultKind.values()).stream()
-        .map(FaultKind::label)
-        .collect(Collectors.joining(", "));
+    return labels(List.of(FaultKind.values()), List.of(Feature.values()), ", ");
+  }
+
+  private static String labels(
+      Collection<FaultKind> kinds, Collection<Feature> features, String separator) {
+    return Stream.concat(
+            kinds.stream().map(FaultKind::label), features.stream().map(Feature::label))
+        .collect(Collectors.joining(separator));
   }
 
   /** As options of the command; empty if nothing is left out, else with a space in front. */
   String options() {
     List<String> options = new ArrayList<>();
-    if (!kinds.isEmpty()) {
-      options.add(
-          " --without " + kinds.stream().map(FaultKind::label).collect(Collectors.joining(",")));
+    if (!kinds.isEmpty() || !features.isEmpty()) {
+      options.add(" --without " + labels(kinds, features, ","));
     }
     if (clients != Integer.MAX_VALUE) {
       options.add(" --clients " + clients);

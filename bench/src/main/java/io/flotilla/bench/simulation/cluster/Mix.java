@@ -1,11 +1,11 @@
 package io.flotilla.bench.simulation.cluster;
 
-/** The calls that clients make in a random run. Each mix has its own series of seeds. */
+/** Which features the seeds of a random run have. Each mix has its own series of seeds. */
 public enum Mix {
-  /** Calls on single keys, and scans. */
-  PLAIN(""),
+  /** Each seed draws its {@link Feature features}. */
+  DRAWN(""),
 
-  /** A {@link TransactionWorkload} takes the place of half the clients. */
+  /** The same, and every seed has both kinds of transactions. */
   TRANSACTIONS(" --transactions");
 
   /** Selects the mix in the command. */
@@ -13,5 +13,10 @@ public enum Mix {
 
   Mix(String option) {
     this.option = option;
+  }
+
+  boolean requires(Feature feature) {
+    return this == TRANSACTIONS
+        && (feature == Feature.TRANSACTIONS || feature == Feature.LIST_TRANSACTIONS);
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.sim.history.HistoryLine;
 import io.flotilla.sim.history.OpStatus;
 import io.flotilla.sim.history.Operation;
@@ -58,6 +59,11 @@ final class Recorder {
     timeline.ifPresent(lines -> lines.ended(transaction));
   }
 
+  /** Reports a call of the {@link MixedLoad} that has ended. */
+  void ended(Exchange call) {
+    timeline.ifPresent(lines -> lines.ended(call));
+  }
+
   /** The versions that clients have seen. */
   Versions versions() {
     return versions;
@@ -87,6 +93,11 @@ final class Recorder {
     Check.that(counts.held(), "exactly once: %s", counts);
     Optional<String> anomaly = SerializabilityChecker.anomaly(transactions);
     Check.that(anomaly.isEmpty(), "strict serializability: %s", anomaly.orElse(""));
+  }
+
+  /** The number of calls of the transaction workload. */
+  long transactions() {
+    return transactions.size();
   }
 
   long begun() {

@@ -27,7 +27,7 @@ record SeedResult(
     long strikes,
     long operations,
     long traceHash,
-    Map<Coverage.Place, Long> coverage) {
+    Map<String, Long> coverage) {
   /** How many faults there were in all. */
   long faultCount() {
     return faults.values().stream().mapToLong(Long::longValue).sum();

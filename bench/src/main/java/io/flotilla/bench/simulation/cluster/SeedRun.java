@@ -5,6 +5,9 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.judge.Judges;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.bench.simulation.model.Moment;
+import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.ReplicaDigest;
 import io.flotilla.sim.Simulation;
 import java.util.List;
@@ -15,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** One random run: bootstrap, load under faults and moves, repair, final reads, verdict. */
+/**
+ * One random run: bootstrap, load and features under faults and moves, repair, final reads,
+ * verdict.
+ */
 final class SeedRun {
   private static final long SECOND = 1_000_000_000L;
   private static final int MACHINES = 8;
@@ -34,46 +40,45 @@ final class SeedRun {
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
-  private final Mix mix;
+  /** Longer than a leader needs to remove the keys that are due. */
+  private static final long REAPED_NANOS = 2 * SECOND;
+
+  private final Map<Feature, Activity> activities;
   private final Simulation simulation;
   private final SimCluster cluster;
   private final Truth truth = new Truth();
   private final ReplicaObserver watch;
   private final Coverage coverage;
   private final Workload workload;
-  private final Optional<TransactionWorkload> transactions;
+  private final Run run;
   private final Nemesis nemesis;
   private final Mover mover;
   private final Exclusions exclusions;
 
   private SeedRun(Mix mix, long seed, Exclusions exclusions, Optional<Consumer<String>> lines) {
-    this.mix = mix;
+
     this.simulation = new Simulation(seed);
     this.exclusions = exclusions;
     RandomGenerator random = simulation.random("cluster");
-    this.cluster = new SimCluster(simulation, ClusterConfig.drawn(random));
+    this.activities = Feature.drawn(simulation, mix, exclusions);
+    ClusterConfig config = ClusterConfig.drawn(random);
+    for (Activity activity : activities.values()) {
+      config = activity.configure(config);
+    }
+    this.cluster = new SimCluster(simulation, config);
     this.watch = new ReplicaObserver(cluster);
     this.coverage = new Coverage(truth, simulation.meter());
     Judges.of(truth, coverage::answeredAcrossAMove).forEach(watch::add);
     watch.add(coverage);
     Keys keys = new Keys(COLD_KEYS_PER_STYLE);
     this.workload = workload(keys);
-    this.transactions =
-        hasTransactions()
-            ? Optional.of(
-                new TransactionWorkload(cluster, workload.recorder(), exclusions.clients()))
-            : Optional.empty();
+    this.run = new Run(cluster, watch, truth, workload.recorder(), activities.keySet(), exclusions);
+    watch.add(new TimeDoubts(cluster, run.applied.allowances()));
     ReadsAtFreeze reads = new ReadsAtFreeze(cluster, keys);
     cluster.tap(
         new MoveTap(
-            shard -> {
-              workload.chase(keys.ofShard(shard, cluster.config().shards()));
-              transactions.ifPresent(load -> load.chase(shard));
-            },
-            (leader, move) -> {
-              reads.freezing(leader, move);
-              transactions.ifPresent(load -> load.freezing(leader, move));
-            }));
+            shard -> workload.chase(keys.ofShard(shard, cluster.config().shards())),
+            reads::freezing));
     this.nemesis = new Nemesis(cluster, exclusions);
     this.mover = new Mover(cluster, truth, workload.recorder());
     simulation.afterEveryEvent(workload.recorder()::check);
@@ -81,7 +86,7 @@ final class SeedRun {
   }
 
   private boolean hasTransactions() {
-    return mix == Mix.TRANSACTIONS;
+    return activities.containsKey(Feature.LIST_TRANSACTIONS);
   }
 
   private Workload workload(Keys keys) {
@@ -105,6 +110,8 @@ final class SeedRun {
     watch.add(timeline);
     truth.listen(timeline);
     workload.recorder().tell(timeline);
+    run.applied.ledger().listen(timeline::changed);
+    lines.accept("features: " + activities.keySet().stream().map(Feature::label).toList());
   }
 
   /**
@@ -131,21 +138,42 @@ final class SeedRun {
         run.simulation.now(),
         run.faults(),
         run.nemesis.strikes(),
-        run.workload.recorder().begun(),
+        run.workload.recorder().begun() + run.run.load.history().size(),
         run.simulation.trace().hash(),
-        run.coverage.counts());
+        run.reached());
   }
 
   private void live() {
-    cluster.bootstrap();
-    Liveness liveness = new Liveness(cluster, watch, truth);
-    liveness.await(BOOTSTRAP_NANOS_MAX);
-    if (hasTransactions()) {
-      cluster.awaitLatestLevel();
+    prepare();
+    strike((6 + simulation.random("window").nextInt(10)) * SECOND);
+    recover();
+    judge();
+    compareReplicas();
+    if (simulation.seed() % STARVED_EVERY == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
+      // A delayed request may have begun another change, during which a group may need every node.
+      run.liveness.await(HEAL_NANOS_MAX);
+      nemesis.stopRestarting();
+      new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
     }
-    long window = (6 + simulation.random("window").nextInt(10)) * SECOND;
+  }
+
+  private void prepare() {
+    activities.values().forEach(activity -> activity.install(run));
+    for (ClusterNode node : cluster.nodes()) {
+      node.process().crash(false);
+      node.restart();
+    }
+    cluster.bootstrap();
+    run.liveness.await(BOOTSTRAP_NANOS_MAX);
+    cluster.awaitLevel(
+        cluster.nodes().stream().mapToInt(ClusterNode::featureLevel).min().orElseThrow());
+    activities.values().forEach(activity -> activity.prepare(run));
+  }
+
+  private void strike(long window) {
     workload.start(window);
-    transactions.ifPresent(load -> load.start(window));
+    run.load.start(window);
+    activities.values().forEach(activity -> activity.start(run, window));
     nemesis.start(window);
     if (exclusions.has(FaultKind.MOVES)) {
       mover.start();
@@ -153,35 +181,46 @@ final class SeedRun {
     simulation.runFor(window);
     nemesis.stop();
     mover.stop();
+  }
+
+  private void recover() {
     workload.thinkFor(SECOND / 50);
-    liveness.awaitService();
-    liveness.await(HEAL_NANOS_MAX);
+    run.liveness.awaitService();
+    run.liveness.await(HEAL_NANOS_MAX);
     Check.that(
-        simulation.runUntil(workload::isDone, LOAD_NANOS_MAX), "liveness: some calls never ended");
-    if (transactions.isPresent()) {
-      transactions.get().awaitCalls();
-      // First, because the leaders must remove locks that no client meets.
-      liveness.awaitNoTransactions();
-      transactions.get().finish();
-      liveness.awaitNoTransactions();
-    }
+        simulation.runUntil(() -> workload.isDone() && run.load.isDone(), LOAD_NANOS_MAX),
+        "liveness: some calls never ended");
+    activities.values().forEach(activity -> activity.finish(run));
+    run.liveness.await(HEAL_NANOS_MAX);
     workload.readAllKeys();
     Check.that(
         simulation.runUntil(workload::isRead, HEAL_NANOS_MAX),
         "liveness: the final reads were not answered");
+  }
+
+  private void judge() {
+    Ledger ledger = run.applied.ledger();
+    Moment calm = ledger.now();
+    simulation.runFor(REAPED_NANOS);
+    run.liveness.awaitNoTransactions();
     workload.recorder().judge();
-    compareReplicas();
-    if (simulation.seed() % STARVED_EVERY == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
-      // A delayed request may have begun another change, during which a group may need every node.
-      liveness.await(HEAL_NANOS_MAX);
-      nemesis.stopRestarting();
-      new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
-    }
+    ReferenceModel model =
+        ReferenceModel.judge(ledger, run.load.history(), run.applied.allowances());
+    model.requireReaped(calm, ledger.now());
+    activities.values().forEach(activity -> activity.judge(run, model));
+  }
+
+  /** How often each rare state and each situation of the features was reached. */
+  private Map<String, Long> reached() {
+    Map<String, Long> reached = new TreeMap<>(run.reached());
+    coverage.counts().forEach((place, count) -> reached.put(place.label(), count));
+    activities.keySet().forEach(feature -> reached.put(feature.seedsLabel(), 1L));
+    return reached;
   }
 
   /** Checks that the reachable replicas of each group hold the same rows. */
   private void compareReplicas() {
-    ShardMap map = await(cluster.operator().admin().query(-1));
+    ShardMap map = run.await(cluster.operator().admin().query(-1));
     for (GroupMembers group : map.groups().values()) {
       CompletableFuture<List<ReplicaDigest>> verified =
           cluster.operator().replicas().verify(group, (rows, shard) -> {});
@@ -190,7 +229,7 @@ final class SeedRun {
           "liveness: group %d cannot be compared",
           group.gid());
       if (!hasLeft(group)) {
-        compare(group, await(verified));
+        compare(group, run.await(verified));
       }
     }
   }
@@ -208,13 +247,6 @@ final class SeedRun {
         "equal replicas: the replicas of group %d differ: %s",
         group.gid(),
         known);
-  }
-
-  private <T> T await(CompletableFuture<T> call) {
-    Check.that(
-        simulation.runUntil(call::isDone, HEAL_NANOS_MAX), "liveness: an admin call never ended");
-    Check.that(!call.isCompletedExceptionally(), "liveness: an admin call failed: %s", call);
-    return call.join();
   }
 
   /** The counts of background faults, nemesis faults and configuration changes. */

@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.cluster;
 
 import java.io.PrintStream;
 import java.util.ArrayDeque;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -26,7 +25,7 @@ public final class SeedRunner {
 
   private final PrintStream out;
   private final Executor threads;
-  private final Map<Coverage.Place, Long> coverage = new EnumMap<>(Coverage.Place.class);
+  private final Map<String, Long> coverage = new TreeMap<>();
   private final TreeMap<String, Long> faults = new TreeMap<>();
   private long seeds;
   private long nanos;
@@ -112,7 +111,7 @@ public final class SeedRunner {
 
   /** Prints how often each rare state was reached and each fault occurred. */
   public void printCoverage() {
-    coverage.forEach((place, count) -> out.println(place.label() + ": " + count));
+    coverage.forEach((place, count) -> out.println(place + ": " + count));
     out.println(
         "faults: "
             + String.join(
@@ -144,7 +143,7 @@ public final class SeedRunner {
         + " failed";
   }
 
-  Map<Coverage.Place, Long> coverage() {
+  Map<String, Long> coverage() {
     return coverage;
   }
 

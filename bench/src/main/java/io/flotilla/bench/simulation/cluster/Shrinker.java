@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Removes faults and clients from a failing run while it still violates the same rule: whole kinds
- * first, then clients, then the last and first faults by bisection. The result is a local minimum.
+ * Removes features, faults and clients from a failing run while it still violates the same rule:
+ * features and whole kinds first, then clients, then the last and first faults by bisection. The
+ * result is a local minimum.
  */
 final class Shrinker {
   private static final int RUNS_MAX = 120;
@@ -38,6 +39,11 @@ final class Shrinker {
   }
 
   private void dropKinds() {
+    for (Feature feature : Feature.values()) {
+      if (smallest.exclusions().has(feature)) {
+        isStillRed(smallest.exclusions().without(feature));
+      }
+    }
     for (FaultKind kind : FaultKind.values()) {
       if (smallest.exclusions().has(kind)) {
         isStillRed(smallest.exclusions().without(kind));

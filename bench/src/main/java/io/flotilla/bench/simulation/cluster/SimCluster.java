@@ -26,14 +26,19 @@ import java.util.function.UnaryOperator;
  * A simulated cluster, initialized and configured with the calls an operator would use. One thread.
  */
 final class SimCluster {
+  private static final String NAME = "sim";
   private static final long SECOND = 1_000_000_000L;
   private static final long BOOTSTRAP_NANOS_MAX = 30 * SECOND;
+
+  /** The wall time at which every simulation starts. */
+  private static final long START_MILLIS = 1_800_000_000_000L;
 
   private final Simulation simulation;
   private final ClusterConfig config;
   private final List<Tap> taps = new ArrayList<>();
   private final List<ClusterNode> nodes = new ArrayList<>();
   private final FlotillaClient operator;
+  private boolean hasReachedLatestLevel;
 
   SimCluster(Simulation simulation, ClusterConfig config) {
     this.simulation = simulation;
@@ -51,6 +56,15 @@ final class SimCluster {
 
   Simulation simulation() {
     return simulation;
+  }
+
+  /** The time that a right wall clock shows. */
+  static long trueMillis(Simulation simulation) {
+    return START_MILLIS + simulation.now() / 1_000_000;
+  }
+
+  long trueMillis() {
+    return trueMillis(simulation);
   }
 
   ClusterConfig config() {
@@ -122,7 +136,7 @@ final class SimCluster {
   void bootstrap() {
     InitRequest terms =
         InitRequest.newBuilder()
-            .setCluster("sim")
+            .setCluster(NAME)
             .setShards(config.shards())
             .setReplicas(config.replicas())
             .build();
@@ -136,12 +150,34 @@ final class SimCluster {
 
   /** Runs until every node admits the calls of the newest feature level. */
   void awaitLatestLevel() {
+    awaitLevel(FeatureLevel.LATEST);
+  }
+
+  void awaitLevel(int level) {
     await(
-        "the latest feature level",
+        "feature level " + level,
         () ->
             nodes.stream()
                 .flatMap(node -> node.operations().stream())
-                .allMatch(operations -> operations.level() == FeatureLevel.LATEST));
+                .allMatch(operations -> operations.level() == level));
+  }
+
+  /** Whether this is, or once was, asked while all nodes ran at the newest feature level. */
+  boolean hasReachedLatestLevel() {
+    hasReachedLatestLevel =
+        hasReachedLatestLevel
+            || nodes.stream()
+                .allMatch(
+                    node ->
+                        node.operations()
+                            .filter(found -> found.level() == FeatureLevel.LATEST)
+                            .isPresent());
+    return hasReachedLatestLevel;
+  }
+
+  /** The id that the cluster got at its birth. */
+  String id() {
+    return NAME;
   }
 
   private List<String> addresses() {

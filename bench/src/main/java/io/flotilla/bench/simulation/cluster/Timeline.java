@@ -3,6 +3,8 @@ package io.flotilla.bench.simulation.cluster;
 import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.bench.simulation.model.Exchange;
+import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
@@ -22,8 +24,12 @@ import java.util.function.Consumer;
  * in which they happened. The same run gives the same lines. One thread.
  */
 final class Timeline implements Judge, Truth.Listener {
+  /** The label of a new error of a node's wall clock, in milliseconds. */
+  static final String WALL_CLOCK = "wall clock is off by";
+
   private static final List<String> FAULTS =
       List.of(
+          WALL_CLOCK,
           "killed",
           "power loss",
           "started",
@@ -83,6 +89,16 @@ final class Timeline implements Judge, Truth.Listener {
             call.status().word(),
             (call.end() - call.call()) / 1e6,
             call.branches()));
+  }
+
+  /** A call of the mixed load is over. */
+  void ended(Exchange call) {
+    line(call.client(), call.toString());
+  }
+
+  /** A key has changed for the first time on any replica. */
+  void changed(Change change) {
+    line("key", change.toString());
   }
 
   @Override

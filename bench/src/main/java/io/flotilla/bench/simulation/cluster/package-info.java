@@ -8,16 +8,26 @@
  * ├ ScenarioRun, Scenario, Scene                 one scripted run, its script, its cluster
  * ├ SeedResult, Failure                          the result and the violated rule
  * └ Shrinker, Exclusions                         reduce a failing run; what is left out
+ * Mix, Feature, Activity, Run                    what a seed draws; its work; the parts it uses
+ * ├ Transactions, Ttls, Leases, Increments       features that add calls to the mixed load
+ * ├ Watches, JudgedWatcher, Backups              features that read what it has written
+ * ├ Users, UserGate                              a client with few rights; its login
+ * ├ Placement, WrongClock, Quota, OldLevel       features of the nodes
+ * └ ShortSessions, TightLimits                   other settings
+ * MixedLoad                                      the calls of all features on the same keys
+ * ├ MixedClient, MixedKeys                       one process; the keys, values and lifetimes
+ * ├ PlainRequests, TimedRequests                 calls without and with a lifetime
+ * └ AppliedChanges, TimeDoubts                   tell the model of changes, locks and clocks
  * SimCluster, ClusterConfig                      the cluster and its size
  * └ ClusterNode, ClusterInit                     one server; its seams and bootstrap
- * Workload                                       what the clients do
+ * Workload                                       the plain calls of every seed
  * ├ WorkloadClient, Keys, Values                 one client, its keys and values
  * ├ ClientApi, ClientApis                        the ways to call the cluster
  * │ ├ LibraryApi                                 with the client library
  * │ ├ TransactingApi                             each call inside a transaction
  * │ └ PlainApi, UnaryTransport, StreamTransport  without it, by unary calls or streams
  * └ Recorder, PageRead                           the history; a scan page as single reads
- * Mix, TransactionWorkload                       the seeds with transactions
+ * ListTransactions, TransactionWorkload          the feature of transactions on lists
  * LateSteps, InterceptedRpc                      their delayed and repeated steps
  * └ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * Mover                                          moves shards and replicas all the time

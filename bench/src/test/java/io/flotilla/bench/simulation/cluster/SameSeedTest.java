@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 final class SameSeedTest {
   private static final long SEEDS = 22;
 
-  /** Later seeds run transactions. */
-  private static final long PLAIN_SEEDS = 20;
+  /** Later seeds all run transactions. */
+  private static final long DRAWN_SEEDS = 20;
 
   @Test
   void theSameSeedGivesTheSameTimelineInAnotherJvm() throws Exception {
@@ -52,7 +52,7 @@ final class SameSeedTest {
     /** The result and timeline of a seed, summarized in one line. */
     static String summary(long seed) {
       List<String> lines = new ArrayList<>();
-      Mix mix = seed <= PLAIN_SEEDS ? Mix.PLAIN : Mix.TRANSACTIONS;
+      Mix mix = seed <= DRAWN_SEEDS ? Mix.DRAWN : Mix.TRANSACTIONS;
       SeedResult result = SeedRun.of(mix, seed, Exclusions.NONE, Optional.of(lines::add));
       assertThat(result.traceHash()).isNotZero();
       return seed

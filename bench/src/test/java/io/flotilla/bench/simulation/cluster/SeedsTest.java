@@ -8,19 +8,18 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit. A
- * tenth as many more run transactions. Together they must reach every rare state. {@code
+ * Random whole-cluster runs: the same 200 seeds in every build, and 20 derived from the commit.
+ * Together they must reach every rare state and every situation of every feature. {@code
  * -Dflotilla.firstSeed} and {@code -Dflotilla.seeds} choose other or fewer seeds, of the mix {@code
  * -Dflotilla.mix}.
  */
 final class SeedsTest {
   private static final long SEEDS = 200;
   private static final long SEEDS_OF_COMMIT = 20;
-  private static final long TRANSACTION_SEEDS = 20;
-  private static final long TRANSACTION_SEEDS_OF_COMMIT = 2;
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
@@ -33,19 +32,18 @@ final class SeedsTest {
     Long first = Long.getLong("flotilla.firstSeed");
     Long seeds = Long.getLong("flotilla.seeds");
     if (first != null || seeds != null) {
-      Mix mix = Mix.valueOf(System.getProperty("flotilla.mix", "PLAIN"));
+      Mix mix = Mix.valueOf(System.getProperty("flotilla.mix", "DRAWN"));
       run(mix, first == null ? 1 : first, seeds == null ? SEEDS : seeds);
       judge();
       return;
     }
-    run(Mix.PLAIN, 1, SEEDS);
-    run(Mix.PLAIN, firstOfCommit(), SEEDS_OF_COMMIT);
-    run(Mix.TRANSACTIONS, 1, TRANSACTION_SEEDS);
-    run(Mix.TRANSACTIONS, firstOfCommit(), TRANSACTION_SEEDS_OF_COMMIT);
+    run(Mix.DRAWN, 1, SEEDS);
+    run(Mix.DRAWN, firstOfCommit(), SEEDS_OF_COMMIT);
+
     judge();
     assertThat(runner.coverage())
-        .hasSize(Coverage.Place.values().length)
-        .allSatisfy((place, count) -> assertThat(count).as(place.label()).isPositive());
+        .containsKeys(Stream.of(Feature.values()).map(Feature::seedsLabel).toArray(String[]::new))
+        .allSatisfy((place, count) -> assertThat(count).as(place).isPositive());
     for (FaultKind kind : FaultKind.values()) {
       if (kind.isStruck()) {
         assertThat(runner.faults())

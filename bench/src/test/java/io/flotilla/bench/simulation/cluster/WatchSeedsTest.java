@@ -33,8 +33,11 @@ final class WatchSeedsTest {
           keys.length() > 2
               ? WatchSpec.key(copyFromUtf8(keys))
               : WatchSpec.prefix(copyFromUtf8(keys));
-      watchers.add(new JudgedWatcher(scene, truth, spec, "watcher" + watchers.size()));
+      watchers.add(
+          new JudgedWatcher(
+              scene.cluster(), scene.truth(), truth, spec, "watcher" + watchers.size()));
     }
+    watchers.forEach(JudgedWatcher::start);
     Workload load =
         new Workload(scene.cluster(), new Keys(8), new Workload.Size(4, 2, 8, 0, SECOND / 20));
     Nemesis nemesis = new Nemesis(scene.cluster(), Exclusions.NONE);
@@ -54,6 +57,6 @@ final class WatchSeedsTest {
     }
     assertThat(watchers)
         .allMatch(JudgedWatcher::hasSeenAll)
-        .anyMatch(watcher -> watcher.delivered > 0);
+        .anyMatch(watcher -> watcher.delivered() > 0);
   }
 }

@@ -1,0 +1,140 @@
+package io.flotilla.bench.simulation.model;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.shardkv.rules.KeyListener;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Every change of a key, grouped by log entry, in the order in which the entries were first applied
+ * on any replica. An entry is committed by then, and nobody has seen its changes before.
+ */
+public final class Ledger {
+  /**
+   * A change of a key.
+   *
+   * @param row empty if the key was removed
+   * @param entry the position of its entry in the ledger
+   * @param millis the true time at which it was first applied
+   */
+  public record Change(
+      ByteString key, long version, Optional<Row> row, boolean isExpired, int entry, long millis) {
+    @Override
+    public String toString() {
+      return Texts.of(key)
+          + " at version "
+          + version
+          + (isExpired ? " expired" : " became " + Texts.of(row))
+          + " at "
+          + Texts.time(millis);
+    }
+  }
+
+  private final LongSupplier clock;
+  private Consumer<Change> listener = change -> {};
+  private final List<List<Change>> entries = new ArrayList<>();
+  private final Map<Integer, List<Change>> shards = new TreeMap<>();
+
+  /**
+   * @param clock the true wall time
+   */
+  public Ledger(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * A listener for one replica.
+   *
+   * @param applied a number that differs between any two entries that the replica applies
+   */
+  public KeyListener listener(LongSupplier applied) {
+    return new Replica(applied);
+  }
+
+  /** Reports each later change. */
+  public void listen(Consumer<Change> next) {
+    listener = next;
+  }
+
+  /** The current moment. */
+  public Moment now() {
+    return new Moment(entries.size(), clock.getAsLong());
+  }
+
+  /** The changes of a shard. The change at index i has version i + 1. */
+  public List<Change> of(int shard) {
+    return Collections.unmodifiableList(shards.getOrDefault(shard, List.of()));
+  }
+
+  /** The rows of a shard just after it reached {@code version}. */
+  public SortedMap<ByteString, Row> rows(int shard, long version) {
+    Check.that(version <= of(shard).size(), "versions: shard %d never had %d", shard, version);
+    SortedMap<ByteString, Row> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (Change change : of(shard).subList(0, (int) version)) {
+      change
+          .row()
+          .ifPresentOrElse(row -> rows.put(change.key(), row), () -> rows.remove(change.key()));
+    }
+    return rows;
+  }
+
+  List<List<Change>> entries() {
+    return entries;
+  }
+
+  private final class Replica implements KeyListener {
+    private static final int NONE = -1;
+
+    private final LongSupplier applied;
+    private long applying = NONE;
+    private int entry = NONE;
+
+    Replica(LongSupplier applied) {
+      this.applied = applied;
+    }
+
+    @Override
+    public void changed(
+        int shard,
+        ByteString key,
+        long version,
+        long previous,
+        Optional<Row> after,
+        boolean isExpired) {
+      if (applying != applied.getAsLong()) {
+        applying = applied.getAsLong();
+        entry = NONE;
+      }
+      List<Change> known = shards.computeIfAbsent(shard, first -> new ArrayList<>());
+      if (version <= known.size()) {
+        Change first = known.get((int) version - 1);
+        if (!first.key().equals(key) || !first.row().equals(after)) {
+          throw new AssertionError(
+              "one version, one value: " + first + ", and now " + Texts.of(after));
+        }
+        // The first replica may have died in the middle of this entry.
+        entry = first.entry();
+        return;
+      }
+      Check.that(version == known.size() + 1, "versions: shard %d skips to %d", shard, version);
+      if (entry == NONE) {
+        entry = entries.size();
+        entries.add(new ArrayList<>());
+      }
+      Change change = new Change(key, version, after, isExpired, entry, clock.getAsLong());
+      known.add(change);
+      entries.get(entry).add(change);
+      listener.accept(change);
+    }
+  }
+}
