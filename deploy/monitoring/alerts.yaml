@@ -1,16 +1,22 @@
-# Prometheus alert rules. Scrape each cluster in its own job, with "flotilla" in the job's name.
+# Prometheus alert rules. The labels job and namespace together must identify a cluster.
 groups:
   - name: flotilla
     rules:
+      # The targets that are nodes. A job that finds pods by their annotations has other targets too.
+      - record: flotilla:up
+        expr: |
+          up{job=~".*flotilla.*"}
+          or up{app_kubernetes_io_name="flotilla"}
+          or up and on (job, instance) last_over_time(flotilla_node_ready[1d])
       - alert: FlotillaGroupsUnavailable
-        expr: max by (job) (flotilla_cluster_groups_unavailable) > 0
+        expr: max by (job, namespace) (flotilla_cluster_groups_unavailable) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Groups have no leader or no majority"
           description: /api/health on any node names the groups and the nodes to start.
       - alert: FlotillaControllerWithoutLeader
-        expr: max by (job) (flotilla_controller_leader) == 0
+        expr: max by (job, namespace) (flotilla_controller_leader) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -50,15 +56,20 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
           description: Free space or grow the volume. The node continues without a restart.
+      # The first line remembers a cluster for a day, because a pod that is deleted or pending is no
+      # target. The others apply when no node answers and none is remembered.
       - alert: FlotillaAllNodesDown
-        expr: max by (job) (up{job=~".*flotilla.*"}) == 0
+        expr: |
+          max by (job, namespace) (max_over_time(flotilla:up[1d])) unless max by (job, namespace) (flotilla:up == 1)
+          or on () max by (job) (up) == 0 and on () absent(flotilla:up == 1)
+          or on () absent(flotilla:up == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "No node answers scrapes"
           description: Check the processes, and the network path from Prometheus.
       - alert: FlotillaNodeDown
-        expr: up{job=~".*flotilla.*"} == 0
+        expr: flotilla:up == 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -72,7 +83,7 @@ groups:
           summary: "{{ $labels.instance }} is not ready"
           description: Its /readyz gives the reason.
       - alert: FlotillaGroupsDegraded
-        expr: max by (job) (flotilla_cluster_groups_degraded) > 0
+        expr: max by (job, namespace) (flotilla_cluster_groups_degraded) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -175,6 +186,15 @@ groups:
         annotations:
           summary: "The certificate or CA of {{ $labels.instance }} expires within 14 days"
           description: Renew it and copy the files over the old ones. No restart is needed.
+      # A node forgets the time when it restarts. The second line leaves a new cluster its first day.
+      - alert: FlotillaBackupOld
+        expr: |
+          time() - max by (job, namespace) (max_over_time(flotilla_backup_timestamp_seconds[26h])) > 26 * 3600
+          and max by (job, namespace) (last_over_time(flotilla_backup_timestamp_seconds[1d] offset 26h))
+        labels: {severity: warning}
+        annotations:
+          summary: "No backup has succeeded for 26 hours"
+          description: Run flotilla ctl backup, and check the job that should have.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

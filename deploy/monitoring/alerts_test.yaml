@@ -121,6 +121,70 @@ tests:
             exp_annotations:
               summary: No node answers scrapes
               description: Check the processes, and the network path from Prometheus.
+  - name: FlotillaAllNodesDown, for one of two clusters in a job with other pods
+    interval: 1m
+    input_series:
+      - series: 'up{job="pods",namespace="one",instance="a"}'
+        values: 1x19 0x30
+      - series: 'flotilla_node_ready{job="pods",namespace="one",instance="a"}'
+        values: 1x19 stale
+      - series: 'up{job="pods",namespace="one",instance="web"}'
+        values: 1x50
+      - series: 'up{job="pods",namespace="two",instance="b"}'
+        values: 1x50
+      - series: 'flotilla_node_ready{job="pods",namespace="two",instance="b"}'
+        values: 1x50
+      - series: 'up{job="other",instance="c"}'
+        values: 0x50
+    alert_rule_test:
+      - {alertname: FlotillaAllNodesDown, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaAllNodesDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pods, namespace: one}
+            exp_annotations:
+              summary: No node answers scrapes
+              description: Check the processes, and the network path from Prometheus.
+  - name: FlotillaAllNodesDown, when the targets are gone
+    interval: 1m
+    input_series:
+      - series: 'up{job="flotilla",instance="a"}'
+        values: 1x19 stale
+    alert_rule_test:
+      - {alertname: FlotillaAllNodesDown, eval_time: 19m, exp_alerts: []}
+      - alertname: FlotillaAllNodesDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: flotilla}
+            exp_annotations:
+              summary: No node answers scrapes
+              description: Check the processes, and the network path from Prometheus.
+  - name: FlotillaAllNodesDown, when no pod has ever answered
+    interval: 1m
+    input_series:
+      - series: 'up{job="pods",instance="a"}'
+        values: 0x50
+    alert_rule_test:
+      - alertname: FlotillaAllNodesDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pods}
+            exp_annotations:
+              summary: No node answers scrapes
+              description: Check the processes, and the network path from Prometheus.
+  - name: FlotillaAllNodesDown, without any target
+    interval: 1m
+    input_series:
+      - series: 'up{job="other",instance="c"}'
+        values: 1x50
+    alert_rule_test:
+      - alertname: FlotillaAllNodesDown
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: No node answers scrapes
+              description: Check the processes, and the network path from Prometheus.
   - name: FlotillaNodeDown
     interval: 1m
     input_series:
@@ -389,6 +453,20 @@ tests:
             exp_annotations:
               summary: The certificate or CA of a expires within 14 days
               description: Renew it and copy the files over the old ones. No restart is needed.
+  - name: FlotillaBackupOld, 26 hours after a backup that a restarted node has forgotten
+    interval: 1m
+    input_series:
+      - series: 'flotilla_backup_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0x59 3600x9 0x1600
+    alert_rule_test:
+      - {alertname: FlotillaBackupOld, eval_time: 26h30m, exp_alerts: []}
+      - alertname: FlotillaBackupOld
+        eval_time: 27h5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: No backup has succeeded for 26 hours
+              description: Run flotilla ctl backup, and check the job that should have.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:

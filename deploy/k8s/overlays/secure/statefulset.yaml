@@ -6,7 +6,8 @@ spec:
   template:
     metadata:
       annotations:
-        prometheus.io/scheme: https
+        # A job for all annotated pods has no login. Use deploy/monitoring/prometheus-kubernetes.yaml.
+        prometheus.io/scrape: "false"
     spec:
       containers:
         - name: flotilla

@@ -134,6 +134,7 @@ public final class MethodRights {
         (access, request) -> access instanceof Login login ? login.checkBackup() : admin(access);
     add(backup, PUBLIC + "Controller", "Status");
     add(backup, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
+    add(backup, INTERNAL + "Monitor", "BackupTaken");
     // The commands for verification and recovery call these.
     add(admin, INTERNAL + "Node", "Seats", "Replicas", "Links", "Profile", "Compact");
     add(admin, INTERNAL + "Audit", "Chains", "Digest", "Digests");

@@ -62,8 +62,14 @@ public final class BackupCommand extends ClientCommand {
     checkOptions();
     if (target.isPresent()) {
       requireResolved(target.get(), save(client, target.get(), since));
-      return Exit.DONE;
+    } else {
+      addToSeries(client);
     }
+    BackupNotice.send(endpoints(), tls(), timeout());
+    return Exit.DONE;
+  }
+
+  private void addToSeries(FlotillaClient client) throws IOException {
     create(into.orElseThrow());
     try (BackupSeries series = new BackupSeries(into.orElseThrow())) {
       Instant began = Instant.now();
@@ -75,7 +81,6 @@ public final class BackupCommand extends ClientCommand {
       requireResolved(saved, unresolved);
       shell().out().println(saved);
     }
-    return Exit.DONE;
   }
 
   private void checkOptions() throws IOException {

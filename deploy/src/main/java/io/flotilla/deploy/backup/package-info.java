@@ -5,6 +5,7 @@
  * <pre>
  * BackupCommand, Backup    copy every shard once
  * ├ BackupSeries           numbered backups below one directory
+ * ├ BackupNotice           reports a whole backup to a node, for its metrics
  * ├ BaseBackup             the previous backup, checked and linked
  * ├ ShardChanges           compares a shard with the base
  * ├ PrivateFiles           keeps other users out

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.deploy.events.Timeline;
+import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
@@ -28,6 +29,7 @@ public final class MonitorClient {
   public static final String HEALTH = "flotilla.internal.v1.Monitor/Health";
   public static final String EVENTS = "flotilla.internal.v1.Monitor/Events";
   public static final String BUNDLE_FILE = "flotilla.internal.v1.Monitor/BundleFile";
+  public static final String BACKUP_TAKEN = "flotilla.internal.v1.Monitor/BackupTaken";
 
   /** How long a node waits for the answer of another. */
   public static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -76,6 +78,12 @@ public final class MonitorClient {
     ByteString request = BundleFileRequest.newBuilder().setName(name).build().toByteString();
     return ask(address, BUNDLE_FILE, request, BundleFileResponse.parser())
         .thenApply(answer -> answer.response().map(BundleFileResponse::getContent));
+  }
+
+  /** Reports a whole backup, and returns whether the node has noted it. */
+  public CompletableFuture<Boolean> backupTaken(String address) {
+    return ask(address, BACKUP_TAKEN, ByteString.EMPTY, BackupTakenResponse.parser())
+        .thenApply(answer -> answer.response().isPresent());
   }
 
   private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> calls) {

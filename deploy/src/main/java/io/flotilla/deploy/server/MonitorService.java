@@ -2,6 +2,7 @@ package io.flotilla.deploy.server;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
@@ -9,9 +10,11 @@ import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.monitor.BundleFiles;
+import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
 import io.flotilla.internal.v1.EventsResponse;
@@ -40,7 +43,8 @@ final class MonitorService implements AutoCloseable {
       EventLoop loop,
       LongFunction<NodeHealth> health,
       EventLog events,
-      BundleFiles files) {
+      BundleFiles files,
+      Meter meter) {
     new LoopServer(loop, server)
         .bind(
             MonitorClient.HEALTH,
@@ -52,6 +56,14 @@ final class MonitorService implements AutoCloseable {
     server.bind(
         MonitorClient.EVENTS,
         offLoop(call -> EventsResponse.newBuilder().addAllLines(events.lines()).build()));
+    server.bind(
+        MonitorClient.BACKUP_TAKEN,
+        offLoop(
+            call -> {
+              meter.gauge("flotilla_backup_timestamp_seconds", System.currentTimeMillis() / 1e3);
+              events.info(Kind.CLUSTER, "a backup was taken");
+              return BackupTakenResponse.getDefaultInstance();
+            }));
     server.bind(
         MonitorClient.BUNDLE_FILE,
         offLoop(

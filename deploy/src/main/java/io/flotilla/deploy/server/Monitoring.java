@@ -68,7 +68,8 @@ final class Monitoring implements AutoCloseable {
         seams.loop(),
         this::report,
         events,
-        new BundleFiles(logs, ConfigReference.effective(config), registry));
+        new BundleFiles(logs, ConfigReference.effective(config), registry),
+        seams.meter());
   }
 
   /** The role that watches the given ones; it must start after them. */

@@ -66,6 +66,10 @@ final class MonitoringTest {
         .run();
     await(1, "/api/health", "200", "\"status\":\"ok\"");
     changesAreLogged();
+    await(1, "/metrics", "200", "flotilla_backup_timestamp_seconds 0.0");
+    run("ctl", "backup", dir.resolve("backup").toString()).succeeded();
+    await(1, "/api/events", "200", "a backup was taken");
+    assertThat(get(1, "/metrics")).containsPattern("\nflotilla_backup_timestamp_seconds [1-9]");
 
     nodes.get(3).close();
     await(1, "/api/health", "200", "\"status\":\"degraded\"", "\"nodes_down\":[3]");
@@ -162,13 +166,18 @@ final class MonitoringTest {
         Map.of("FLOTILLA_ENDPOINTS", layout.endpoints().get(0)), new byte[0], arguments);
   }
 
-  private void await(int node, String path, String status, String... parts) throws Exception {
+  /** The status code, a space and the body. */
+  private String get(int node, String path) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + layout.admins().get(node - 1) + path))
             .build();
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body();
+  }
+
+  private void await(int node, String path, String status, String... parts) throws Exception {
     for (int poll = 0; ; poll++) {
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-      String seen = response.statusCode() + " " + response.body();
+      String seen = get(node, path);
       if (seen.startsWith(status) && Stream.of(parts).allMatch(seen::contains)) {
         return;
       }
