@@ -124,10 +124,9 @@ final class BranchRules {
   }
 
   private Lifetime lifetime(int shard, Change.Timed timed) {
-    return timed
-        .action()
-        .term()
-        .startingAt(Math.max(states.time(shard).now(), timed.now().latest()));
+    // SAFETY locked-lifetimes-start-late: a leader that is behind, or unsure, would shorten them
+    long start = Math.max(states.time(shard).now(), timed.now().latest());
+    return timed.action().term().startingAt(start);
   }
 
   /** Whether the writes succeed whatever their keys hold. */
@@ -158,11 +157,9 @@ final class BranchRules {
     if (!isAlive(shard, write.lease())) {
       return Optional.of(Kind.NO_LEASE);
     }
-    Optional<LeaseRows.Held> lease =
-        leases
-            .get(shard, write.lease())
-            .filter(held -> held.key().equals(timed.action().term().leaseKey()));
-    if (lease.isEmpty()) {
+    LeaseRows.Held lease = leases.get(shard, write.lease()).orElseThrow();
+    // SAFETY leases-need-their-key: rights are checked on that key, and ids can be guessed
+    if (!lease.key().equals(timed.action().term().leaseKey())) {
       return Optional.of(Kind.NO_LEASE);
     }
     if (holder != 0) {
@@ -173,7 +170,7 @@ final class BranchRules {
             + branch.stream()
                 .filter(each -> each.key().shard() == shard && each.lease() == write.lease())
                 .count();
-    return lease.get().keys() + joining > ExpiryLimits.LEASE_KEYS_MAX
+    return lease.keys() + joining > ExpiryLimits.LEASE_KEYS_MAX
         ? Optional.of(Kind.LEASE_FULL)
         : Optional.empty();
   }

@@ -95,7 +95,11 @@ public final class PartRules {
   /** Why a write of either branch would fail. A decided transaction can no longer fail. */
   Optional<Answer.Kind> obstacle(Part part) throws StoreDamage {
     Optional<Answer.Kind> obstacle = branches.obstacle(part.then());
-    return obstacle.isPresent() ? obstacle : branches.obstacle(part.otherwise());
+    // SAFETY both-branches-are-checked: the branch is not known before the decision
+    if (obstacle.isEmpty()) {
+      obstacle = branches.obstacle(part.otherwise());
+    }
+    return obstacle;
   }
 
   void apply(Part part, Branch branch) throws StoreDamage {

@@ -129,6 +129,7 @@ final class ReapRules {
     if (prolongAfterOutage(shard, lease)) {
       return true;
     }
+    // SAFETY locked-leases-stay: a prepared transaction relies on its compares
     if (hasLockedKey(shard, lease)) {
       return false;
     }

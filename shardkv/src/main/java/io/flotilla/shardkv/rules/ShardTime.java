@@ -51,6 +51,7 @@ public record ShardTime(long now, long nextDue, long lastLease) {
 
   /** Ids follow the time, so that a shard recovered from an old copy does not use one again. */
   ShardTime withNewLease() {
+    // SAFETY lease-ids-are-new: an old owner would renew or revoke the lease of another
     return new ShardTime(now, nextDue, Math.max(lastLease + 1, now));
   }
 }

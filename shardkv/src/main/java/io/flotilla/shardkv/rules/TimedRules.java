@@ -52,6 +52,7 @@ final class TimedRules {
   private Answer execute(int shard, ByteString key, Change.Timed timed) throws StoreDamage {
     TimedAction action = timed.action();
 
+    // SAFETY lifetimes-start-late: a leader that is behind, or unsure, would shorten them
     long start = Math.max(states.time(shard).now(), timed.now().latest());
     Optional<Held> lease = leaseOf(shard, action.term());
     if (action.term().lease() != 0 && lease.isEmpty()) {
@@ -83,6 +84,7 @@ final class TimedRules {
     Optional<Row> row = keys.get(shard, key);
     long version = row.map(Row::counter).orElse(0L);
     boolean isTouch = action.kind() == TimedAction.Kind.TOUCH;
+    // SAFETY timed-writes-check-their-condition: two owners would take one lock
     if (action.ifVersion().orElse(version) != version || (isTouch && row.isEmpty())) {
       return new Answer(Kind.NOT_STORED, version);
     }

@@ -155,8 +155,9 @@ final class ExpiryGate {
 
   private boolean mayLock(OpenGroup group, PendingOperation operation, Now now) {
     try {
+      boolean isOverdue = holdsBackAgain(group, operation.request(), now);
       // SAFETY overdue-keys-get-no-lock: locks that overlap would keep them forever
-      if (holdsBackAgain(group, operation.request(), now)) {
+      if (isOverdue) {
         if (LockQueues.mayWait(operation)) {
           waits.add(group, operation, () -> true);
         } else {

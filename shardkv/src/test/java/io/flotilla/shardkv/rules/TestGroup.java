@@ -71,6 +71,10 @@ public final class TestGroup {
     return states.get(SHARD);
   }
 
+  TransactionRows transactions() {
+    return rules.transactions();
+  }
+
   Phase phase() {
     return state().phase();
   }

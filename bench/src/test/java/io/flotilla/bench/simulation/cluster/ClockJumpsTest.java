@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.shardkv.node.TimeCheck;
+import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +45,23 @@ final class ClockJumpsTest {
     leader.skewWallClock(wallMillis);
 
     scene.pass(50 * MILLI);
+    assertThat(exists("k")).isTrue();
+    scene.pass(200 * MILLI);
+    assertThat(exists("k")).isFalse();
+  }
+
+  @Test
+  void leaderThatWasSuspendedStartsNoTtlInThePast() {
+    put("other", Duration.ofMinutes(1));
+    SimNode leader = scene.node(scene.leader(1).orElseThrow());
+    leader.clockRate(-999_999);
+    leader.pause(300 * MILLI);
+    scene.pass(299 * MILLI);
+    leader.clockRate(0);
+
+    put("k", Duration.ofSeconds(3));
+
+    scene.pass(2_900 * MILLI);
     assertThat(exists("k")).isTrue();
     scene.pass(200 * MILLI);
     assertThat(exists("k")).isFalse();

@@ -1,0 +1,208 @@
+package io.flotilla.shardkv.rules;
+
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.answered;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.shardkv.rules.TimedAction.Kind;
+import io.flotilla.shardkv.rules.TimedAction.Term;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Part;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** When lifetimes start and end, and what a lease admits, alone and in transactions. */
+final class LifetimeRulesTest {
+  private static final Now NOW = new Now(100, 100);
+  private static final KvResult THEN = answered(Answer.Kind.TOOK_THEN);
+
+  private TestGroup group = TestGroup.serving(1);
+
+  @Test
+  void lifetimeStartsAtTheLatestTimeAndEndsByTheEarliest() {
+    act(new Now(100, 150), "k", put(Term.ofTtl(10)));
+    assertThat(time().nextDue()).isEqualTo(160);
+
+    assertThat(act(new Now(159, 500), "k", TimedAction.of(Kind.TOUCH, Term.ofTtl(10))).kind())
+        .isEqualTo(Answer.Kind.STORED);
+  }
+
+  @Test
+  void lifetimeInATransactionStartsAtTheLatestTimeOrTheShards() {
+    reap(new Now(500, 500));
+    decide(write("behind", NOW, Term.ofTtl(10)));
+    assertThat(time().nextDue()).isEqualTo(510);
+
+    reap(new Now(510, 510));
+    decide(write("unsure", new Now(600, 650), Term.ofTtl(10)));
+    assertThat(time().nextDue()).isEqualTo(660);
+  }
+
+  @Test
+  void putWithALifetimeChecksItsVersion() {
+    TimedAction ifAbsent =
+        new TimedAction(Kind.PUT, Term.ofTtl(10), OptionalLong.of(0), bytes("1"), 0);
+
+    assertThat(act(NOW, "k", ifAbsent)).isEqualTo(new Answer(Answer.Kind.STORED, 1));
+    assertThat(act(NOW, "k", ifAbsent)).isEqualTo(new Answer(Answer.Kind.NOT_STORED, 1));
+  }
+
+  @Test
+  void putWithAPastDeadlineRemovesItsKey() {
+    group.put(0, 0, 0, "k", "old");
+
+    act(NOW, "k", put(Term.until(100)));
+
+    assertThat(group.rows()).isEmpty();
+  }
+
+  @Test
+  void incrementKeepsATtlAndCompareAndSetEndsIt() {
+    act(NOW, "counted", put(Term.ofTtl(10)));
+    act(NOW, "swapped", put(Term.ofTtl(10)));
+    group.apply(0, 0, 0, "counted", new Change.Increment(1));
+    group.cas(0, 0, "swapped", "1", "2");
+
+    reap(new Now(110, 110));
+
+    assertThat(group.value("counted")).isEmpty();
+    assertThat(group.value("swapped")).contains("2");
+  }
+
+  @Test
+  void reapThatRunsOutOfBudgetRemembersTheRest() {
+    Term lease = grant();
+    IntStream.range(0, 20).forEach(i -> act(NOW, "k" + i, put(lease)));
+    act(NOW, "later", put(Term.ofTtl(20)));
+
+    group.apply(new KvCommand.Reap(200, 10, List.of(SHARD)));
+
+    assertThat(group.value("later")).isPresent();
+    assertThat(time().nextDue()).isEqualTo(120);
+  }
+
+  @Test
+  void leaseIdIsNotUsedAgainAfterAMove() {
+    List<Term> before = List.of(grant(), grant());
+    TestGroup target = new TestGroup(2);
+    group.sendTo(target, 2, 2);
+    target.activate(2, 2);
+    group = target;
+
+    assertThat(grant()).isNotIn(before);
+  }
+
+  @Test
+  void leasesLeaveHalfOfTheirTableToSessions() {
+    group.states.countSessions(SHARD, (int) Limits.SESSION_ROWS_MAX / 2);
+
+    Change grant = new Change.Timed(NOW, TimedAction.of(Kind.GRANT, Term.ofTtl(10)));
+    assertThat(group.apply(0, 0, 0, "owner", grant))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.BUSY));
+  }
+
+  @Test
+  void renewedLeaseStillCountsItsKeysAndTheLockedOnes() {
+    Term lease = grant();
+    IntStream.range(1, ExpiryLimits.LEASE_KEYS_MAX).forEach(i -> act(NOW, "k" + i, put(lease)));
+    act(NOW, "owner", TimedAction.of(Kind.KEEP_ALIVE, lease));
+    Part last = part(write("last", NOW, lease));
+    group.apply(new KvCommand.Prepare(SHARD, SHARD + 1, new OpId(TestGroup.EARLY, 1, 1), 1, last));
+
+    assertThat(decide(write("more", NOW, lease))).isEqualTo(answered(Answer.Kind.LEASE_FULL));
+    assertThat(decide(write("k1", NOW, lease))).isEqualTo(THEN);
+  }
+
+  @Test
+  void transactionReachesALeaseOnlyUnderItsKey() {
+    Term guessed = Term.ofLease(grant().lease(), bytes("mine"));
+
+    assertThat(decide(write("k", NOW, guessed))).isEqualTo(answered(Answer.Kind.NO_LEASE));
+  }
+
+  @Test
+  void transactionGivesAKeyAnotherLeaseOnlyAfterRemovingTheFirst() {
+    act(NOW, "k", put(grant()));
+    Part.Write other = write("k", NOW, grant());
+
+    assertThat(decide(new Part.Write(other.key(), new Change.Append(bytes("+"))), other))
+        .isEqualTo(answered(Answer.Kind.OTHER_LEASE));
+    assertThat(decide(new Part.Write(other.key(), new Change.Delete()), other)).isEqualTo(THEN);
+  }
+
+  @Test
+  void transactionWithoutADateRefusesADueLease() {
+    Part late = part(write("k", new Now(110, 110), grant()));
+
+    assertThat(group.apply(decision(late))).isEqualTo(answered(Answer.Kind.NO_LEASE));
+  }
+
+  @Test
+  void outageProlongsALeaseByItsLengthOrItsTtl() {
+    grant();
+    act(NOW, "k", put(Term.ofTtl(10)));
+
+    reap(new Now(200, 200), new Outage(200, 4));
+    assertThat(time().nextDue()).isEqualTo(204);
+    assertThat(group.value("k")).isEmpty();
+
+    reap(new Now(300, 300), new Outage(299, 90), new Outage(300, 1));
+    assertThat(time().nextDue()).isEqualTo(309);
+
+    reap(new Now(309, 309), new Outage(299, 90));
+    assertThat(group.rows()).isEmpty();
+  }
+
+  @Test
+  void timeIsSetBackOnlyIfItIsFarAheadOfAllThatTheClocksMayShow() {
+    long ahead = 200 + ShardTime.AHEAD_MILLIS_MAX;
+    reap(new Now(ahead, ahead));
+
+    reap(new Now(100, 200));
+    assertThat(time().now()).isEqualTo(ahead);
+    reap(new Now(100, 199));
+    assertThat(time().now()).isEqualTo(100);
+  }
+
+  private ShardTime time() {
+    return group.states.time(SHARD);
+  }
+
+  private void reap(Now now, Outage... outages) {
+    KvCommand reap = new KvCommand.Reap(now.earliest(), 100, List.of(SHARD));
+    group.apply(new KvCommand.Dated(now, List.of(outages), reap));
+  }
+
+  private Term grant() {
+    long id = act(NOW, "owner", TimedAction.of(Kind.GRANT, Term.ofTtl(10))).version();
+    return Term.ofLease(id, bytes("owner"));
+  }
+
+  private Answer act(Now now, String key, TimedAction action) {
+    return ((KvResult.Answered) group.apply(0, 0, 0, key, new Change.Timed(now, action))).answer();
+  }
+
+  private KvResult decide(Part.Write... writes) {
+    return group.apply(new KvCommand.Dated(NOW, decision(part(writes))));
+  }
+
+  private static KvCommand decision(Part part) {
+    return new KvCommand.Decide(SHARD, OpId.NONE, part, List.of(), Branch.THEN, List.of(), false);
+  }
+
+  private static Part part(Part.Write... writes) {
+    return new Part(List.of(), List.of(writes), List.of(), List.of());
+  }
+
+  private static Part.Write write(String key, Now now, Term term) {
+    return new Part.Write(new Part.Key(SHARD, bytes(key)), new Change.Timed(now, put(term)));
+  }
+
+  private static TimedAction put(Term term) {
+    return TimedAction.put(term, bytes("1"));
+  }
+}

@@ -1,0 +1,119 @@
+package io.flotilla.shardkv.rules;
+
+import static io.flotilla.shardkv.rules.TestGroup.SHARD;
+import static io.flotilla.shardkv.rules.TestGroup.answered;
+import static io.flotilla.shardkv.rules.TestGroup.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.rules.txn.Branch;
+import io.flotilla.shardkv.rules.txn.Decision;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.Step;
+import io.flotilla.shardkv.rules.txn.Verdict;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What a prepare checks and locks, and what becomes of locks and decisions. */
+final class LockRulesTest {
+  private static final Part.Key KEY = key("k");
+  private static final ByteString LARGEST =
+      ByteString.copyFrom(new byte[KeyLimits.VALUE_BYTES_MAX]);
+
+  private final TestGroup group = TestGroup.serving(1);
+
+  @Test
+  void prepareChecksTheBranchThatItDoesNotExpect() {
+    group.put(0, 0, 0, "k", "v");
+    Part.Write tooLong = new Part.Write(KEY, new Change.Append(LARGEST));
+
+    assertThat(group.apply(prepare(1, new Part(List.of(), List.of(), List.of(tooLong), List.of()))))
+        .isEqualTo(answered(Answer.Kind.VALUE_LIMIT));
+  }
+
+  @Test
+  void falseCompareLeavesTheWritesOfThenUnlocked() {
+    Part part =
+        new Part(List.of(new Part.Exists(key("absent"))), put(KEY).then(), List.of(), List.of());
+
+    group.apply(prepare(1, part));
+
+    assertThat(group.put(0, 0, 0, "k", "v")).isEqualTo(TestGroup.written(1));
+  }
+
+  @Test
+  void readsThatFitNoAnswerTakeNoLock() {
+    group.apply(0, 0, 0, "k", new Change.Put(LARGEST));
+    group.put(0, 0, 0, "more", "v");
+    Part reads = new Part(List.of(), List.of(), List.of(), List.of(KEY, key("more")));
+
+    assertThat(group.apply(prepare(1, reads)))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.READ_LIMIT));
+    assertThat(group.transactions().isEmpty()).isTrue();
+  }
+
+  @Test
+  void prepareWithAKnownIdAndOtherKeysGetsNoVote() {
+    group.apply(prepare(1, put(KEY)));
+
+    assertThat(group.apply(prepare(1, put(key("other")))))
+        .isEqualTo(TestGroup.refused(KvResult.Reason.MALFORMED));
+  }
+
+  @Test
+  void failedDecideFreesItsLocksAtOnce() {
+    KvCommand.Prepare prepare = prepare(1, put(KEY));
+    long ticket = ((KvResult.Prepared) group.apply(prepare)).ticket();
+
+    group.apply(decide(1, Branch.NONE, new Decision.Participant(SHARD, ticket)));
+
+    assertThat(group.transactions().isEmpty()).isTrue();
+    assertThat(group.value("k")).isEmpty();
+  }
+
+  @Test
+  void shardThatLeavesAndReturnsCountsOnlyTheLocksThatItBrings() {
+    List<KvCommand.Prepare> large =
+        IntStream.rangeClosed(1, 4).mapToObj(i -> prepare(i, put(key("k" + i)))).toList();
+    large.forEach(group::apply);
+    group.apply(decide(9, Branch.THEN, new Decision.Participant(SHARD + 1, 0)));
+    TestGroup other = new TestGroup(2);
+
+    move(group, other, 2);
+    assertThat(group.transactions().isEmpty()).isTrue();
+    assertThat(other.transactions().arrivals()).isEqualTo(4);
+    for (KvCommand.Prepare each : large) {
+      other.apply(new KvCommand.Settle(List.of(new Step.Resolve(each.lock(), Verdict.RELEASE))));
+    }
+    move(other, group, 3);
+
+    assertThat(group.apply(prepare(5, put(KEY)))).isInstanceOf(KvResult.Prepared.class);
+  }
+
+  private static void move(TestGroup from, TestGroup to, long epoch) {
+    from.sendTo(to, epoch, epoch);
+    to.activate(epoch, epoch);
+    from.release(epoch, epoch, to.id.gid());
+  }
+
+  private static KvCommand.Prepare prepare(long seq, Part part) {
+    return new KvCommand.Prepare(SHARD, SHARD, new OpId(TestGroup.EARLY, seq, 1), 1, part);
+  }
+
+  private static KvCommand decide(long seq, Branch votes, Decision.Participant participant) {
+    OpId id = new OpId(TestGroup.EARLY, seq, 1);
+    return new KvCommand.Decide(
+        SHARD, id, Part.EMPTY, List.of(), votes, List.of(participant), false);
+  }
+
+  private static Part put(Part.Key key) {
+    List<Part.Write> writes = List.of(new Part.Write(key, new Change.Put(LARGEST)));
+    return new Part(List.of(), writes, List.of(), List.of());
+  }
+
+  private static Part.Key key(String name) {
+    return new Part.Key(SHARD, bytes(name));
+  }
+}
