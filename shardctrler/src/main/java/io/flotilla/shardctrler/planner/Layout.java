@@ -73,6 +73,17 @@ final class Layout {
     return freeBytes(node) <= 0;
   }
 
+  /** The next few writes would take such a node above its quota. */
+  boolean isAtQuota(int node) {
+    return freeBytes(node) <= usageOf(node).bytes / 32;
+  }
+
+  /** Whether the node stays clear of {@link #isAtQuota}. */
+  boolean fitsClearly(GroupFacts group, int node) {
+    return fitsTightly(group, node)
+        && freeBytes(node) - group.fileBytes() > (usageOf(node).bytes + group.bytes()) / 16;
+  }
+
   /** Whether the node stays below its quota, so that it need not pass the replica on. */
   boolean fitsTightly(GroupFacts group, int node) {
     return freeBytes(node) > group.fileBytes() + group.fileBytes() / 4;

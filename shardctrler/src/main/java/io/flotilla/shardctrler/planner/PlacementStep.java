@@ -22,7 +22,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     LOST_NODE,
     DRAIN,
     FEW_REPLICAS,
-    ABOVE_QUOTA,
+    AT_QUOTA,
     FEW_GROUPS,
     SHARED_DOMAIN,
     LOW_DISK,
@@ -36,7 +36,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     return switch (cause) {
       case FEW_GROUPS -> Action.CREATE_GROUP;
       case FEW_REPLICAS -> Action.ADD_REPLICA;
-      case LOST_NODE, DRAIN, ABOVE_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_COUNT ->
+      case LOST_NODE, DRAIN, AT_QUOTA, SHARED_DOMAIN, LOW_DISK, REPLICA_COUNT ->
           Action.MOVE_REPLICA;
       case LEADER_COUNT, LEADER_LOAD -> Action.MOVE_LEADER;
     };
@@ -56,7 +56,7 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
       case FEW_REPLICAS -> "the group has too few replicas";
       case FEW_GROUPS -> "the cluster has too few groups for its nodes";
       case SHARED_DOMAIN -> source + " shares a host or zone with another replica";
-      case ABOVE_QUOTA -> "the disk of " + source + " is above its quota";
+      case AT_QUOTA -> "the disk of " + source + " has reached its quota";
       case LOW_DISK -> source + " is low on disk space";
       case REPLICA_COUNT -> source + " holds more replicas";
       case LEADER_COUNT -> source + " leads more groups";
@@ -81,6 +81,6 @@ public record PlacementStep(Cause cause, int gid, int from, List<Integer> to) {
     return cause == Cause.LOST_NODE
         || cause == Cause.DRAIN
         || cause == Cause.FEW_REPLICAS
-        || cause == Cause.ABOVE_QUOTA;
+        || cause == Cause.AT_QUOTA;
   }
 }

@@ -4,7 +4,7 @@ package io.flotilla.shardctrler.planner;
  * Plans the steps from the present placement to a balanced one.
  *
  * <p>Each step improves one of these measures and worsens none before it, so plans cannot cycle:
- * replicas on lost and drained nodes, missing replicas, nodes above their quota, missing groups,
+ * replicas on lost and drained nodes, missing replicas, nodes at their quota, missing groups,
  * shared hosts, shared zones, replicas on full disks, uneven replica counts, uneven leader counts,
  * uneven load.
  */

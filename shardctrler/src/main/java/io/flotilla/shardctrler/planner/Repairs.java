@@ -4,7 +4,7 @@ import io.flotilla.shardctrler.planner.PlacementStep.Cause;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /** Gives each group a full set of replicas on nodes that stay and have room. */
 final class Repairs {
@@ -33,11 +33,12 @@ final class Repairs {
   }
 
   /**
-   * A node above its quota stops the writes of all its groups. So it gives up a replica even if
-   * that only just fits elsewhere, and even while shards move: they may be waiting for its space.
+   * A node above its quota stops the writes of all its groups. So a node at its quota gives up a
+   * replica even if that only just fits elsewhere, and even while shards move: they may be waiting
+   * for its space.
    */
   private void relieve(int from) {
-    if (layout.isFull() || !facts.node(from).responds() || !layout.isAboveQuota(from)) {
+    if (layout.isFull() || !facts.node(from).responds() || !layout.isAtQuota(from)) {
       return;
     }
     List<GroupFacts> largestFirst =
@@ -48,23 +49,23 @@ final class Repairs {
             .filter(group -> group.bytes() > 0)
             .sorted(Comparator.comparingLong(GroupFacts::bytes).reversed())
             .toList();
-    if (!moveOne(largestFirst, from, node -> !layout.isLowOnDisk(node))) {
-      moveOne(largestFirst, from, node -> true);
+    if (!moveOne(largestFirst, from, layout::fitsClearly) && layout.isAboveQuota(from)) {
+      moveOne(largestFirst, from, layout::fitsTightly);
     }
   }
 
-  private boolean moveOne(List<GroupFacts> groups, int from, Predicate<Integer> isTarget) {
+  private boolean moveOne(
+      List<GroupFacts> groups, int from, BiPredicate<GroupFacts, Integer> fits) {
     for (GroupFacts group : groups) {
       List<Integer> members = layout.nodesOf(group);
       int overlap = layout.overlap(members, from, from);
       Optional<Integer> to =
           facts.dataNodes().stream()
-              .filter(isTarget)
-              .filter(node -> !members.contains(node) && layout.fitsTightly(group, node))
+              .filter(node -> !members.contains(node) && fits.test(group, node))
               .filter(node -> layout.overlap(members, from, node) <= overlap)
               .min(layout.preference(members, from));
       if (to.isPresent()) {
-        layout.move(Cause.ABOVE_QUOTA, group, from, to.get());
+        layout.move(Cause.AT_QUOTA, group, from, to.get());
         return true;
       }
     }

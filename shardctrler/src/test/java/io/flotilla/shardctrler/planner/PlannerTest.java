@@ -130,7 +130,7 @@ final class PlannerTest {
     cluster.converge();
     assertThat(cluster.replicasOn(5)).isEqualTo(3);
 
-    small.diskBytes = 6 * ModelCluster.GROUP_BYTES + 1;
+    small.diskBytes = 6 * ModelCluster.GROUP_BYTES + ModelCluster.GROUP_BYTES / 4;
     assertThat(warnings(cluster)).contains("node 5 is low on disk space", "counts are uneven");
     assertThat(cluster.converge().get(0).cause()).isEqualTo(Cause.LOW_DISK);
     assertThat(cluster.replicasOn(5)).isEqualTo(2);
@@ -149,7 +149,7 @@ final class PlannerTest {
 
     assertThat(Planner.plan(moving).next())
         .extracting(PlacementStep::cause)
-        .containsExactly(Cause.ABOVE_QUOTA);
+        .containsExactly(Cause.AT_QUOTA);
     cluster.converge();
     assertThat(cluster.facts().nodes().values()).allMatch(node -> node.freeBytes() > 0);
   }
