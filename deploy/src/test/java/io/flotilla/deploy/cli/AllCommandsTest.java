@@ -1,6 +1,7 @@
 package io.flotilla.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.deploy.shell.Shell;
 import java.io.IOException;
@@ -13,7 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +33,19 @@ import picocli.CommandLine.Model.OptionSpec;
 final class AllCommandsTest {
   private static final List<String> SECRET_FILES =
       List.of("--password-file", "--new-password-file", "--token-file");
+
+  /** A client connects before it reads its files. This keeps it from a developer's own cluster. */
+  private static ServerSocket silent;
+
+  @BeforeAll
+  static void listen() throws IOException {
+    silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  }
+
+  @AfterAll
+  static void close() throws IOException {
+    silent.close();
+  }
 
   static Stream<String> commands() {
     return below(new CommandTree(Shell.real()).parser()).map(AllCommandsTest::name);
@@ -80,17 +97,10 @@ final class AllCommandsTest {
     "status,ctl status",
     "ctl stauts,status"
   })
-  void anUnknownCommandGetsASuggestion(String line, String meant) throws IOException {
+  void anUnknownCommandGetsASuggestion(String line, String meant) {
     run(line).refused("there is no command", "try '" + meant + "'");
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      CommandResult shell =
-          CommandResult.run(
-              Map.of(),
-              line.getBytes(StandardCharsets.UTF_8),
-              "shell",
-              "--endpoints=127.0.0.1:" + silent.getLocalPort());
-      assertThat(shell.err()).contains("try '" + meant + "'");
-    }
+    CommandResult shell = CommandResult.run(env(), line.getBytes(StandardCharsets.UTF_8), "shell");
+    assertThat(shell.err()).contains("try '" + meant + "'");
   }
 
   @Test
@@ -107,15 +117,17 @@ final class AllCommandsTest {
 
   @Test
   void everyPathRefusesWhatIsNotALocalPath() {
+    run("ctl backup s3://bucket/x").refused("DIR", "not a URL");
+    CommandLine parser = new CommandTree(Shell.real()).parser();
     List<String> checked = new ArrayList<>();
-    for (CommandSpec command : below(new CommandTree(Shell.real()).parser()).toList()) {
+    for (CommandSpec command : below(parser).toList()) {
       for (ArgSpec argument : command.args()) {
         if (List.of(argument.auxiliaryTypes()).contains(Path.class)) {
           String flag = argument instanceof OptionSpec option ? option.longestName() : "--";
           // Options that many commands inherit are checked once.
           if (!checked.contains(argument.userObject().toString())) {
             checked.add(argument.userObject().toString());
-            refusesOtherPlaces(name(command), flag);
+            refusesOtherPlaces(parser, name(command), flag);
           }
         }
       }
@@ -123,13 +135,19 @@ final class AllCommandsTest {
     assertThat(checked).hasSizeGreaterThan(20);
   }
 
-  private static void refusesOtherPlaces(String command, String flag) {
-    run(command, flag, "s3://bucket/x").refused("not a URL");
-    run(command, flag, "host:/backups").refused("not a URL");
-    run(command, flag, "~/x").refused("not expanded");
-    run(command, flag, "").refused("empty");
+  private static void refusesOtherPlaces(CommandLine parser, String command, String flag) {
+    // The line is only parsed: without the rule, a playground or a server would start.
+    BiConsumer<String, String> refuses =
+        (path, reason) ->
+            assertThatThrownBy(() -> parser.parseArgs(words(command, flag, path)))
+                .as("%s %s", command, flag)
+                .hasMessageContaining(reason);
+    refuses.accept("s3://bucket/x", "not a URL");
+    refuses.accept("host:/backups", "not a URL");
+    refuses.accept("~/x", "not expanded");
+    refuses.accept("", "empty");
     if (!SECRET_FILES.contains(flag)) {
-      run(command, flag, "-").refused("standard input or output");
+      refuses.accept("-", "standard input or output");
     }
   }
 
@@ -179,7 +197,15 @@ final class AllCommandsTest {
   }
 
   private static CommandResult run(String command, String... more) {
+    return CommandResult.run(env(), new byte[0], words(command, more));
+  }
+
+  private static Map<String, String> env() {
+    return Map.of("FLOTILLA_ENDPOINTS", "127.0.0.1:" + silent.getLocalPort());
+  }
+
+  private static String[] words(String command, String... more) {
     Stream<String> words = Stream.of(command.split(" ")).filter(word -> !word.isEmpty());
-    return CommandResult.run(Stream.concat(words, Stream.of(more)).toArray(String[]::new));
+    return Stream.concat(words, Stream.of(more)).toArray(String[]::new);
   }
 }
