@@ -165,6 +165,7 @@ public final class BackupService {
     List<Lock> locks = rows.locks().stream().filter(Lock::mayWrite).toList();
     BiConsumer<PinnedGroup, Boolean> opened =
         (pinned, isLate) -> {
+          // SAFETY arrived-locks-are-awaited: a shard may bring the lock of an acknowledged write
           if (rows.arrivals() == arrivals) {
             keep(pinned, pinned.served(), isLate, reply);
           } else {

@@ -88,6 +88,22 @@ final class FreedSpaceTest {
     assertSpaceReturns();
   }
 
+  @Test
+  void steadyLoadIsNeitherSweptNorTrimmed() {
+    int puts = 2 * KEYS;
+    for (int i = 0; i < puts; i++) {
+      await(client.put(key(i % (KEYS / 2)), VALUE));
+      simulation.runFor(SECOND / 8);
+    }
+    assertThat(simulation.meter().counted("flotilla_store_sweep_seconds")).isZero();
+    // A trim would end a segment early, and so use up a number.
+    long lastSegment = (long) puts * VALUE.size() / WAL.segmentBytes() + 2;
+    assertThat(disk(0).files())
+        .filteredOn(file -> file.matches("wal/\\d+\\.log"))
+        .isNotEmpty()
+        .allMatch(file -> Long.parseLong(file.replaceAll("\\D", "")) <= lastSegment);
+  }
+
   /** Each life of the node gets one disk operation further than the last. */
   @Test
   void nodeThatIsKilledAgainAndAgainFinishesTheWork() {
