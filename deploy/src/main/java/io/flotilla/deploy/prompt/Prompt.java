@@ -14,6 +14,8 @@ import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Size;
+import org.jline.terminal.Sized;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -34,8 +36,15 @@ final class Prompt {
         TerminalBuilder.builder()
             .system(true)
             .dumb(true)
+            // Asking the terminal about graphemes would swallow what was typed ahead.
+            .graphemeCluster(false)
             .encoding(StandardCharsets.UTF_8)
             .build()) {
+      // A serial line or a scripted terminal has no size, and JLine would then show no prompt.
+      if (terminal.getSize().getColumns() == 0 || terminal.getSize().getRows() == 0) {
+        Sized usual = Size.of(80, 24);
+        terminal.setSize(usual);
+      }
       // Event expansion would rewrite "!" and backslashes in values.
       LineReaderBuilder builder =
           LineReaderBuilder.builder()
