@@ -1,4 +1,7 @@
-// Increments a key exactly TIMES times: node counter.js HOST:PORT,... KEY TIMES
+// node counter.js HOST:PORT,... KEY TIMES [LEASE]
+//
+// Increments KEY exactly TIMES times. One transaction then appends the sum to {KEY}/log and puts it
+// into {KEY}/last, under the lease if one is given that was granted for KEY.
 const { setTimeout: sleep } = require('node:timers/promises');
 const grpc = require('@grpc/grpc-js');
 const loader = require('@grpc/proto-loader');
@@ -7,7 +10,8 @@ const loader = require('@grpc/proto-loader');
 const options = { includeDirs: ['proto'], longs: String, enums: String, defaults: true };
 const { Kv } = grpc.loadPackageDefinition(loader.loadSync('flotilla/v1/kv.proto', options)).flotilla.v1;
 
-const FINAL = ['INVALID_ARGUMENT', 'SESSION_EXPIRED', 'STALE', 'UNAUTHENTICATED', 'PERMISSION_DENIED'];
+// Every other code is final. A failure without a code has not come from a node.
+const RETRY = [undefined, 'UNAVAILABLE', 'BUSY', 'NOT_LEADER', 'WRONG_OWNER', 'UNKNOWN', 'UNKNOWN_OUTCOME', 'NO_ANSWER'];
 
 // Makes one write at a time. After an error, the write has taken effect at most once.
 class Writer {
@@ -17,13 +21,22 @@ class Writer {
   }
 
   async write(request) {
+    // The id is chosen once, before the retries.
+    const op = await this.nextId();
+    return this.retry(() => this.execute({ op, ...request }));
+  }
+
+  async transact(transaction) {
+    const op = await this.nextId();
+    return this.retry(() => this.call('Transact', { op, ...transaction }));
+  }
+
+  async nextId() {
     if (performance.now() >= this.renewAt) {
       await this.retry(() => this.openSession());
     }
     this.seq += 1;
-    // The id is chosen once, before the retries.
-    const op = { session: this.session, seq: this.seq, firstIncomplete: this.seq };
-    return this.retry(() => this.execute({ op, ...request }));
+    return { session: this.session, seq: this.seq, firstIncomplete: this.seq };
   }
 
   async openSession() {
@@ -37,7 +50,8 @@ class Writer {
   async execute(operation) {
     const [outcome] = (await this.call('Execute', { operations: [operation] })).outcomes;
     if (outcome.refusal) {
-      throw Object.assign(new Error(outcome.refusal.message), { refusal: outcome.refusal.code });
+      const { message, code, noSpace } = outcome.refusal;
+      throw Object.assign(new Error(message), { refusal: noSpace ? 'NO_SPACE' : code });
     }
     return outcome;
   }
@@ -49,7 +63,7 @@ class Writer {
         return await attempt();
       } catch (failure) {
         const code = failure.refusal ?? failure.metadata?.get('flotilla-code')[0];
-        if (FINAL.includes(code) || performance.now() > deadline) {
+        if (!RETRY.includes(code) || performance.now() > deadline) {
           this.renewAt = 0;
           throw failure;
         }
@@ -67,12 +81,18 @@ class Writer {
   }
 }
 
-async function main(endpoints, key, times) {
+async function main(endpoints, key, times, lease) {
   const writer = new Writer(endpoints.split(','));
+  let total = '0';
   for (let i = 0; i < Number(times); i++) {
     const outcome = await writer.write({ increment: { key: Buffer.from(key), delta: 1 } });
-    console.log(outcome.increment.value);
+    total = outcome.increment.value;
+    console.log(total);
   }
+  const log = { key: Buffer.from(`{${key}}/log`), append: Buffer.from(`${total} `) };
+  const expiry = lease && { lease: { key: Buffer.from(key), id: lease } };
+  const last = { key: Buffer.from(`{${key}}/last`), put: Buffer.from(total), expiry };
+  await writer.transact({ then: [log, last] });
 }
 
 main(...process.argv.slice(2));

@@ -178,26 +178,15 @@ final class CommitTry {
 
   private void decide() {
     decide.setPart(parts.in(atHome)).setMayWait(atHome.isEmpty() || mayWaitAt(atHome.get(0)));
+    // SAFETY decide-names-the-callers-id: a retry through another node would commit again
+    run.callerId.ifPresent(given -> decide.getPartBuilder().setOp(given));
     Optional<PendingCall.Id> taken = id;
     id = Optional.empty();
     run.send(
         parts,
         new Request(parts.home(), Operation.newBuilder().setDecide(decide)),
         taken,
-        this::decided);
-  }
-
-  private void decided(Outcome outcome) {
-    switch (outcome.getDecide().getOutcome()) {
-      case TOOK_THEN -> run.succeed(true, rows);
-      case TOOK_OTHERWISE -> run.succeed(false, rows);
-      case ABORTED -> run.start();
-      case UNRECOGNIZED ->
-          run.fail(
-              new FlotillaException(
-                  FlotillaException.Code.UNKNOWN_OUTCOME,
-                  "the transaction has an outcome that this release does not know"));
-    }
+        outcome -> run.decided(outcome.getDecide(), rows, run::start));
   }
 
   /** Has home free the locks, unless it was asked to decide. If this fails, the locks time out. */

@@ -3,6 +3,7 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.v1.Compare;
+import io.flotilla.v1.OpId;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -28,6 +29,13 @@ public final class TransactionLimits {
   public static final String READS_TOO_LARGE =
       "a transaction reads at most " + BYTES_MAX + " bytes of values";
 
+  /** The message for a transaction whose own operation id is no longer tracked. */
+  public static final String ID_EXPIRED =
+      "the session of the operation id has expired, or its seq is below first_incomplete";
+
+  /** How far the seq of an operation id may be ahead of its first incomplete one. */
+  private static final int SEQS_AHEAD_MAX = 4_096;
+
   private TransactionLimits() {}
 
   /** Why {@code request} is invalid; empty if it is valid. */
@@ -51,6 +59,7 @@ public final class TransactionLimits {
     }
     long bytes = 0;
     Optional<String> problem = isKnown(request) ? Optional.empty() : unknown("an option");
+    problem = problem.or(() -> idProblem(request));
     for (ByteString key : keys) {
       if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
         return Optional.of(
@@ -83,6 +92,24 @@ public final class TransactionLimits {
     request.getThenList().forEach(write -> keys.add(write.getKey()));
     request.getOtherwiseList().forEach(write -> keys.add(write.getKey()));
     return keys;
+  }
+
+  private static Optional<String> idProblem(TransactRequest request) {
+    if (!request.hasOp()) {
+      return Optional.empty();
+    }
+    OpId id = request.getOp();
+    if (id.getSession() <= 0
+        || id.getFirstIncomplete() <= 0
+        || id.getSeq() < id.getFirstIncomplete()
+        || id.getSeq() - id.getFirstIncomplete() >= SEQS_AHEAD_MAX) {
+      return Optional.of("the operation id is out of range");
+    }
+    return request.getReadsCount() > 0 && request.getThenCount() + request.getOtherwiseCount() > 0
+        ? Optional.of(
+            "a transaction with writes and an operation id cannot have reads, because its"
+                + " recorded answer holds no values; read first, and compare the versions")
+        : Optional.empty();
   }
 
   private static Optional<String> compareProblem(Compare compare) {

@@ -3,9 +3,12 @@ package io.flotilla.client;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.v1.DecideRequest;
+import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.LookRequest;
 import io.flotilla.v1.LookResponse;
+import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.TransactRequest;
@@ -36,6 +39,10 @@ final class TransactionRun {
   record Request(int shard, Operation.Builder operation) {}
 
   final Context context;
+
+  /** The id that the caller gave to all tries together, of this and other coordinators. */
+  final Optional<OpId> callerId;
+
   private final TransactRequest request;
   private final long priority;
   private final long deadlineNanos;
@@ -54,7 +61,13 @@ final class TransactionRun {
       Consumer<TransactionRun> onOver) {
     this.context = context;
     this.request =
-        request.getPriority() == 0 ? request : request.toBuilder().clearPriority().build();
+        request.getPriority() == 0 && !request.hasOp()
+            ? request
+            : request.toBuilder().clearPriority().clearOp().build();
+    this.callerId =
+        Optional.of(request.getOp())
+            .filter(
+                id -> request.hasOp() && request.getThenCount() + request.getOtherwiseCount() > 0);
     this.priority = request.getPriority();
     this.deadlineNanos = deadlineNanos;
     this.result = result;
@@ -175,10 +188,62 @@ final class TransactionRun {
       Optional<PendingCall.Id> id,
       Consumer<Outcome> then) {
     request.operation().setPriority(priority);
-    PendingCall call = call(parts, request, id, deadlineNanos, new Reaction(then, this::fail));
+    PendingCall call =
+        call(
+            parts,
+            request,
+            id,
+            deadlineNanos,
+            new Reaction(then, failure -> refused(parts, request, failure)));
     sent.removeIf(PendingCall::isDone);
     sent.add(call);
     context.calls().submit(call);
+  }
+
+  /** Another attempt with the caller's id may have committed, and caused this very refusal. */
+  private void refused(TransactionParts parts, Request step, FlotillaException failure) {
+    boolean isFinal =
+        step.operation().hasPrepare()
+            && (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.LEASE_EXPIRED);
+    // SAFETY refusals-ask-for-the-record: the caller would believe that nothing was changed
+    if (callerId.isEmpty() || !(isFinal || failure.code() == Code.NO_SPACE)) {
+      fail(failure);
+      return;
+    }
+    sent.forEach(context.calls()::cancel);
+    current.ifPresent(CommitTry::abort);
+    Operation.Builder ask =
+        Operation.newBuilder()
+            .setDecide(
+                DecideRequest.newBuilder()
+                    .setPart(TransactRequest.newBuilder().setOp(callerId.get()))
+                    .setIsLast(isFinal));
+    Reaction reaction =
+        new Reaction(
+            outcome -> decided(outcome.getDecide(), List.of(), () -> fail(failure)),
+            other -> fail(other.code() == Code.INVALID_ARGUMENT ? failure : other));
+    PendingCall call =
+        call(parts, new Request(parts.home(), ask), Optional.empty(), deadlineNanos, reaction);
+    sent.add(call);
+    context.calls().submit(call);
+  }
+
+  /** Ends the transaction with home's outcome, unless the try was aborted. */
+  void decided(DecideResponse response, List<KeyValue> rows, Runnable onAborted) {
+    if (response.getIsOpExpired()) {
+      fail(new FlotillaException(Code.SESSION_EXPIRED, TransactionLimits.ID_EXPIRED));
+      return;
+    }
+    switch (response.getOutcome()) {
+      case TOOK_THEN -> succeed(true, rows);
+      case TOOK_OTHERWISE -> succeed(false, rows);
+      case ABORTED -> onAborted.run();
+      case UNRECOGNIZED ->
+          fail(
+              new FlotillaException(
+                  Code.UNKNOWN_OUTCOME,
+                  "the transaction has an outcome that this release does not know"));
+    }
   }
 
   /** Sends a call that outlives the transaction, and whose outcome does not matter. */

@@ -45,6 +45,7 @@ public final class FakeFlotilla implements KeyValueStore {
 
   private final List<FakeWatch> watches;
   private final FakeExpiry expiry;
+  private final FakeTransactions transactions;
   private final FakePriority priority;
   private final AtomicBoolean isClosed;
   private final EventLoop loop;
@@ -65,6 +66,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.watches = new CopyOnWriteArrayList<>();
     this.expiry = new FakeExpiry(rows, start);
     this.priority = new FakePriority(rows);
+    this.transactions = new FakeTransactions(rows, expiry);
     this.isClosed = new AtomicBoolean();
     this.loop = new CallerLoop();
     this.deadline = DEADLINE_DEFAULT;
@@ -76,6 +78,7 @@ public final class FakeFlotilla implements KeyValueStore {
     this.watches = store.watches;
     this.expiry = store.expiry;
     this.priority = store.priority;
+    this.transactions = store.transactions;
     this.isClosed = store.isClosed;
     this.loop = store.loop;
     this.deadline = deadline;
@@ -148,7 +151,7 @@ public final class FakeFlotilla implements KeyValueStore {
         () -> Refusals.requireNo(TransactionLimits.problemOf(transaction.request())),
         () -> {
           priority.beforeCommit(transaction.request().getPriority());
-          return new FakeTransactions(rows, expiry).execute(transaction.request());
+          return transactions.execute(transaction.request());
         },
         outcome -> outcome);
   }

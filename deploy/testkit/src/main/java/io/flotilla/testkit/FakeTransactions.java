@@ -19,6 +19,9 @@ final class FakeTransactions {
   private final FakeRows rows;
   private final FakeExpiry expiry;
 
+  /** By the session and seq of an operation id. */
+  private final Map<List<Long>, TransactionResult> recorded = new HashMap<>();
+
   FakeTransactions(FakeRows rows, FakeExpiry expiry) {
     this.expiry = expiry;
     this.rows = rows;
@@ -26,6 +29,14 @@ final class FakeTransactions {
 
   /** The caller has checked {@link TransactionLimits}. */
   TransactionResult execute(TransactRequest request) {
+    if (!request.hasOp() || request.getThenCount() + request.getOtherwiseCount() == 0) {
+      return apply(request);
+    }
+    return recorded.computeIfAbsent(
+        List.of(request.getOp().getSession(), request.getOp().getSeq()), id -> apply(request));
+  }
+
+  private TransactionResult apply(TransactRequest request) {
     List<ByteString> keys = request.getReadsList();
     List<KeyValue> read =
         keys.stream()

@@ -138,6 +138,21 @@ abstract class StoreContract implements WatchContract, AtomicallyContract, Limit
   }
 
   @Test
+  void aTransactionChangesEachKeyOnce() {
+    ByteString key = copyFromUtf8("twice");
+    try (Watch watch = store.watch(WatchSpec.key(key)).join()) {
+      store
+          .transact(Transaction.always().then(Transaction.put(key, A), Transaction.delete(key)))
+          .join();
+      store
+          .transact(Transaction.always().then(Transaction.put(key, A), Transaction.append(key, B)))
+          .join();
+
+      assertThat(take(watch, 1)).map(KeyChange::value).isEqualTo(List.of(Optional.of(A.concat(B))));
+    }
+  }
+
+  @Test
   void incrementsAndAppendsKeepALifetimeAndPutsEndIt() {
     ByteString key = copyFromUtf8("lifetime");
     assertThat(store.touch(key, HOUR).join()).isFalse();

@@ -50,6 +50,7 @@ public final class KvCommandCodec {
   private static final byte PREPARE = 40;
   private static final byte DECIDE = 41;
   private static final byte SETTLE = 42;
+  private static final byte DECIDE_ONCE = 43;
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
@@ -65,7 +66,8 @@ public final class KvCommandCodec {
     if (command instanceof KvCommand.Mutate operation) {
       return mutate(operation);
     } else if (command instanceof KvCommand.Decide decide) {
-      return tagged(DECIDE, TransactionWriter.encode(decide));
+      return tagged(
+          decide.request().isPresent() ? DECIDE_ONCE : DECIDE, TransactionWriter.encode(decide));
     } else if (command instanceof KvCommand.Prepare prepare) {
       return tagged(PREPARE, TransactionWriter.encode(prepare));
     } else if (command instanceof KvCommand.Settle settle) {
@@ -110,7 +112,7 @@ public final class KvCommandCodec {
     byte tag = bytes.byteAt(1);
     boolean isOperation = tag >= PUT && tag <= INCREMENT;
     boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
-    boolean isOfTransaction = tag >= PREPARE && tag <= SETTLE;
+    boolean isOfTransaction = tag >= PREPARE && tag <= DECIDE_ONCE;
     return bytes.byteAt(0) == VERSION
         && (isOperation || isOfTransaction || isOfGroup || ExpiryCodec.hasTag(tag));
   }
@@ -133,7 +135,8 @@ public final class KvCommandCodec {
         case FREEZE -> MoveMessages.stamp(MoveStamp.parseFrom(body)).map(KvCommand.Freeze::new);
         case TRIM -> MoveMessages.trim(Trim.parseFrom(body)).map(KvCommand.class::cast);
         case PREPARE -> TransactionReader.prepare(body).map(KvCommand.class::cast);
-        case DECIDE -> TransactionReader.decide(body).map(KvCommand.class::cast);
+        case DECIDE, DECIDE_ONCE ->
+            TransactionReader.decide(body, tag == DECIDE_ONCE).map(KvCommand.class::cast);
         case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
         case DIGEST -> {
           DigestStep step = DigestStep.parseFrom(body);
@@ -159,7 +162,8 @@ public final class KvCommandCodec {
     if (bytes.size() < HEAD_BYTES
         || bytes.byteAt(1) < CONTROL
         || bytes.byteAt(1) == PREPARE
-        || bytes.byteAt(1) == DECIDE) {
+        || bytes.byteAt(1) == DECIDE
+        || bytes.byteAt(1) == DECIDE_ONCE) {
       return false;
     }
     return bytes.byteAt(1) != PIECE

@@ -69,6 +69,10 @@ final class Prefetch {
       rows.addAll(rowsOf(decide.part(), states));
       Namespace home = states.get(decide.shard()).namespace(decide.shard());
       rows.add(new RowKey(home, RowKind.SESSION, SessionRows.key(decide.id().session())));
+      decide
+          .request()
+          .map(given -> SessionRows.key(given.id().session()))
+          .ifPresent(key -> rows.add(new RowKey(home, RowKind.SESSION, key)));
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.rules;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
@@ -20,6 +21,16 @@ final class DecisionRules {
   private static final KvResult ABORTED = answered(Answer.Kind.ABORTED);
   private static final KvResult THEN = answered(Answer.Kind.TOOK_THEN);
   private static final KvResult OTHERWISE = answered(Answer.Kind.TOOK_OTHERWISE);
+
+  /** What a transaction can end with. */
+  private static final List<Answer.Kind> OUTCOMES =
+      List.of(
+          Answer.Kind.TOOK_THEN,
+          Answer.Kind.TOOK_OTHERWISE,
+          Answer.Kind.VALUE_LIMIT,
+          Answer.Kind.NO_LEASE,
+          Answer.Kind.OTHER_LEASE,
+          Answer.Kind.LEASE_FULL);
 
   private final ShardStates states;
   private final TransactionRows table;
@@ -41,14 +52,54 @@ final class DecisionRules {
   }
 
   KvResult decide(KvCommand.Decide decide) throws StoreDamage {
-    KvResult result = client.apply(decide.shard(), decide.id(), decide, this::execute, true);
+    KvResult result = client.apply(decide.shard(), decide.id(), decide, this::executeOnce, true);
     boolean hasFailed =
         result instanceof KvResult.Answered && !result.equals(THEN) && !result.equals(OTHERWISE);
     // Without this, each lock of a failed transaction would stay until its time is up.
-    if (hasFailed && hasRoom() && table.decision(decide.transaction()).isEmpty()) {
-      announce(decide, Branch.NONE);
+    if (hasFailed) {
+      release(decide);
     }
     return result;
+  }
+
+  private void release(KvCommand.Decide decide) throws StoreDamage {
+    if (hasRoom() && table.decision(decide.transaction()).isEmpty()) {
+      announce(decide, Branch.NONE);
+    }
+  }
+
+  /** Executes a new try, unless the id that its caller gave has an outcome from another one. */
+  private KvResult executeOnce(KvCommand.Decide decide) throws StoreDamage {
+    if (decide.request().isEmpty()) {
+      return execute(decide);
+    }
+    RequestId request = decide.request().get();
+    // SAFETY two-ids-have-two-sessions: the record of the try would overwrite that of the request
+    if (request.id().session() == decide.id().session()) {
+      return new KvResult.Refused(KvResult.Reason.MALFORMED);
+    }
+    List<KvResult> executed = new ArrayList<>(1);
+    ClientRules.Effect<KvCommand.Decide> effect =
+        same -> {
+          KvResult result = execute(same);
+          executed.add(result);
+          // Only an answer is recorded, and an abort must leave the id free for the next try.
+          return result.equals(ABORTED) && !request.isLast() ? new KvResult.Locked() : result;
+        };
+    KvResult recorded = client.apply(decide.shard(), request.id(), decide, effect, true);
+    if (!executed.isEmpty()) {
+      return executed.get(0);
+    }
+    if (recorded.equals(new KvResult.Refused(KvResult.Reason.BUSY))) {
+      return recorded;
+    }
+    release(decide);
+    if (recorded instanceof KvResult.Answered earlier) {
+      return OUTCOMES.contains(earlier.answer().kind())
+          ? recorded
+          : new KvResult.Refused(KvResult.Reason.REQUEST_USED);
+    }
+    return new KvResult.Refused(KvResult.Reason.REQUEST_EXPIRED);
   }
 
   private KvResult execute(KvCommand.Decide decide) throws StoreDamage {

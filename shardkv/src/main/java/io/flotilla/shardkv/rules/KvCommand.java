@@ -5,6 +5,7 @@ import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -145,6 +146,7 @@ public sealed interface KvCommand {
    * @param readVersions the versions in which the client has seen the keys that the part reads
    * @param votes the branch according to the participants; {@link Branch#NONE} aborts
    * @param mayWait whether a lock in the way delays the transaction, or aborts it
+   * @param request the id that all tries of the transaction share, from feature level 4
    */
   record Decide(
       int shard,
@@ -153,8 +155,27 @@ public sealed interface KvCommand {
       List<Long> readVersions,
       Branch votes,
       List<Decision.Participant> participants,
-      boolean mayWait)
+      boolean mayWait,
+      Optional<RequestId> request)
       implements KvCommand {
+    /** A try whose caller gave no id. */
+    public Decide(
+        int shard,
+        OpId id,
+        Part part,
+        List<Long> readVersions,
+        Branch votes,
+        List<Decision.Participant> participants,
+        boolean mayWait) {
+      this(shard, id, part, readVersions, votes, participants, mayWait, Optional.empty());
+    }
+
+    /** The same try under its caller's id. */
+    public Decide under(RequestId given) {
+      return new Decide(
+          shard, id, part, readVersions, votes, participants, mayWait, Optional.of(given));
+    }
+
     /** A decide that aborts this try and frees its locks. */
     public Decide aborted() {
       return new Decide(shard, id, Part.EMPTY, List.of(), Branch.NONE, participants, false);

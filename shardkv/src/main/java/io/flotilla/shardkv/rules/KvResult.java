@@ -78,6 +78,10 @@ public sealed interface KvResult {
     STALE,
     /** The session has expired. */
     SESSION_EXPIRED,
+    /** The id that a transaction's caller gave is stale or expired. */
+    REQUEST_EXPIRED,
+    /** The id that a transaction's caller gave was refused for good, or names another write. */
+    REQUEST_USED,
     /** The command is malformed. */
     MALFORMED
   }

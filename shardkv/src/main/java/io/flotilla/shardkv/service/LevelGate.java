@@ -14,8 +14,10 @@ final class LevelGate {
   static int levelOf(Operation operation) {
     return switch (operation.getRequestCase()) {
       case GET, PUT, APPEND, DELETE, COMPARE_AND_SET, PUT_IF_VERSION, SCAN -> FeatureLevel.FIRST;
-      case DELETE_IF_VERSION, INCREMENT, PUT_WITH, TOUCH, LEASE, PREPARE, DECIDE, LOOK ->
+      case DELETE_IF_VERSION, INCREMENT, PUT_WITH, TOUCH, LEASE, PREPARE, LOOK ->
           FeatureLevel.THIRD;
+      case DECIDE ->
+          operation.getDecide().getPart().hasOp() ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
       case REQUEST_NOT_SET -> throw new AssertionError("an unknown operation was admitted");
     };
   }

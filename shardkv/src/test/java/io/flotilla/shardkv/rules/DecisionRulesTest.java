@@ -14,6 +14,7 @@ import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
@@ -59,6 +60,21 @@ class DecisionRulesTest {
             List.of(new Decision.Participant(SHARD, vote.ticket())),
             true));
     assertThat(group.value("key")).contains("v");
+  }
+
+  @Test
+  void triesUnderOneRequestIdTakeEffectOnceUnlessTheyShareItsSession() {
+    Part.Write append = new Part.Write(KEY, new Change.Append(bytes("y")));
+    Part part = new Part(List.of(), List.of(append), List.of(), List.of());
+    RequestId request = new RequestId(new OpId(EARLY + 1, 1, 1), false);
+    for (long seq = 1; seq <= 2; seq++) {
+      KvCommand command = decide(seq, part).under(request);
+      assertThat(KvCommandCodec.decode(KvCommandCodec.encode(command))).contains(command);
+      assertThat(group.apply(command)).isEqualTo(answered(Answer.Kind.TOOK_THEN));
+    }
+    assertThat(group.apply(decide(3, part).under(new RequestId(id(4), false))))
+        .isEqualTo(new KvResult.Refused(KvResult.Reason.MALFORMED));
+    assertThat(group.value("key")).contains("y");
   }
 
   @Test
@@ -158,7 +174,7 @@ class DecisionRulesTest {
     return new GroupRules(group.states, group.rows, MoveSizes.DEFAULT).parts().look(part);
   }
 
-  private static KvCommand decide(long seq, Part part) {
+  private static KvCommand.Decide decide(long seq, Part part) {
     return new KvCommand.Decide(
         SHARD,
         id(seq),

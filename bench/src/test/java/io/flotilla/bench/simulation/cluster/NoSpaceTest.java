@@ -150,6 +150,20 @@ final class NoSpaceTest {
   }
 
   @Test
+  void aRetryOfAnExecutedTransactionGetsItsRecordedAnswer() throws Exception {
+    TransactRequest.Builder append =
+        Transaction.always().then(Transaction.append(KEY, VALUE)).request().toBuilder();
+    append.getOpBuilder().setSession(openSession()).setSeq(1).setFirstIncomplete(1);
+    ByteString first = scene.await(ask(1, "Transact", append.build()));
+    exceedQuota(1, 2, 3);
+
+    assertThat(scene.await(ask(2, "Transact", append.build()))).isEqualTo(first);
+    append.getOpBuilder().setSeq(2);
+    assertThat(codeOf(2, "Transact", append.build())).isEqualTo(RpcFailure.Code.NO_SPACE);
+    assertThat(scene.await(client.get(KEY))).contains(VALUE.concat(VALUE));
+  }
+
+  @Test
   void aRetryOfAWriteThatWaitsInTheLogIsNotToldNoSpace() throws Exception {
     long session = openSession();
     int leader = leader();

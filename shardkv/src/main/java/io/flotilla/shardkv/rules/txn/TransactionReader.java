@@ -37,7 +37,7 @@ public final class TransactionReader {
                     .allMatch(claim -> claim.key().shard() == prepare.shard()));
   }
 
-  public static Optional<KvCommand.Decide> decide(ByteString bytes) {
+  public static Optional<KvCommand.Decide> decide(ByteString bytes, boolean hasRequestId) {
     return whole(
             bytes,
             in ->
@@ -48,7 +48,10 @@ public final class TransactionReader {
                     in.list(TransactionReader::number),
                     in.branch(),
                     in.list(TransactionReader::participant),
-                    in.number() != 0))
+                    in.number() != 0,
+                    hasRequestId
+                        ? Optional.of(new RequestId(in.id(), in.number() != 0))
+                        : Optional.empty()))
         .filter(decide -> decide.readVersions().size() == decide.part().reads().size());
   }
 

@@ -53,6 +53,10 @@ public final class TransactionWriter {
     out.number(decide.votes().code());
     out.participants(decide.participants());
     out.number(decide.mayWait() ? 1 : 0);
+    if (decide.request().isPresent()) {
+      out.id(decide.request().get().id());
+      out.number(decide.request().get().isLast() ? 1 : 0);
+    }
     return out.finish();
   }
 

@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves unary transactions. This node's own client coordinates them, with its own sessions. Owned
- * by the loop.
+ * Serves unary transactions. This node's own client coordinates them, with its own sessions for the
+ * tries. Owned by the loop.
  */
 final class PlainTransact {
   /** The limit also for callers without a deadline. */
@@ -47,10 +47,9 @@ final class PlainTransact {
 
   private void transact(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     TransactRequest request = TransactRequest.parseFrom(call.request());
-    if (operations.level() < FeatureLevel.THIRD) {
-      reply.fail(
-          UnaryCalls.failure(
-              Refusals.unsupported(FeatureLevel.THIRD, operations.level()).getRefusal()));
+    int level = request.hasOp() ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+    if (operations.level() < level) {
+      reply.fail(UnaryCalls.failure(Refusals.unsupported(level, operations.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {
       reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many transactions run on this node"));
     } else {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service.message;
 
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.TransactionLimits;
 import java.util.concurrent.CompletionException;
 
 /** Converts a failure of the node's own client for the plain gRPC caller that it worked for. */
@@ -34,7 +35,12 @@ public final class ClientFailures {
             case TOO_OLD -> RpcFailure.Code.TOO_OLD;
             case FUTURE_VERSION -> RpcFailure.Code.FUTURE_VERSION;
             case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;
-            case UNAVAILABLE, SESSION_EXPIRED -> RpcFailure.Code.UNAVAILABLE;
+            case UNAVAILABLE -> RpcFailure.Code.UNAVAILABLE;
+            // The end of the node's own session is no reason for the caller to stop.
+            case SESSION_EXPIRED ->
+                TransactionLimits.ID_EXPIRED.equals(refused.getMessage())
+                    ? RpcFailure.Code.SESSION_EXPIRED
+                    : RpcFailure.Code.UNAVAILABLE;
             default -> otherwise;
           };
     }

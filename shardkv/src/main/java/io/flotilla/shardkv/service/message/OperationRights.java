@@ -29,6 +29,10 @@ public final class OperationRights {
     long session =
         (operation.hasPrepare() ? operation.getPrepare().getTransaction() : operation.getOp())
             .getSession();
+    return checkSession(session, access).or(() -> access.charge(1));
+  }
+
+  private static Optional<RpcFailure> checkSession(long session, Access access) {
     // SAFETY sessions-have-one-user: another user could read recorded answers or suppress writes
     if (session != 0 && access.number() != 0 && OpId.userOf(session) != access.number()) {
       // The client opens a new session, as it must for one from before the first user.
@@ -36,7 +40,7 @@ public final class OperationRights {
           new RpcFailure(
               RpcFailure.Code.SESSION_EXPIRED, "the session was not opened by this user"));
     }
-    return access.charge(1);
+    return Optional.empty();
   }
 
   /** The switch has no default, so a new operation does not compile until it names its keys. */
@@ -70,7 +74,7 @@ public final class OperationRights {
     for (ByteString key : TransactionLimits.keys(request)) {
       refusal = refusal.or(() -> access.check(Role.READ, key));
     }
-    return refusal;
+    return refusal.or(() -> checkSession(request.getOp().getSession(), access));
   }
 
   /** A key takes up room in its lease, so it needs the right to that lease too. */

@@ -4,6 +4,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.v1.DecideResponse;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 
@@ -95,6 +96,10 @@ public final class Refusals {
       case READ_LIMIT -> invalid(TransactionLimits.READS_TOO_LARGE);
       case STALE -> of(Refusal.Code.STALE, "seq is below first_incomplete");
       case SESSION_EXPIRED -> of(Refusal.Code.SESSION_EXPIRED, "the session has expired");
+      case REQUEST_EXPIRED ->
+          Outcome.newBuilder().setDecide(DecideResponse.newBuilder().setIsOpExpired(true)).build();
+      case REQUEST_USED ->
+          invalid("the operation id was refused before, or is the id of another write");
       case MALFORMED -> invalid("the operation is malformed");
     };
   }

@@ -12,6 +12,7 @@ import io.flotilla.shardkv.rules.TimedAction;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
@@ -138,16 +139,20 @@ public final class TransactionIntake {
       return new KvCommand.Decide(
           operation.getShard(), id, Part.EMPTY, List.of(), Branch.NONE, List.of(), false);
     }
-    return new KvCommand.Decide(
-        operation.getShard(),
-        id,
-        part(operation, now),
-        decide.getReadVersionsList(),
-        Branch.ofCode(decide.getVotesValue()).orElseThrow(),
-        map(
-            decide.getParticipantsList(),
-            each -> new Decision.Participant(each.getShard(), each.getTicket())),
-        mayWait);
+    KvCommand.Decide command =
+        new KvCommand.Decide(
+            operation.getShard(),
+            id,
+            part(operation, now),
+            decide.getReadVersionsList(),
+            Branch.ofCode(decide.getVotesValue()).orElseThrow(),
+            map(
+                decide.getParticipantsList(),
+                each -> new Decision.Participant(each.getShard(), each.getTicket())),
+            mayWait);
+    return decide.getPart().hasOp()
+        ? command.under(new RequestId(id(decide.getPart().getOp()), decide.getIsLast()))
+        : command;
   }
 
   public static Part part(Operation operation, Now now) {

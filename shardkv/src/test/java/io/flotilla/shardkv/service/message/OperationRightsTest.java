@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
+import static io.flotilla.shardkv.rules.OpId.USER_SHIFT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,6 +11,7 @@ import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
 import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.TransactRequest;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,17 @@ final class OperationRightsTest {
 
   private static ByteString key(String text) {
     return ByteString.copyFromUtf8(text);
+  }
+
+  @Test
+  void theIdOfATransactionMustBeOfItsUser() {
+    TransactRequest.Builder request = TransactRequest.newBuilder();
+    request.getOpBuilder().setSession(1L << USER_SHIFT);
+    assertThat(OperationRights.checkKeys(request.build(), new FirstUser())).isEmpty();
+
+    request.getOpBuilder().setSession(2L << USER_SHIFT);
+    assertThat(OperationRights.checkKeys(request.build(), new FirstUser()).map(RpcFailure::code))
+        .contains(RpcFailure.Code.SESSION_EXPIRED);
   }
 
   private static final class FirstUser implements Access {
