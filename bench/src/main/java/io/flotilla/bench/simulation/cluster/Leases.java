@@ -15,13 +15,14 @@ import java.util.random.RandomGenerator;
 /** Grants, renews and revokes one lease for each tag, and puts keys under it. */
 final class Leases implements Activity {
   private static final long TTL_MILLIS_MIN = 100;
-  private static final long TTL_MILLIS_MAX = 3_000;
 
   private final RandomGenerator random;
+  private final long ttlMillisMax;
   private final Map<String, LeaseId> newest = new TreeMap<>();
 
   Leases(RandomGenerator random) {
     this.random = random;
+    this.ttlMillisMax = TTL_MILLIS_MIN << random.nextInt(2, 6);
   }
 
   @Override
@@ -39,7 +40,7 @@ final class Leases implements Activity {
     LeaseRequest.Builder request = LeaseRequest.newBuilder().setKey(MixedKeys.prefix(tag));
     LeaseId lease = newest.get(tag);
     if (lease == null) {
-      request.setGrantTtlMs(random.nextLong(TTL_MILLIS_MIN, TTL_MILLIS_MAX));
+      request.setGrantTtlMs(random.nextLong(TTL_MILLIS_MIN, ttlMillisMax));
     } else if (random.nextInt(8) == 0) {
       request.setRevoke(lease.getId());
     } else {

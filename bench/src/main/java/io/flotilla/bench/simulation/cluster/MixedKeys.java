@@ -29,6 +29,8 @@ final class MixedKeys {
   private final List<Function<String, Optional<Expiry>>> lifetimes = new ArrayList<>();
   private final Ledger ledger;
   private final int shards;
+  private final String hotTag;
+  private final int hotQuarters;
   private long values;
 
   MixedKeys(RandomGenerator random, Ledger ledger, int shards) {
@@ -41,6 +43,8 @@ final class MixedKeys {
       byShard.put(KeySlot.shard(ByteString.copyFromUtf8(tag), shards), tag);
     }
     this.tags = List.copyOf(byShard.values());
+    this.hotTag = anyTag();
+    this.hotQuarters = random.nextInt(4);
   }
 
   /** Each {@code {tag}} has a shard of its own. They are in the order of those shards. */
@@ -50,6 +54,11 @@ final class MixedKeys {
 
   String anyTag() {
     return tags.get(random.nextInt(TAGS));
+  }
+
+  /** The first key of a call. In some seeds, most are of one tag. */
+  ByteString drawFirst() {
+    return draw(random.nextInt(4) < hotQuarters ? hotTag : anyTag());
   }
 
   static ByteString prefix(String tag) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.Operation;
 import java.time.Duration;
@@ -125,7 +126,7 @@ final class MixedLoad {
   }
 
   private void think(MixedClient client) {
-    after(random.nextLong(THINK_NANOS_MAX), () -> call(client, keys.draw(keys.anyTag())));
+    after(random.nextLong(THINK_NANOS_MAX), () -> call(client, keys.drawFirst()));
   }
 
   private void call(MixedClient client, ByteString key) {
@@ -144,11 +145,16 @@ final class MixedLoad {
     }
   }
 
-  /** A client often uses the same key again at once, while a transaction may still lock it. */
+  /**
+   * A client often goes on at once with the same key, which a transaction may still lock. After the
+   * end of a lease, it tries a key that the lease may have had.
+   */
   private void ended(MixedClient client, Exchange call, ByteString key) {
     recorder.ended(call);
     listeners.forEach(listener -> listener.accept(call));
-    if (call.isAnswered() && random.nextInt(3) == 0) {
+    if (call.isRefused(Code.LEASE_EXPIRED)) {
+      after(1, () -> call(client, keys.draw(MixedKeys.tagOf(key))));
+    } else if (call.isAnswered() && random.nextInt(3) == 0) {
       after(1, () -> call(client, key));
     } else {
       think(client);

@@ -36,6 +36,30 @@ final class Transactions implements Activity {
   @Override
   public void prepare(Run run) {
     run.load.offer(8, (key, number) -> request(run, key, number));
+    if (run.has(Feature.LEASES)) {
+      run.load.offer(6, (key, number) -> fenced(run.load.keys, key, number));
+    }
+  }
+
+  /** A write in the highest shard that depends on a leased key, or that gives the key a lease. */
+  private TransactRequest fenced(MixedKeys keys, ByteString key, long number) {
+    String home = keys.tags().get(keys.tags().size() - 1);
+    TransactRequest.Builder request = TransactRequest.newBuilder();
+    if (random.nextBoolean()) {
+      request.addCompares(Transaction.present(key));
+    } else {
+      Write.Builder put = request.addThenBuilder().setKey(key).setPut(keys.value());
+      keys.lifetime(key).ifPresent(put::setExpiry);
+    }
+    return withReceipts(request, number, home);
+  }
+
+  private static TransactRequest withReceipts(
+      TransactRequest.Builder request, long number, String home) {
+    return request
+        .addThen(Receipts.of(number, home, true))
+        .addOtherwise(Receipts.of(number, home, false))
+        .build();
   }
 
   /** Without delays, a decision reaches its locks before any other call does. */
@@ -71,9 +95,7 @@ final class Transactions implements Activity {
       List<String> used = among.stream().map(MixedKeys::tagOf).toList();
       String home =
           keys.tags().stream().filter(used::contains).reduce((low, high) -> high).orElseThrow();
-      request
-          .addThen(Receipts.of(number, home, true))
-          .addOtherwise(Receipts.of(number, home, false));
+      return withReceipts(request, number, home);
     }
     return request.build();
   }

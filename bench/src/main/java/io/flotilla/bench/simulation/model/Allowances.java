@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.model;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.v1.TransactRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,8 +98,10 @@ public final class Allowances {
 
   /** Whether another transaction than {@code call} had locked such a key between these times. */
   boolean isHeld(Predicate<ByteString> keys, Exchange call, long fromMillis, long toMillis) {
+    // A transaction looks at a key when it locks it, which may be long before it takes effect.
+    long looksFrom = call.request instanceof TransactRequest ? call.begin.millis() : fromMillis;
     return holds.stream()
-        .filter(hold -> hold.fromMillis <= toMillis && fromMillis <= hold.toMillis)
+        .filter(hold -> hold.fromMillis <= toMillis && looksFrom <= hold.toMillis)
         .anyMatch(hold -> !call.tries.contains(hold.owner) && hold.keys.stream().anyMatch(keys));
   }
 }

@@ -110,11 +110,6 @@ final class LeaseBook {
     }
   }
 
-  /** A committed transaction has put a key under this lease. */
-  void joined(ByteString key, long lease, Exchange call) {
-    life(key, lease).sawAlive.add(call);
-  }
-
   /** Judges the answers that say whether a lease is alive. */
   void judge() {
     lives.forEach(
@@ -150,7 +145,7 @@ final class LeaseBook {
     Life life = life(id);
     long begin = call.begin.millis();
     for (Exchange other : life.sawEnded) {
-      if (other.isExpiryExact && other.end.millis() < begin) {
+      if (other.isExpiryExact && other.end.millis() < fromMillis) {
         return Optional.of("a lease ends for all or for nobody: it had ended for " + other);
       }
     }

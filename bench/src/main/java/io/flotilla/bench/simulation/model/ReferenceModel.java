@@ -203,7 +203,7 @@ public final class ReferenceModel {
     if (!Answers.agrees(call, execution.answer)) {
       throw new AssertionError(disagreement(call, execution) + " at its commit");
     }
-    Optional<String> reason = whyBlind(call, execution, call.begin.millis(), receipt.millis());
+    Optional<String> reason = whyBlind(call, execution, receipt.millis(), receipt.millis());
     Check.that(reason.isEmpty(), "%s, but it is there for %s", reason.orElse(""), call);
     execution.writes.forEach(
         (key, value) -> {
@@ -222,7 +222,13 @@ public final class ReferenceModel {
           }
           value
               .filter(put -> !put.expiry().getLease().getKey().isEmpty())
-              .ifPresent(put -> leases.joined(key, put.expiry().getLease().getId(), call));
+              .map(put -> put.expiry().getLease().getId())
+              .flatMap(
+                  lease -> leases.whyOver(key, lease, call, receipt.millis(), receipt.millis()))
+              .ifPresent(
+                  over -> {
+                    throw new AssertionError(over + ", but it takes a key of " + call);
+                  });
         });
   }
 
