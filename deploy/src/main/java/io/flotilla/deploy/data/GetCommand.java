@@ -3,10 +3,10 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.deploy.shell.ByteEscapes;
 import io.flotilla.deploy.shell.ClientCommand;
 import io.flotilla.deploy.shell.Destination;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.Printable;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.shell.TypedPath;
 import io.flotilla.deploy.view.JsonText;
@@ -60,9 +60,9 @@ public final class GetCommand extends ClientCommand {
     ByteString result = format == ValueFormat.JSON ? json(name, row) : row.getValue();
     if (target.isPresent()) {
       Files.write(target.get(), result.toByteArray());
-    } else if (shell().destination() == Destination.SCREEN && !Printable.isHarmless(result)) {
+    } else if (shell().destination() == Destination.SCREEN && !ByteEscapes.isHarmless(result)) {
       shell().warn("the value is not plain text and is shown with \\xHH; --file saves its bytes");
-      shell().out().println(Printable.escaped(result));
+      shell().out().println(ByteEscapes.escaped(result));
     } else {
       result.writeTo(shell().out());
     }

@@ -5,9 +5,9 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.deploy.shell.Await;
+import io.flotilla.deploy.shell.ByteEscapes;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.Printable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -102,7 +102,7 @@ final class ManyWrites<T> {
         keys,
         verb,
         doubt,
-        Printable.escaped(worst.key()),
+        ByteEscapes.escaped(worst.key()),
         CommandFailure.reasonOf(worst.cause()));
   }
 }

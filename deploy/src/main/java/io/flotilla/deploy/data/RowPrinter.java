@@ -2,10 +2,10 @@ package io.flotilla.deploy.data;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.flotilla.deploy.shell.ByteEscapes;
 import io.flotilla.deploy.shell.CommandFailure;
 import io.flotilla.deploy.shell.Destination;
 import io.flotilla.deploy.shell.Exit;
-import io.flotilla.deploy.shell.Printable;
 import io.flotilla.deploy.shell.Shell;
 import io.flotilla.deploy.view.JsonText;
 import io.flotilla.deploy.view.Table;
@@ -39,7 +39,7 @@ final class RowPrinter {
       separate();
       JsonLine.write(out, key, value);
     } else {
-      String line = Printable.escaped(key) + "\t" + Printable.escaped(value) + "\n";
+      String line = ByteEscapes.escaped(key) + "\t" + ByteEscapes.escaped(value) + "\n";
       if (line.contains("\\")) {
         warn(
             "some bytes are written as \\\\ or \\xHH; 'import --escaped' reads them back, and 'export' needs no escapes");
@@ -59,7 +59,7 @@ final class RowPrinter {
                 json.writeEndObject();
               }));
     } else {
-      String line = Printable.escaped(key);
+      String line = ByteEscapes.escaped(key);
       if (CHANGED_BY_XARGS.matcher(line).find()) {
         warn(
             "some keys would not reach another command unchanged; use 'scan --keys-only --null | xargs -0 flotilla COMMAND --'");
@@ -74,7 +74,7 @@ final class RowPrinter {
       throw CommandFailure.of(
           Exit.NO,
           "the list stops before the key '%s', which holds a zero byte; use -o json",
-          Printable.escaped(key));
+          ByteEscapes.escaped(key));
     }
     if (key.byteAt(0) == '-') {
       warn("a key begins with a dash, so the command that gets it needs -- before its keys");

@@ -3,7 +3,7 @@ package io.flotilla.deploy.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.data.RowLayout.Cells;
-import io.flotilla.deploy.shell.Printable;
+import io.flotilla.deploy.shell.ByteEscapes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -120,8 +120,8 @@ final class RowReader implements RecordReader {
 
   /** These rows come from {@code scan}, so every byte is meant and none needs a warning. */
   private static ImportRecord unescaped(Row row) throws BadRecord {
-    Optional<ByteString> key = Printable.unescaped(bytes(row.key()));
-    Optional<ByteString> value = Printable.unescaped(bytes(row.value()));
+    Optional<ByteString> key = ByteEscapes.unescaped(bytes(row.key()));
+    Optional<ByteString> value = ByteEscapes.unescaped(bytes(row.value()));
     if (key.isEmpty() || value.isEmpty()) {
       throw new BadRecord("a backslash begins neither \\\\ nor \\xHH; leave --escaped out");
     }

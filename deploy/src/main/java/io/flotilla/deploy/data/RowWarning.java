@@ -1,7 +1,7 @@
 package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.deploy.shell.Printable;
+import io.flotilla.deploy.shell.ByteEscapes;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
@@ -72,7 +72,7 @@ enum RowWarning {
   /** Whether the row has backslashes, and only such as {@code scan} writes. */
   private static boolean hasEscapes(String row) {
     return row.contains("\\")
-        && Printable.unescaped(ByteString.copyFrom(row, StandardCharsets.ISO_8859_1)).isPresent();
+        && ByteEscapes.unescaped(ByteString.copyFrom(row, StandardCharsets.ISO_8859_1)).isPresent();
   }
 
   private static boolean isPadded(String cell) {

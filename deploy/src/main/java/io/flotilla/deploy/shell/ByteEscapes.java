@@ -11,11 +11,11 @@ import java.util.Optional;
  * Writes any bytes as one line of text, and reads them back. {@code \\} is a backslash, and {@code
  * \xHH} is one byte.
  */
-public final class Printable {
+public final class ByteEscapes {
   private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
   private static final int BYTE_ORDER_MARK = 0xfeff;
 
-  private Printable() {}
+  private ByteEscapes() {}
 
   /** The text for {@code bytes}, without control characters. */
   public static String escaped(ByteString bytes) {
