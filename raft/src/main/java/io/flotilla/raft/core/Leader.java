@@ -236,6 +236,12 @@ final class Leader implements Role {
     return changes.candidates();
   }
 
+  /** See {@link RaftCore#awaitsSnapshot}. */
+  boolean awaitsSnapshot(int node) {
+    return peers.all().stream()
+        .anyMatch(peer -> peer.isBehindLog() && ReplicaNumber.node(peer.peer()) == node);
+  }
+
   /** See {@link RaftCore#leaseBasis}. */
   long leaseBasis() {
     long since = replica.log().memberships().inForceSince();

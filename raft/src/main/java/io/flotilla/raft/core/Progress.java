@@ -21,6 +21,9 @@ final class Progress {
   /** In PROBE: the single probe is in flight. */
   private boolean paused;
 
+  /** The peer needs a snapshot. Unlike the state SNAPSHOT, this outlasts a failed transfer. */
+  private boolean isBehindLog;
+
   /** Cached position of the entry before {@code next}; valid only if its index still fits. */
   private LogPosition previous = LogPosition.ZERO;
 
@@ -52,6 +55,10 @@ final class Progress {
 
   PeerState state() {
     return state;
+  }
+
+  boolean isBehindLog() {
+    return isBehindLog;
   }
 
   long match() {
@@ -224,6 +231,7 @@ final class Progress {
 
   void needsSnapshot() {
     state = PeerState.SNAPSHOT;
+    isBehindLog = true;
     paused = false;
     inflights.clear();
   }
@@ -253,6 +261,7 @@ final class Progress {
 
   private void replicateFrom(long index) {
     state = PeerState.REPLICATE;
+    isBehindLog = false;
     next = index;
     paused = false;
     inflights.clear();

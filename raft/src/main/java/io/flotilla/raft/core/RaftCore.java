@@ -201,6 +201,11 @@ public final class RaftCore {
     return replica.role() instanceof Leader leader ? leader.successors() : List.of();
   }
 
+  /** Whether this replica leads, and sends no entries to {@code node} until it has a snapshot. */
+  public boolean awaitsSnapshot(int node) {
+    return replica.role() instanceof Leader leader && leader.awaitsSnapshot(node);
+  }
+
   /**
    * The index that had to be committed before a lease can hold; 0 if it is not committed or this
    * replica is not the leader. It grows with each term led, membership change and leadership

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.DiskState;
+import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.Membership;
 import io.flotilla.raft.RaftGroup;
@@ -10,8 +11,8 @@ import io.flotilla.raft.replica.GroupRunner;
 import io.flotilla.raft.replica.LogBudget;
 import io.flotilla.raft.transport.DiskReport;
 import io.flotilla.raft.transport.PeerLinks;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 
@@ -47,6 +48,7 @@ public final class DiskSpace {
   private final PeerLinks links;
   private final LogBudget budget;
   private final IntPredicate isReachable;
+  private final Map<GroupId, GroupRunner<?>> replicas;
   private DiskState state = DiskState.ROOM;
   private long changedNanos;
   private long surveyNanos;
@@ -55,8 +57,17 @@ public final class DiskSpace {
   private long workBytes;
   private boolean isMeasuring;
 
+  /**
+   * @param replicas a live view of the open replicas
+   */
   DiskSpace(
-      NodeConfig config, Seams seams, PeerLinks links, LogBudget budget, IntPredicate isReachable) {
+      NodeConfig config,
+      Seams seams,
+      PeerLinks links,
+      LogBudget budget,
+      IntPredicate isReachable,
+      Map<GroupId, GroupRunner<?>> replicas) {
+    this.replicas = replicas;
     this.node = config.node();
     this.seams = seams;
     this.quota = config.quota();
@@ -90,7 +101,10 @@ public final class DiskSpace {
     if (quota.isEmpty() || links.haveAllDisksRoom()) {
       return Optional.empty();
     }
-    return disksOf(group.status().membership()).bottleneck().map(this::describe);
+    Optional<GroupRunner<?>> replica = Optional.ofNullable(replicas.get(group.id()));
+    return disksOf(group.status().membership())
+        .bottleneck(member -> replica.isPresent() && replica.get().awaitsSnapshot(member))
+        .map(this::describe);
   }
 
   /** Whether dead data should go at once, before it makes the node refuse writes. */
@@ -108,10 +122,10 @@ public final class DiskSpace {
   }
 
   /** Returns whether the state has changed. */
-  boolean tick(Collection<GroupRunner<?>> replicas) {
+  boolean tick() {
     long now = seams.loop().nanoTime();
     if (quota.isPresent()) {
-      survey(now, replicas);
+      survey(now);
       budget.allow(rules.logAllowance(usage()));
     }
     DiskState next = rules.next(state, now - changedNanos, usage());
@@ -123,7 +137,7 @@ public final class DiskSpace {
       links.report(new DiskReport(next, quota.map(DiskQuota::directory).orElse("")));
     } else if (state != DiskState.ROOM && now - handOverNanos >= 0) {
       handOverNanos = now + HAND_OVER_NANOS;
-      replicas.forEach(this::handOver);
+      replicas.values().forEach(this::handOver);
     }
     return hasChanged;
   }
@@ -132,13 +146,13 @@ public final class DiskSpace {
     return new QuotaRules.Usage(freeBytes, budget.bytes(), workBytes, budget.isDiskFull());
   }
 
-  private void survey(long now, Collection<GroupRunner<?>> replicas) {
+  private void survey(long now) {
     boolean isDue = now - surveyNanos >= 0;
     if (isDue) {
       surveyNanos = now + SECOND;
       workBytes =
           rules.workBytes(
-              replicas.stream().mapToLong(GroupRunner::storedBytes).summaryStatistics());
+              replicas.values().stream().mapToLong(GroupRunner::storedBytes).summaryStatistics());
     }
     if (!isMeasuring && (isDue || headroomBytes() < MARGINS_NEAR * rules.marginBytes())) {
       isMeasuring = true;

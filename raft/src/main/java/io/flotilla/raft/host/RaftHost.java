@@ -98,7 +98,8 @@ public final class RaftHost {
             promises,
             (group, fetch, onRead) -> wal.read(group, fetch, seams.loop(), onRead));
     this.budget = new LogBudget(config.checkpointLogBytes());
-    this.space = new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer));
+    this.space =
+        new DiskSpace(settings, seams, links, budget, peer -> !linksDown.contains(peer), runners);
     this.keeper = new SpaceKeeper(seams.loop(), wal, runners.values());
     long tickNanos = config.heartbeatNanos() / 2;
     this.quiescent = new QuiescentReplicas(links, config.electionMinNanos() / tickNanos);
@@ -429,7 +430,7 @@ public final class RaftHost {
   private void tick(long nowNanos) {
     delay.tick(seams.loop().nanoTime());
     links.report(delay.millis());
-    if (space.tick(runners.values())) {
+    if (space.tick()) {
       peers().forEach(links::pulse);
     }
     quiescent.tick(nowNanos);

@@ -19,13 +19,19 @@ import java.util.function.IntPredicate;
 public record GroupDisks(
     Membership members, IntFunction<DiskState> disks, IntPredicate isReachable) {
 
-  /** The node whose disk keeps the group from taking more data, if there is one. */
-  public Optional<Integer> bottleneck() {
+  /**
+   * The node whose disk keeps the group from taking more data, if there is one.
+   *
+   * @param awaitsSnapshot such a node gets no entries: writes do not fill its disk, and deletes do
+   *     not free it
+   */
+  public Optional<Integer> bottleneck(IntPredicate awaitsSnapshot) {
+    IntPredicate isLeftOut = awaitsSnapshot.or(node -> disks.apply(node) == DiskState.GIVEN_UP);
     boolean hasQuorumWithRoom = hasQuorum(node -> disks.apply(node) == DiskState.ROOM);
     return members.all().stream()
         .map(ReplicaNumber::node)
         .filter(node -> isReachable.test(node) && disks.apply(node) != DiskState.ROOM)
-        .filter(node -> disks.apply(node) != DiskState.GIVEN_UP || !hasQuorumWithRoom)
+        .filter(node -> !isLeftOut.test(node) || !hasQuorumWithRoom)
         .findFirst();
   }
 

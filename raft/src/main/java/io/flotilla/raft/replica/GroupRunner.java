@@ -251,6 +251,11 @@ public final class GroupRunner<R>
     return core.successors();
   }
 
+  /** See {@link RaftCore#awaitsSnapshot}. */
+  public boolean awaitsSnapshot(int node) {
+    return core.awaitsSnapshot(node);
+  }
+
   /** The nodes of the other members. */
   public List<Integer> followers() {
     return core.status().membership().all().stream()

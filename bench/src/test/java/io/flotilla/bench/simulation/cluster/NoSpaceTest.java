@@ -198,6 +198,25 @@ final class NoSpaceTest {
     scene.await(client.put(KEY, OTHER));
   }
 
+  /** It gets no deletes either, so nothing that users do in the group would free its space. */
+  @Test
+  void aFollowerWithoutRoomForItsSnapshotStopsNoWrite() {
+    int follower = leader() % 3 + 1;
+    scene.node(follower).crash(false);
+    for (int i = 0; i < 20; i++) {
+      scene.await(client.put("{k}" + i, "x".repeat(50_000)));
+    }
+    scene.pass(20 * SECOND);
+    leaveFree(follower, MARGIN / 2);
+    scene.cluster().nodes().get(follower - 1).restart();
+    scene.pass(10 * SECOND);
+
+    for (int i = 0; i < 300; i++) {
+      scene.await(client.put(KEY, OTHER));
+      scene.pass(SECOND / 20);
+    }
+  }
+
   @Test
   void statusNamesTheDiskAndNoShardOrReplicaIsSentThere() {
     exceedQuota(2);
