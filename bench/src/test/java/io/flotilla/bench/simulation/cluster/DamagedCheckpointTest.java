@@ -46,7 +46,7 @@ final class DamagedCheckpointTest {
     for (int round = 0; round < 3; round++) {
       // Alternate between the leader and a follower.
       ClusterNode node = victim((seed + round) % 2 == 0);
-      until("a checkpoint", () -> !tables(node).isEmpty());
+      until("a checkpoint", () -> tables(node).contains(STORE + "MANIFEST"));
       node.process().crash(random.nextBoolean());
       corrupt(node);
       node.restart();
@@ -83,13 +83,18 @@ final class DamagedCheckpointTest {
         .toList();
   }
 
-  /** Flips one bit in a file of the current checkpoint. */
+  /**
+   * Flips one bit in the manifest, or in every other file. A crash may leave files that are empty
+   * or no part of the checkpoint, so a single one of those would not do.
+   */
   private void corrupt(ClusterNode node) {
-    List<String> files = tables(node);
-    String file =
-        random.nextBoolean() ? STORE + "MANIFEST" : files.get(random.nextInt(files.size()));
-    long bits = node.process().disk().length(file) * 8;
-    node.process().disk().flipBit(file, random.nextLong(bits));
+    boolean isManifest = random.nextBoolean();
+    for (String file : tables(node)) {
+      long bits = node.process().disk().length(file) * 8;
+      if (bits > 0 && file.endsWith("MANIFEST") == isManifest) {
+        node.process().disk().flipBit(file, random.nextLong(bits));
+      }
+    }
   }
 
   private long damages() {
