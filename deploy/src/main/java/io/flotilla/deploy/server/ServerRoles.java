@@ -8,6 +8,7 @@ import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,6 @@ final class ServerRoles {
         MoveSizes.DEFAULT,
         StoreSizes.of(heap / TABLE_SHARE),
         Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
-        System::currentTimeMillis);
+        new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
   }
 }

@@ -8,14 +8,16 @@ import java.util.OptionalLong;
 
 /**
  * This node's wall clock, without large steps forward that have not lasted yet. A time source that
- * is wrong for a moment would otherwise end every key. It must be read every second, so that it
- * sees steps and pauses when they happen. Owned by the loop.
+ * is wrong for a moment would otherwise end every key. The time for which the machine was suspended
+ * has really passed, so it counts at once. This clock must be read every second, so that it sees
+ * steps and pauses when they happen. Owned by the loop.
  */
 public final class SteadyClock implements WallClock {
   private static final long MILLI_NANOS = 1_000_000;
   private static final long STEP_MILLIS_MAX = 60_000;
   private static final long DOUBT_MILLIS = 300_000;
   private static final long UNREAD_MILLIS_MAX = 2_000;
+  private static final long SUSPENSION_MILLIS_MIN = 100;
 
   private final EventLoop loop;
   private final WallClock wall;
@@ -23,6 +25,10 @@ public final class SteadyClock implements WallClock {
   /** The wall clock minus the monotonic clock, when it was last believed. */
   private long offset;
 
+  /** The same difference at the last reading, believed or not. */
+  private long shownOffset;
+
+  private long suspendedMillis;
   private long readMillis;
   private OptionalLong doubtedSinceMillis = OptionalLong.empty();
   private Optional<Downtime> lastPause = Optional.empty();
@@ -32,6 +38,8 @@ public final class SteadyClock implements WallClock {
     this.wall = wall;
     this.readMillis = loop.nanoTime() / MILLI_NANOS;
     this.offset = wall.millis() - readMillis;
+    this.shownOffset = offset;
+    this.suspendedMillis = wall.suspendedMillis();
   }
 
   @Override
@@ -54,7 +62,9 @@ public final class SteadyClock implements WallClock {
     long monotonic = loop.nanoTime() / MILLI_NANOS;
     paused(monotonic - readMillis);
     readMillis = monotonic;
-    long step = shown - monotonic - offset;
+    followSuspension(shown - monotonic - shownOffset);
+    shownOffset = shown - monotonic;
+    long step = shownOffset - offset;
     // A step back is followed at once, but the old offset is kept for a clock that returns to it.
     if (Math.abs(step) > STEP_MILLIS_MAX) {
       doubtedSinceMillis = OptionalLong.of(doubtedSinceMillis.orElse(monotonic));
@@ -67,6 +77,17 @@ public final class SteadyClock implements WallClock {
     doubtedSinceMillis = OptionalLong.empty();
     offset += step;
     return 0;
+  }
+
+  /** Believes the part of a jump of the wall clock that a suspension explains. */
+  private void followSuspension(long jump) {
+    if (jump >= SUSPENSION_MILLIS_MIN) {
+      long before = suspendedMillis;
+      suspendedMillis = wall.suspendedMillis();
+      long slept = Math.max(0, Math.min(jump, suspendedMillis - before));
+      offset += slept;
+      paused(slept);
+    }
   }
 
   private void paused(long millis) {

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.Wire;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
 import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.client.Secrets;
 import io.flotilla.raft.GroupId;
@@ -61,6 +62,7 @@ final class ClusterNode {
   private Optional<UsersConfig> usersConfig = Optional.empty();
   private Optional<Logins> logins = Optional.empty();
   private long wallErrorMillis;
+  private long sleptMillis;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
@@ -146,8 +148,21 @@ final class ClusterNode {
     wallErrorMillis = millis;
   }
 
-  private long wallMillis() {
-    return SimCluster.trueMillis(simulation) + wallErrorMillis;
+  /** Leaves its clocks as a suspension of the machine for {@code millis} does. */
+  void wakeAfter(long millis) {
+    sleptMillis += millis;
+  }
+
+  private final class Clock implements WallClock {
+    @Override
+    public long millis() {
+      return SimCluster.trueMillis(simulation) + wallErrorMillis + sleptMillis;
+    }
+
+    @Override
+    public long suspendedMillis() {
+      return sleptMillis;
+    }
   }
 
   /** Makes checkpoints wait for {@code nanos}. */
@@ -236,7 +251,7 @@ final class ClusterNode {
     boolean isController = id <= config.controllers();
     List<NodeRole> roles = new ArrayList<>();
 
-    DataRole dataRole = new DataRole(config.moves(), config.store(), this::wallMillis);
+    DataRole dataRole = new DataRole(config.moves(), config.store(), new Clock());
     data = Optional.of(dataRole);
     roles.add(dataRole);
     List<String> controllers = new ArrayList<>();

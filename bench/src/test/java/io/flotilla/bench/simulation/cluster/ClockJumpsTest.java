@@ -99,6 +99,35 @@ final class ClockJumpsTest {
   }
 
   @Test
+  void suspensionCountsAtOnceAndShortensNoLaterTtl() {
+    put("before", Duration.ofHours(1));
+    Lease lease = scene.await(client.grantLease(KEY, Duration.ofSeconds(10)));
+
+    scene.cluster().nodes().forEach(node -> node.wakeAfter(DAY_MILLIS));
+    put("after", Duration.ofHours(1));
+
+    assertThat(exists("before")).isFalse();
+    assertThat(times()).allMatch(time -> time.stepMillis() == 0);
+    scene.pass(5 * SECOND);
+    assertThat(scene.await(client.keepAlive(lease))).isTrue();
+    scene.pass(300 * SECOND);
+    assertThat(exists("after")).isTrue();
+  }
+
+  @Test
+  void earlierSuspensionExcusesNoStep() {
+    scene.cluster().nodes().forEach(node -> node.wakeAfter(DAY_MILLIS));
+    put("hour", Duration.ofHours(1));
+    scene.pass(2 * SECOND);
+
+    skewAll(DAY_MILLIS);
+    scene.pass(3 * SECOND);
+
+    assertThat(exists("hour")).isTrue();
+    assertThat(times()).allMatch(time -> Math.abs(time.stepMillis() - DAY_MILLIS) < 1_000);
+  }
+
+  @Test
   void clocksThatGoBackAndReturnAreFollowedAtOnce() {
     skewAll(-DAY_MILLIS);
     scene.pass(3 * SECOND);
