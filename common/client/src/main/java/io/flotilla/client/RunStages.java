@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 /**
  * The unfinished work of one run of {@code atomically}: the function, its reads, and every stage of
@@ -94,6 +95,19 @@ final class RunStages {
         } else {
           stage.endWhenDone(false);
         }
+      }
+      return stage;
+    }
+
+    /** The JDK's timeouts add a stage that only stops their timer, and that nobody can handle. */
+    @Override
+    public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
+      boolean wasObserved = isObserved;
+      CompletableFuture<T> stage = super.whenComplete(action);
+      if (action.getClass().getNestHost() == CompletableFuture.class
+          && stage instanceof RunStages.Stage<?> timer) {
+        timer.isObserved = true;
+        isObserved = wasObserved;
       }
       return stage;
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,36 @@ final class AtomicallyTest {
         .containsExactly("old12", "new2", "2", "absent");
     assertThat(keys.stream().map(key -> lab.scene().await(client.get(key)).orElse("absent")))
         .containsExactly("old12", "new2", "2", "absent");
+  }
+
+  @Test
+  void aTimeoutOnAStageNeitherHandlesItsFailureNorLeavesItUnhandled() {
+    CompletableFuture<String> handled =
+        client.atomically(
+            tx ->
+                required(tx, "a")
+                    .exceptionally(failure -> "default")
+                    .thenApply(
+                        value -> {
+                          tx.put("b", value);
+                          return value;
+                        }));
+    assertThat(lab.scene().await(handled)).isEqualTo("default");
+
+    CompletableFuture<Optional<String>> unhandled =
+        client.atomically(
+            tx -> {
+              var unused = required(tx, "a");
+              tx.put("b", "partial");
+              return tx.get("b");
+            });
+    lab.scene().pass(Duration.ofSeconds(1).toNanos());
+    assertThat(unhandled).isCompletedExceptionally();
+    assertThat(lab.get("b")).isEqualTo("default");
+  }
+
+  private static CompletableFuture<String> required(TransactionScope tx, String key) {
+    return tx.get(key).thenApply(Optional::orElseThrow).orTimeout(1, TimeUnit.HOURS);
   }
 
   @Test
