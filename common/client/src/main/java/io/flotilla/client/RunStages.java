@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The unfinished work of one run of {@code atomically}: the function, its reads, and every stage of
@@ -24,8 +25,11 @@ final class RunStages {
   /** Starts with the function. It never rises from 0. */
   private final AtomicInteger open = new AtomicInteger(1);
 
-  /** The JDK may complete a stage of a complete future without running the stage's dependents. */
-  private final Queue<Stage<?>> silent = new ConcurrentLinkedQueue<>();
+  /**
+   * The JDK may complete a stage of a complete future without running the stage's dependents. That
+   * may be any stage, because another thread may complete the future while the stage is added.
+   */
+  private final Queue<Stage<?>> unfinished = new ConcurrentLinkedQueue<>();
 
   private final Queue<Failed> failed = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -40,10 +44,14 @@ final class RunStages {
   }
 
   void leave() {
-    for (Stage<?> stage : silent) {
+    endDoneStages();
+    countDown();
+  }
+
+  private void endDoneStages() {
+    for (Stage<?> stage : unfinished) {
       stage.endIfDone();
     }
-    countDown();
   }
 
   private void countDown() {
@@ -89,11 +97,10 @@ final class RunStages {
       isObserved = true;
       Stage<U> stage = new Stage<>(fetch);
       if (enter()) {
-        if (isDone()) {
-          silent.add(stage);
+        unfinished.add(stage);
+        stage.whenDone(thrown -> endDoneStages());
+        if (isDone() || !loop.inLoop()) {
           stage.review();
-        } else {
-          stage.endWhenDone(false);
         }
       }
       return stage;
@@ -157,27 +164,23 @@ final class RunStages {
     }
 
     private void endIfDone() {
-      if (isDone() && silent.remove(this)) {
-        endWhenDone(true);
+      if (isDone() && unfinished.remove(this)) {
+        whenDone(this::end);
       }
     }
 
     /** Unlike the stage's own methods, allOf makes no further stage of this class. */
-    private void endWhenDone(boolean isSilent) {
+    private void whenDone(Consumer<Throwable> action) {
       var unused =
-          CompletableFuture.allOf(this).whenComplete((any, thrown) -> end(thrown, isSilent));
+          CompletableFuture.allOf(this).whenComplete((any, thrown) -> action.accept(thrown));
     }
 
-    private void end(Throwable thrown, boolean isSilent) {
+    private void end(Throwable thrown) {
       hasEnded = true;
       if (thrown != null && !isCancelled()) {
         failed.add(new Failed(this, thrown));
       }
-      if (isSilent) {
-        countDown();
-      } else {
-        leave();
-      }
+      countDown();
     }
   }
 
