@@ -27,6 +27,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +51,9 @@ final class Exporter {
   private static final int DOUBLINGS_MAX = 4;
 
   private static final int TRIPS_AVERAGED = 8;
+
+  /** Longer than a call waits unless earlier ones have timed out. */
+  private static final long PROBE_AGAIN_NANOS = 1_500_000_000;
 
   private final EventLoop loop;
   private final Operations operations;
@@ -274,18 +278,47 @@ final class Exporter {
 
   private void send(ShardExport export, long move, GroupMembers to, PieceRequest piece) {
     long sentNanos = loop.nanoTime();
-    calls.ask(
-        to,
-        PIECE,
-        piece.toByteString(),
-        Exporter::read,
+    boolean[] isOver = {false};
+    Consumer<Optional<PieceResponse>> heard =
         answer -> {
+          if (isOver[0]) {
+            return;
+          }
+          isOver[0] = true;
           export.heardAtNanos = loop.nanoTime();
           export.tripNanos = export.heardAtNanos - sentNanos;
           if (answer.isPresent()) {
             usualTripNanos += (export.tripNanos - usualTripNanos) / TRIPS_AVERAGED;
           }
           answered(export, move, piece, answer);
+        };
+    calls.ask(to, PIECE, piece.toByteString(), Exporter::read, heard);
+    if (piece.getTo().isEmpty() && isFrozen(export.place)) {
+      probeAgain(to, piece, () -> isOver[0], heard);
+    }
+  }
+
+  /**
+   * Lost messages lengthen the timeout of calls, and clients of a frozen shard must not wait for
+   * it. So its probe is repeated until the first call ends or any is answered.
+   */
+  private void probeAgain(
+      GroupMembers to,
+      PieceRequest probe,
+      BooleanSupplier isOver,
+      Consumer<Optional<PieceResponse>> heard) {
+    loop.schedule(
+        PROBE_AGAIN_NANOS,
+        () -> {
+          if (!isOver.getAsBoolean()) {
+            calls.ask(
+                to,
+                PIECE,
+                probe.toByteString(),
+                Exporter::read,
+                answer -> answer.ifPresent(any -> heard.accept(answer)));
+            probeAgain(to, probe, isOver, heard);
+          }
         });
   }
 
