@@ -137,6 +137,12 @@ final class ReleaseSamplesTest {
         }
       }
     }
+    if (hasFormatAtLeast(4)) {
+      String[] parts = fields("transacted.txt").get(0);
+      assertThat(SampleTransactOnce.append(node.endpoint(), parts[0], Long.parseLong(parts[1])))
+          .as("the compare held when the transaction first ran")
+          .isTrue();
+    }
   }
 
   /** Only the timeout of the stored lock makes home refuse the late decide. */
