@@ -99,12 +99,21 @@ final class Layout {
     return freeBytes(node) - 3 * group.bytes() > (usageOf(node).bytes + group.bytes()) / 4;
   }
 
-  /** The available nodes without a replica of the group that have space for one. */
+  /**
+   * The available nodes without a replica of the group that have space for one. If none has, the
+   * controller uses the space that the quota keeps free: it is small, and every way out needs it.
+   */
   Stream<Integer> candidates(GroupFacts group) {
+    boolean usesReserve =
+        group.isController() && others(group).noneMatch(node -> fits(group, node));
+    return others(group).filter(node -> usesReserve || fits(group, node));
+  }
+
+  private Stream<Integer> others(GroupFacts group) {
     return facts.nodes().values().stream()
         .filter(node -> node.isAvailable() && (node.holdsData() || group.isController()))
         .map(NodeFacts::id)
-        .filter(node -> !nodesOf(group).contains(node) && fits(group, node));
+        .filter(node -> !nodesOf(group).contains(node));
   }
 
   /** How much {@code node} has in common with {@code others}, apart from {@code leaving}. */

@@ -155,6 +155,19 @@ final class PlannerTest {
   }
 
   @Test
+  void theControllerIsRepairedEvenIfAllNodesAreAboveTheirQuota() {
+    ModelCluster cluster = ModelCluster.of(4);
+    ModelCluster.Group controller = new ModelCluster.Group();
+    controller.nodes.addAll(List.of(1, 2, 3));
+    cluster.groups.put(0, controller);
+    cluster.machines.values().forEach(machine -> machine.diskBytes = 0);
+    cluster.machines.get(3).isDrained = true;
+
+    assertThat(cluster.converge()).extracting(PlacementStep::gid).containsExactly(0);
+    assertThat(controller.nodes).containsExactly(1, 2, 4);
+  }
+
+  @Test
   void busyGroupsGetLeadersOnDifferentNodes() {
     ModelCluster cluster = ModelCluster.of(3);
     List<ModelCluster.Group> busy =
