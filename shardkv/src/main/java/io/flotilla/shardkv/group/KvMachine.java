@@ -340,6 +340,11 @@ public final class KvMachine implements StateMachine<KvResult> {
     return states.served();
   }
 
+  /** See {@link ShardStates#newestTime}. */
+  public long newestTime() {
+    return states.newestTime();
+  }
+
   /** The state of a shard, as reported to other nodes. */
   public ShardStatus status(int shard) {
     return ShardStatus.of(group, shard, states.get(shard), ShardStatus.Verdict.ACCEPTED);

@@ -42,7 +42,7 @@ public final class TimeCheck {
     long millis = clock.millis();
     aheadMillis = 0;
     for (OpenGroup group : operations.groups()) {
-      long ahead = newestTime(group) - millis;
+      long ahead = group.machine().newestTime() - millis;
       if (ahead > ShardTime.AHEAD_MILLIS_MAX) {
         aheadMillis = Math.max(aheadMillis, ahead);
         operations.checkShardTimes(group.raft().id().gid());
@@ -55,13 +55,5 @@ public final class TimeCheck {
 
   void stop() {
     isStopped = true;
-  }
-
-  private static long newestTime(OpenGroup group) {
-    long newest = 0;
-    for (int shard : group.machine().servedShards()) {
-      newest = Math.max(newest, group.machine().shard(shard).tally().time().now());
-    }
-    return newest;
   }
 }

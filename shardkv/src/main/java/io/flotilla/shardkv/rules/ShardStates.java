@@ -49,6 +49,15 @@ public final class ShardStates {
     return served.stream().toArray();
   }
 
+  /** The latest time of a served shard. Idle replicas are asked too, so it allocates nothing. */
+  public long newestTime() {
+    long newest = 0;
+    for (int shard = served.nextSetBit(0); shard >= 0; shard = served.nextSetBit(shard + 1)) {
+      newest = Math.max(newest, time(shard).now());
+    }
+    return newest;
+  }
+
   /** The state of {@code shard}. */
   public ShardState get(int shard) {
     return shard < byShard.length ? byShard[shard] : ShardState.UNKNOWN;
