@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CountedCostTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int OPERATIONS = 2_000;
+  private static final int NODES = 3;
   private static final int KEYS = 1_000;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[128]);
 
@@ -49,20 +50,21 @@ final class CountedCostTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          groups, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
-               1,       1,          64,       PUT,            60,             83,        15000
-               1,       1,          64,       GET,             0,             83,         4700
-               8,       1,          64,       PUT,           160,            215,        21000
-               8,       1,          64,       GET,             0,            205,         6400
-              64,       1,         256,       PUT,            62,             90,        21200
-              64,       1,         256,       GET,             0,             98,         6700
-             256,       1,         256,       PUT,            60,             95,        28800
-             256,       1,         256,       GET,             0,             95,        11200
-               4,     100,         100,       PUT,           320,           2880,        44600
-               4,     100,         100,       GET,             0,            715,        13000
+          groups, leading nodes, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
+               1,             3,       1,          64,       PUT,            60,             83,        15000
+               1,             3,       1,          64,       GET,             0,             83,         4700
+               8,             2,       1,          64,       PUT,           160,            215,        21000
+               8,             2,       1,          64,       GET,             0,            205,         6400
+              64,             3,       1,         256,       PUT,            62,             90,        21200
+              64,             3,       1,         256,       GET,             0,             98,         6700
+             256,             3,       1,         256,       PUT,            60,             95,        28800
+             256,             3,       1,         256,       GET,             0,             95,        11200
+               4,             3,     100,         100,       PUT,           320,           2880,        44600
+               4,             3,     100,         100,       GET,             0,            715,        13000
           """)
   void staysWithinItsBounds(
       int groups,
+      int leadingNodes,
       int clientCount,
       int outstanding,
       Kind operation,
@@ -70,6 +72,13 @@ final class CountedCostTest {
       long frames,
       long bytes) {
     List<FlotillaClient> clients = serving(groups, clientCount);
+    // Each node that leads adds batches of its own, and few groups are elected unevenly.
+    for (int gid = 1; leadingNodes < NODES && gid <= groups; gid++) {
+      CompletableFuture<?> moved =
+          clients.get(0).admin().transferLeader(gid, 1 + gid % leadingNodes);
+      assertThat(simulation.runUntil(moved::isDone, 10 * SECOND)).isTrue();
+      assertThat(moved).isCompleted();
+    }
     new Load(clients, Kind.PUT).run(256);
     long syncsBefore = simulation.meter().counted("flotilla_wal_batches_total");
     long framesBefore = simulation.meter().counted("flotilla_raft_frames_sent_total");
@@ -102,7 +111,7 @@ final class CountedCostTest {
         new SimCluster(
             simulation,
             new ClusterConfig(
-                3,
+                NODES,
                 groups,
                 3,
                 Math.max(64, groups),
