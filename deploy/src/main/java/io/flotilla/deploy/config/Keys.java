@@ -119,7 +119,7 @@ enum Keys {
       "limits.password-delay",
       Kind.DURATION,
       "1s",
-      "The pause after a wrong password before the next one from that address is checked."),
+      "The pause after a wrong password before the next one for that name from that address is checked."),
   DISK(
       "limits.disk",
       Kind.SIZE,
