@@ -39,6 +39,11 @@ final class FrameWriter {
     bytesMax = Math.addExact(bytesMax, GROUP_BYTES_MAX + MessageCodec.bytesMax(message));
   }
 
+  /** The data directory that the frame is addressed to. */
+  long toStore() {
+    return header.toStore();
+  }
+
   int messages() {
     return messages.size();
   }

@@ -207,7 +207,8 @@ public final class PeerLinks {
     disk.addTo(frame);
     Optional<NodeAddress> peer = directory.find(to);
     // Stamped last: the stamp must cover everything that the messages promise.
-    peer.ifPresent(known -> gate.stampsFor(known.store()).addTo(frame));
+    // The directory may name another store by now, whose echo would make the receiver stop.
+    gate.stampsFor(frame.toStore()).addTo(frame);
     if (peer.isEmpty() || !wire.send(peer.get().peer(), frame.frame())) {
       meter.count("flotilla_raft_frames_dropped_total", 1);
     }

@@ -28,6 +28,7 @@ class PeerLinksTest {
   private final List<Integer> heard = new ArrayList<>();
   private final List<Boolean> news = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
+  private final PeerDirectory directory = new PeerDirectory();
   private final PeerLinks links = links();
 
   @Test
@@ -117,6 +118,24 @@ class PeerLinksTest {
   }
 
   @Test
+  void aFrameEchoesTheStoreThatItIsAddressedToEvenIfThePeerChangesMeanwhile() {
+    links.guardWith(
+        new FrameGate() {
+          @Override
+          public Stamps stampsFor(long store) {
+            return new Stamps(new Stamp(1, 1, 1), false, new Stamp(1, store, 1), Stamp.NONE);
+          }
+        });
+
+    links.pulse(2);
+    directory.put(new NodeAddress(2, 21, "client2", "peer2"));
+    links.flush();
+
+    Frame sent = Frame.parse(wire.sent.get(0)).orElseThrow();
+    assertThat(sent.stamps().echo().nonce()).isEqualTo(sent.header().toStore()).isEqualTo(20);
+  }
+
+  @Test
   void aFloodOfGarbageIsCountedAndCostsALineASecond() {
     for (int i = 0; i < 5_000; i++) {
       wire.listener.orElseThrow().onFrame(ByteString.copyFromUtf8("garbage " + i), () -> {});
@@ -147,7 +166,6 @@ class PeerLinksTest {
   }
 
   private PeerLinks links() {
-    PeerDirectory directory = new PeerDirectory();
     for (int node = 1; node <= 3; node++) {
       directory.put(new NodeAddress(node, 10L * node, "client" + node, "peer" + node));
     }
