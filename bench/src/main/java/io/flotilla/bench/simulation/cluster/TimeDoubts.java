@@ -10,11 +10,15 @@ import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.model.Allowances;
 import io.flotilla.raft.GroupStatus;
+import java.util.TreeMap;
 
 /** Shows the {@link Allowances} what makes a leader unsure of the time, and what an outage is. */
 final class TimeDoubts implements Judge {
   private static final String CLOCK_READ = "flotilla.internal.v1.Clock/Read";
   private static final long MILLI = 1_000_000;
+
+  /** Renewals wait for the voters' clocks, so missing them for longer than this is an outage. */
+  private static final long MISSED_CLOCK_MILLIS_MAX = 1_000;
 
   private final SimCluster cluster;
   private final Allowances allowances;
@@ -48,6 +52,9 @@ final class TimeDoubts implements Judge {
     private final Rpc rpc;
     private final EventLoop loop;
 
+    /** For each address, when the first of its unanswered readings began. */
+    private final TreeMap<String, Long> missedSince = new TreeMap<>();
+
     TimedReads(Rpc rpc, EventLoop loop) {
       this.rpc = rpc;
       this.loop = loop;
@@ -57,17 +64,31 @@ final class TimeDoubts implements Judge {
     public void ask(
         String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
       rpc.ask(
-          address, method, request, timeoutNanos, method.equals(CLOCK_READ) ? timed(reply) : reply);
+          address,
+          method,
+          request,
+          timeoutNanos,
+          method.equals(CLOCK_READ) ? timed(address, reply) : reply);
     }
 
-    private RpcReply timed(RpcReply reply) {
+    private RpcReply timed(String address, RpcReply reply) {
       long asked = cluster.trueMillis();
+      missedSince.putIfAbsent(address, asked);
       return Replies.of(
           answer -> {
             reply.answer(answer);
-            loop.execute(() -> allowances.clockRead(asked, cluster.trueMillis()));
+            loop.execute(() -> answered(address, asked));
           },
           reply::fail);
+    }
+
+    private void answered(String address, long askedMillis) {
+      long now = cluster.trueMillis();
+      allowances.clockRead(askedMillis, now);
+      if (now - missedSince.getOrDefault(address, askedMillis) > MISSED_CLOCK_MILLIS_MAX) {
+        allowances.outageEnds(now);
+      }
+      missedSince.remove(address);
     }
 
     @Override

@@ -57,7 +57,10 @@ public final class Allowances {
     errors.add(new Doubt(fromMillis, toMillis, Math.abs(errorMillis)));
   }
 
-  /** An election or a pause ends, after which owners get time to renew their leases. */
+  /**
+   * An election, a pause or a long wait for a clock ends, after which owners get time to renew
+   * their leases.
+   */
   public void outageEnds(long millis) {
     outages.add(millis);
   }
