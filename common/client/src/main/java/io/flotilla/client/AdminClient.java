@@ -242,6 +242,12 @@ public final class AdminClient {
     return start(USERS + "List", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
   }
 
+  /** The users with the hashes of their passwords and tokens. Needs TLS and the backup right. */
+  public CompletableFuture<UserList> exportUsers() {
+    return start(
+        USERS + "Export", ListUsersRequest.getDefaultInstance(), UserList::parseFrom, true);
+  }
+
   /** The caller's own user without hashes; empty if the caller has full access without one. */
   public CompletableFuture<Optional<UserRecord>> self() {
     return start(

@@ -39,7 +39,10 @@ public final class AccessGuard {
     if (!(call.access() instanceof Access.Unrestricted)) {
       return rights.check(call.method(), call.access(), call.request());
     }
-    if (call.method().equals(MethodRights.CHANGE_USER) && call.access().equals(Access.FULL)) {
+    boolean carriesHashes =
+        call.method().equals(MethodRights.CHANGE_USER)
+            || call.method().equals(MethodRights.EXPORT_USERS);
+    if (carriesHashes && call.access().equals(Access.FULL)) {
       return Optional.of(
           new RpcFailure(
               RpcFailure.Code.INVALID_ARGUMENT,

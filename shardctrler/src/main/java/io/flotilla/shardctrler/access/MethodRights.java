@@ -32,6 +32,7 @@ public final class MethodRights {
       List.of("flotilla.v1.Kv/Batch", "flotilla.v1.Watches/Poll");
 
   static final String CHANGE_USER = "flotilla.v1.Users/Change";
+  static final String EXPORT_USERS = "flotilla.v1.Users/Export";
 
   /** A node answers this one from its own copy of the users. */
   public static final String SELF = "flotilla.v1.Users/Self";
@@ -136,6 +137,7 @@ public final class MethodRights {
     Rule backup =
         (access, request) -> access instanceof Login login ? login.checkBackup() : admin(access);
     add(backup, PUBLIC + "Controller", "Status");
+    rules.put(EXPORT_USERS, backup);
     add(backup, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
     add(backup, INTERNAL + "Monitor", "BackupTaken");
     // The commands for verification and recovery call these.

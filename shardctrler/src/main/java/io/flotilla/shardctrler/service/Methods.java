@@ -27,6 +27,7 @@ final class Methods {
   static final String FORGET_NODE = "flotilla.v1.Controller/ForgetNode";
   static final String CHANGE_USER = "flotilla.v1.Users/Change";
   static final String LIST_USERS = "flotilla.v1.Users/List";
+  static final String EXPORT_USERS = "flotilla.v1.Users/Export";
   static final String REGISTER = "flotilla.internal.v1.Node/Register";
   static final String LEASE_BLOCK = "flotilla.internal.v1.Node/LeaseBlock";
   static final String REPORT = "flotilla.internal.v1.Group/Report";
@@ -60,6 +61,7 @@ final class Methods {
           FORGET_NODE,
           CHANGE_USER,
           LIST_USERS,
+          EXPORT_USERS,
           UserSync.METHOD,
           REGISTER,
           LEASE_BLOCK,
@@ -67,7 +69,16 @@ final class Methods {
 
   private static final List<String> RETRYABLE =
       List.of(
-          QUERY, WATCH_AFTER, MOVES, NODES, STATUS, PLACEMENT, REPORT, LIST_USERS, UserSync.METHOD);
+          QUERY,
+          WATCH_AFTER,
+          MOVES,
+          NODES,
+          STATUS,
+          PLACEMENT,
+          REPORT,
+          LIST_USERS,
+          EXPORT_USERS,
+          UserSync.METHOD);
 
   private Methods() {}
 

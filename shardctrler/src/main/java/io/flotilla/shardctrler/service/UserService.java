@@ -27,6 +27,9 @@ final class UserService {
   private static final long RECHECK_NANOS = 20_000_000L;
   private static final int CHANGE_BYTES_MAX = 512 << 10;
 
+  /** The largest table of users, with room for the framing. */
+  private static final int RESTORE_BYTES_MAX = UserRules.TABLE_BYTES_MAX + 1024;
+
   private final EventLoop loop;
   private final String cluster;
   private final Supplier<ControllerState> state;
@@ -59,6 +62,8 @@ final class UserService {
       }
       case Methods.LIST_USERS ->
           log.read(reply, () -> reply.answer(state.get().users().listing().toByteString()));
+      case Methods.EXPORT_USERS ->
+          log.read(reply, () -> reply.answer(state.get().users().encode()));
       case UserSync.METHOD -> {
         SyncUsersRequest request = SyncUsersRequest.parseFrom(call.request());
         log.read(reply, () -> sync(request, reply));
@@ -88,8 +93,9 @@ final class UserService {
     List<Integer> outdated =
         state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
     boolean isFourth = UserRules.needsFourthLevel(change);
-    if (change.getSerializedSize() > CHANGE_BYTES_MAX) {
-      reply.fail(Failures.invalid("the change is above 512 KiB"));
+    int bytesMax = change.hasRestore() ? RESTORE_BYTES_MAX : CHANGE_BYTES_MAX;
+    if (change.getSerializedSize() > bytesMax) {
+      reply.fail(Failures.invalid("the change is above " + (bytesMax >> 10) + " KiB"));
     } else if (state.get().featureLevel() < FeatureLevel.THIRD) {
       survey.ask(
           state.get().nodes().values(),
@@ -98,8 +104,8 @@ final class UserService {
     } else if (isFourth && state.get().featureLevel() < FeatureLevel.FOURTH) {
       reply.fail(
           Failures.invalid(
-              "the backup right, more rounds and changing one's own password need feature level 4;"
-                  + " upgrade all nodes"));
+              "the backup right, more rounds, restoring users and changing one's own password"
+                  + " need feature level 4; upgrade all nodes"));
     } else if (state.get().users().isEmpty() && !outdated.isEmpty()) {
       // An old node forwards any request under its own certificate. A current node that missed the
       // survey of the level registers again soon, so the caller retries.

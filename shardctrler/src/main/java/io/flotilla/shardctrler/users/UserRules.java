@@ -3,17 +3,21 @@ package io.flotilla.shardctrler.users;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Secrets;
 import io.flotilla.v1.Grant;
 import io.flotilla.v1.PasswordHash;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserList;
+import io.flotilla.v1.UserListOrBuilder;
 import io.flotilla.v1.UserRecord;
 import io.flotilla.v1.UserToken;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Applies a change to the users. Pure. */
@@ -25,7 +29,7 @@ public final class UserRules {
   static final int TOKENS_MAX = 32;
 
   /** Nodes receive the whole table in one message. */
-  private static final int TABLE_BYTES_MAX = 1 << 20;
+  public static final int TABLE_BYTES_MAX = 1 << 20;
 
   private static final int THIRD_ROUNDS = 210_000;
 
@@ -44,6 +48,7 @@ public final class UserRules {
   public static boolean needsFourthLevel(UserChange change) {
     PasswordHash hash = change.hasAdd() ? change.getAdd().getPassword() : change.getPassword();
     return change.hasMayBackUp()
+        || change.hasRestore()
         || !change.getOldSalt().isEmpty()
         || hash.getIterations() > THIRD_ROUNDS;
   }
@@ -59,6 +64,9 @@ public final class UserRules {
 
   /** The next version of the table. */
   public static UserTable apply(UserTable table, UserChange change) throws Refused {
+    if (change.hasRestore()) {
+      return restore(table, change.getRestore());
+    }
     String name = change.getName();
     require(Secrets.isName(name), Secrets.NAME_RULE);
     UserList.Builder next = table.list().toBuilder().clearUsers().setVersion(table.version() + 1);
@@ -86,6 +94,53 @@ public final class UserRules {
               ? "the first user must be an admin of the cluster; add it with --admin"
               : name + " is the last admin of the cluster; add another one first");
     }
+    return sorted(table, next, users);
+  }
+
+  /**
+   * Adds the saved users by the rules for any new user. A user that the cluster has stays as it is,
+   * so the admin who restores keeps its login, and a repetition changes nobody.
+   */
+  private static UserTable restore(UserTable table, UserList saved) throws Refused {
+    UserList.Builder next = table.list().toBuilder().setVersion(table.version() + 1);
+    Set<String> names = new TreeSet<>();
+    Set<ByteString> tokens = new TreeSet<>(KeyOrder.UNSIGNED);
+    for (UserRecord old : saved.getUsersList()) {
+      require(Secrets.isName(old.getName()), Secrets.NAME_RULE);
+      require(names.add(old.getName()), "user " + old.getName() + " is listed twice");
+      for (UserToken token : old.getTokensList()) {
+        require(tokens.add(token.getHash()), "a token is listed twice");
+      }
+      if (table.find(old.getName()).isEmpty()) {
+        require(next.getUsersCount() < USERS_MAX, "a cluster has at most " + USERS_MAX + " users");
+        next.setLastNumber(freeNumber(next));
+        next.addUsers(restored(table, old).setNumber(next.getLastNumber()));
+      }
+    }
+    List<UserRecord> users = new ArrayList<>(next.getUsersList());
+    require(
+        users.stream().anyMatch(UserRules::isAdmin), "no user would be an admin of the cluster");
+    return sorted(table, next.clearUsers(), users);
+  }
+
+  private static UserRecord.Builder restored(UserTable table, UserRecord old) throws Refused {
+    UserRecord.Builder user =
+        UserRecord.newBuilder().setName(old.getName()).setMayBackUp(old.getMayBackUp());
+    require(old.getGrantsCount() <= GRANTS_MAX, "a user has at most " + GRANTS_MAX + " grants");
+    for (Grant grant : old.getGrantsList()) {
+      grant(user, grant);
+    }
+    if (old.hasPassword()) {
+      setPassword(user, old.getPassword());
+    }
+    for (UserToken token : old.getTokensList()) {
+      addToken(table, user, token);
+    }
+    return user;
+  }
+
+  private static UserTable sorted(UserTable table, UserList.Builder next, List<UserRecord> users)
+      throws Refused {
     users.sort(Comparator.comparing(UserRecord::getName));
     UserList list = next.addAllUsers(users).build();
     require(
@@ -133,7 +188,7 @@ public final class UserRules {
               dropTokens(user, token -> token.getId().equals(change.getRevokeToken())),
               user.getName() + " has no token with this id");
       case MAY_BACK_UP -> user.setMayBackUp(change.getMayBackUp());
-      case REMOVE, CHANGE_NOT_SET -> throw new Refused("the request names no change");
+      case REMOVE, RESTORE, CHANGE_NOT_SET -> throw new Refused("the request names no change");
     }
     return user.build();
   }
@@ -185,7 +240,7 @@ public final class UserRules {
   }
 
   /** Numbers rotate, so that a removed user's sessions can expire before its number is reused. */
-  private static int freeNumber(UserList list) {
+  private static int freeNumber(UserListOrBuilder list) {
     BitSet used = new BitSet();
     list.getUsersList().forEach(user -> used.set(user.getNumber()));
     int next = used.nextClearBit(list.getLastNumber() + 1);
