@@ -100,6 +100,24 @@ final class Banks {
     return problems;
   }
 
+  /** The receipts of the transfers that have been acknowledged so far. */
+  List<String> acknowledged() {
+    return ledger.receipts(OpStatus.OK);
+  }
+
+  /**
+   * What is wrong with a {@code copy} of the keys that claims to be one moment, after the transfers
+   * with these {@code receipts} were acknowledged. Call it after the last transfer.
+   */
+  List<String> problemsOfMoment(Map<String, String> copy, List<String> receipts) {
+    List<String> problems = new ArrayList<>(ledger.unexplained(accounts(), copy));
+    receipts.stream()
+        .filter(receipt -> !copy.containsKey(receipt))
+        .findFirst()
+        .ifPresent(receipt -> problems.add("the acknowledged " + receipt + " is missing"));
+    return problems;
+  }
+
   /** Whether any transfer and any audit were answered. */
   boolean hasAnswers() {
     return ledger.count(OpStatus.OK) > 0 && audits.get() > 0;

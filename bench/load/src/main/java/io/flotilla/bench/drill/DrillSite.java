@@ -54,6 +54,11 @@ public interface DrillSite {
     throw new IOException("no node can be added to this cluster");
   }
 
+  /** The means to run commands and further clusters. */
+  default Toolbox toolbox() throws IOException {
+    throw new IOException("no commands can be run beside this cluster");
+  }
+
   /** Keeps a server from running, as SIGSTOP does; its connections stay open. */
   void freeze(int node) throws IOException;
 

@@ -31,22 +31,39 @@ final class Ledger {
     return transfers.values().stream().filter(status::equals).count();
   }
 
+  List<String> receipts(OpStatus status) {
+    return transfers.entrySet().stream()
+        .filter(transfer -> transfer.getValue() == status)
+        .map(transfer -> transfer.getKey().receipt())
+        .toList();
+  }
+
   /** The first differences between the ledger and the {@code stored} receipts and accounts. */
   List<String> problems(List<String> accounts, Map<String, String> stored) {
     List<String> problems = new ArrayList<>();
-    Map<String, Long> balances = new TreeMap<>();
-    accounts.forEach(account -> balances.put(account, OPENING_BALANCE));
     transfers.forEach(
         (transfer, status) -> {
-          int times = stored.getOrDefault(transfer.receipt(), "").length();
+          int times = times(transfer, stored);
           if (times < (status == OpStatus.OK ? 1 : 0)
               || times > (status == OpStatus.FAIL ? 0 : 1)) {
             problems.add(
                 transfer + " ended as " + status.word() + " and has " + times + " receipts");
           }
-          balances.merge(transfer.from(), -times * transfer.amount(), Long::sum);
-          balances.merge(transfer.to(), times * transfer.amount(), Long::sum);
         });
+    problems.addAll(unexplained(accounts, stored));
+    return problems.stream().limit(PROBLEMS_MAX).toList();
+  }
+
+  /** The first {@code stored} balances that the stored receipts do not explain. */
+  List<String> unexplained(List<String> accounts, Map<String, String> stored) {
+    Map<String, Long> balances = new TreeMap<>();
+    accounts.forEach(account -> balances.put(account, OPENING_BALANCE));
+    for (Transfer transfer : transfers.keySet()) {
+      long amount = times(transfer, stored) * transfer.amount();
+      balances.merge(transfer.from(), -amount, Long::sum);
+      balances.merge(transfer.to(), amount, Long::sum);
+    }
+    List<String> problems = new ArrayList<>();
     balances.forEach(
         (account, balance) -> {
           String found = stored.getOrDefault(account, "nothing");
@@ -55,5 +72,9 @@ final class Ledger {
           }
         });
     return problems.stream().limit(PROBLEMS_MAX).toList();
+  }
+
+  private static int times(Transfer transfer, Map<String, String> stored) {
+    return stored.getOrDefault(transfer.receipt(), "").length();
   }
 }

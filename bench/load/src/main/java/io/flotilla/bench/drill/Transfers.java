@@ -36,11 +36,21 @@ final class Transfers {
     this.client = FlotillaClient.connect(config);
   }
 
+  /** What happens to the cluster while the money moves. */
+  interface Script {
+    void play(Transfers transfers) throws IOException;
+  }
+
   static void play(Stage stage) throws IOException {
+    during(stage, Transfers::killAndCut);
+  }
+
+  /** Transfers money until {@code script} ends, and then checks all accounts. */
+  static void during(Stage stage, Script script) throws IOException {
     Transfers drill = new Transfers(stage);
     try {
       drill.openAccounts();
-      drill.run();
+      drill.run(script);
       drill.judge();
     } finally {
       drill.client.close();
@@ -53,7 +63,7 @@ final class Transfers {
     forEachAccount(account -> client.putIfVersion(account, balance, 0));
   }
 
-  private void run() throws IOException {
+  private void run(Script script) throws IOException {
     ExecutorService threads = Executors.newFixedThreadPool(TELLERS);
     List<CompletableFuture<Void>> tellers =
         stage
@@ -63,18 +73,26 @@ final class Transfers {
                 seed -> CompletableFuture.runAsync(() -> work(new SplittableRandom(seed)), threads))
             .toList();
     try {
-      MovesAmongKills faults = new MovesAmongKills(stage);
-      do {
-        faults.killOne();
-        replaceClient();
-        faults.cutOne();
-      } while (stage.goesOn());
+      script.play(this);
       stage.settle();
     } finally {
       isOver = true;
       threads.shutdown();
     }
     tellers.forEach(CompletableFuture::join);
+  }
+
+  Banks banks() {
+    return banks;
+  }
+
+  private void killAndCut() throws IOException {
+    MovesAmongKills faults = new MovesAmongKills(stage);
+    do {
+      faults.killOne();
+      replaceClient();
+      faults.cutOne();
+    } while (stage.goesOn());
   }
 
   /** Closes the client during its transactions, which leaves their locks to the servers. */

@@ -124,7 +124,7 @@ public final class CommandTree implements Commands {
   private void addTools() {
     add("shell", outer -> new ShellCommand(outer, inner -> new CommandTree(inner, false)));
     add("bench", BenchCommand::new);
-    add("drill", DrillCommand::new);
+    add("drill", outer -> new DrillCommand(outer, CommandTree::new));
     add("check", CheckCommand::new);
     add("log", LogCommand::new);
     add("doctor", DoctorCommand::new);

@@ -12,6 +12,7 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -91,8 +93,14 @@ public final class DrillCommand extends TlsCommand {
       description = "For upgrade: the unpacked tar.gz or the built checkout of the old release.")
   private Optional<Path> from = Optional.empty();
 
-  public DrillCommand(Shell shell) {
+  private final Function<Shell, Commands> commands;
+
+  /**
+   * @param commands those that a drill runs as an operator would
+   */
+  public DrillCommand(Shell shell, Function<Shell, Commands> commands) {
     super(shell);
+    this.commands = commands;
   }
 
   @Override
@@ -251,6 +259,7 @@ public final class DrillCommand extends TlsCommand {
         SignalStop stop = new SignalStop(shell(), ground::close, Exit.UNDECIDED)) {
       stop.arm();
       shell().say("drill %s: starting a cluster", drill.word());
+      ground.offer(commands);
       ground.open();
       held = hold(drill, ground, plan);
     }

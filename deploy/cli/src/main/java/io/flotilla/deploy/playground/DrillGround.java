@@ -2,7 +2,9 @@ package io.flotilla.deploy.playground;
 
 import io.flotilla.bench.drill.DrillSite;
 import io.flotilla.bench.drill.RollingUpgrade;
+import io.flotilla.bench.drill.Toolbox;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.relay.Relay;
 import io.flotilla.deploy.view.Reasons;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A playground with fault injection. One thread, except for close. */
 public final class DrillGround implements DrillSite, AutoCloseable {
@@ -35,6 +38,7 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   private final Playground playground;
   private final Consumer<String> progress;
   private Layout layout;
+  private volatile Optional<DrillToolbox> toolbox = Optional.empty();
 
   private DrillGround(Layout layout, Optional<Relay> relay, Consumer<String> progress) {
     this.progress = progress;
@@ -110,8 +114,19 @@ public final class DrillGround implements DrillSite, AutoCloseable {
             node, release == RollingUpgrade.Release.OLD ? Optional.of(launcher) : Optional.empty());
   }
 
+  /** Gives the drill these commands to run. */
+  public void offer(Function<Shell, Commands> commands) {
+    toolbox = Optional.of(new DrillToolbox(layout, commands));
+  }
+
+  @Override
+  public Toolbox toolbox() {
+    return toolbox.orElseThrow();
+  }
+
   @Override
   public void close() {
+    toolbox.ifPresent(DrillToolbox::close);
     playground.close();
     relay.ifPresent(
         open -> {
