@@ -338,6 +338,7 @@
             <configuration>
               <sourceFileIncludes>
                 <sourceFileInclude>io/flotilla/client/*.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/cut/Cut.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/watch/*.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
                 <!-- Javadoc 17 crashes on a link to a type inside a record that it does not document. -->

@@ -7,6 +7,7 @@ import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingLimit;
@@ -50,6 +51,7 @@ final class ClientCore {
   final AdminClient admin;
   final ReplicaClient replicas;
   final Watchers watchers;
+  final Cuts cuts;
   private final ConflictBackoff conflicts;
 
   private final RangeCall.Context ranges;
@@ -80,6 +82,7 @@ final class ClientCore {
     endpoints.onDenied(this::deny);
     issuers.onDenied(this::deny);
     this.watchers = new Watchers(seams, config.endpoints(), watch);
+    this.cuts = new Cuts(seams, config.endpoints(), watch);
     this.transactionInbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
     this.scanInbox =
         new Inbox<>(
@@ -100,6 +103,7 @@ final class ClientCore {
           admin.learn(map);
           calls.take(map);
           watchers.mapChanged(map);
+          cuts.mapChanged(map);
         });
     seams.loop().execute(watch::start);
   }
@@ -266,6 +270,7 @@ final class ClientCore {
   }
 
   private void failRuns(FlotillaException failure) {
+    cuts.failAll(failure);
     List.copyOf(scans.keySet()).forEach(scan -> scan.fail(failure));
 
     List.copyOf(transactions.keySet()).forEach(run -> run.interrupt(failure));
@@ -293,6 +298,7 @@ final class ClientCore {
     flushes.close();
     inbox.close();
     scanInbox.close();
+    cuts.refuse();
     transactionInbox.close();
     conflicts.refuse();
     admin.refuse();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.scan.ScanRows;
@@ -178,6 +179,14 @@ public final class FlotillaClient implements KeyValueStore {
 
   private <T> CompletableFuture<T> bulk(Bulk<?, T> bulk) {
     return core.bulk(options, bulk, new FlotillaClient(core, options.forParts()));
+  }
+
+  /**
+   * Takes a cut: the positions of all shards at one instant of this call. Writers pause briefly for
+   * it. It fails with UNAVAILABLE, naming the group that is in the way, unless all groups serve.
+   */
+  public CompletableFuture<Cut> cut() {
+    return options.deliver(core.cuts.take(options.deadlineNanos()));
   }
 
   /** The controller's operations. */

@@ -59,6 +59,7 @@ package io.flotilla.client;
 //   transaction   commits one transaction across shards
 //   scan          reads a range from all shards
 //   replica       asks the replicas of one group, for ReplicaClient
+//   cut           asks for the positions of all shards at one instant
 //   watch         polls the leaders for changes
 //   delivery      hands those changes to the application
 //   call          sends one call, and retries it until its deadline

@@ -98,6 +98,8 @@ public final class MethodRights {
     add(MethodRights::watch, PUBLIC + "Watches", "Watch");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
     add(MethodRights::node, INTERNAL + "Clock", "Read");
+    add(this::cut, INTERNAL + "Cuts", "Take");
+    add(MethodRights::node, INTERNAL + "Cuts", "Coordinate", "Round");
   }
 
   private void addCluster() {
@@ -175,6 +177,12 @@ public final class MethodRights {
 
   private Optional<RpcFailure> lookup(Access access, ByteString unused) {
     return access.checkLogin().or(() -> lookups.charge(access.number(), 1));
+  }
+
+  /** A cut shows no key, and whoever reads any keys needs cuts for views and feeds. */
+  private Optional<RpcFailure> cut(Access access, ByteString request) {
+    return (access instanceof Login login ? login.checkAnyRight() : access.checkLogin())
+        .or(() -> lookup(access, request));
   }
 
   private static Optional<RpcFailure> watch(Access access, ByteString request)

@@ -93,6 +93,20 @@ public final class Login implements Access {
                 + shown(prefix)));
   }
 
+  /** Checks the login, and that the user has a role on some keys, or the backup right. */
+  public Optional<RpcFailure> checkAnyRight() {
+    Optional<RpcFailure> refusal = checkLogin();
+    if (refusal.isPresent()
+        || user().filter(known -> known.getGrantsCount() == 0 && !known.getMayBackUp()).isEmpty()) {
+      return refusal;
+    }
+    meter.count("flotilla_users_denied_total", 1);
+    return Optional.of(
+        new RpcFailure(
+            Code.PERMISSION_DENIED,
+            "permission denied: user " + userName + " needs a role on some keys"));
+  }
+
   /** Checks the login, and that the user may take a backup of all keys. */
   public Optional<RpcFailure> checkBackup() {
     if (user().filter(UserRecord::getMayBackUp).isPresent()) {

@@ -64,6 +64,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final List<KeyListener> keyListeners = new ArrayList<>();
   private final List<Consumer<List<Outage>>> outageListeners = new ArrayList<>();
   private final List<Runnable> restoreListeners = new ArrayList<>();
+  private final List<Runnable> applyListeners = new ArrayList<>();
   private final List<TransactionRows.Listener> transactionListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
@@ -111,6 +112,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** Adds a listener that runs when a snapshot has replaced the state. */
   public void onRestored(Runnable listener) {
     restoreListeners.add(listener);
+  }
+
+  /** Adds a listener that runs after each batch of entries. */
+  public void onApplied(Runnable listener) {
+    applyListeners.add(listener);
   }
 
   private void keyChanged(
@@ -172,6 +178,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     }
     applied = batch.last();
     marks.passed(applied.index(), chain());
+    applyListeners.forEach(Runnable::run);
   }
 
   private KvResult apply(Entry entry) throws StoreDamage {

@@ -23,6 +23,7 @@ import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Pace;
+import io.flotilla.shardkv.service.PausableGroup.Pause;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,6 +51,11 @@ final class Exporter {
   private static final int DOUBLINGS_MAX = 4;
 
   private static final int TRIPS_AVERAGED = 8;
+
+  /** A freeze waits for cuts, but for at most a second, because attempts may never end. */
+  private static final long POSTPONE_NANOS = 10_000_000;
+
+  private static final int POSTPONEMENTS_MAX = 100;
 
   private final EventLoop loop;
   private final Operations operations;
@@ -214,6 +220,11 @@ final class Exporter {
   }
 
   private void freeze(ShardExport export, OpenGroup group, ShardState state, Heard heard) {
+    if (group.raft().pauses(Pause.FREEZES) && export.postponements++ < POSTPONEMENTS_MAX) {
+      again(export, POSTPONE_NANOS, Optional.of(heard));
+      return;
+    }
+    export.postponements = 0;
     group
         .raft()
         .propose(

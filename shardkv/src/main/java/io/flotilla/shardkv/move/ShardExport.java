@@ -25,6 +25,9 @@ final class ShardExport {
   /** How often the pause would have been too long. */
   int refusals;
 
+  /** How often its freeze has waited for a cut. */
+  int postponements;
+
   boolean isTrimming;
 
   ShardExport(Place place) {

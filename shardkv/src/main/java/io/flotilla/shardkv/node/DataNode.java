@@ -12,6 +12,8 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.backup.BackupService;
+import io.flotilla.shardkv.cut.CutPins;
+import io.flotilla.shardkv.cut.CutService;
 import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.divergence.DigestService;
 import io.flotilla.shardkv.expiry.SteadyClock;
@@ -43,6 +45,7 @@ public final class DataNode {
   private final ChainWatch chains;
   private final WatchService watches;
   private final Settler settler;
+  private final CutService cuts;
   private final TimeCheck time;
 
   private DataNode(
@@ -73,6 +76,7 @@ public final class DataNode {
             watch::refresh);
     this.settler =
         new Settler(seams.loop(), seams.rpc(), operations, seams.meter(), watch::refresh);
+    this.cuts = new CutService(node, operations, clock, CutPins.NONE, settler::hurry);
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
@@ -88,6 +92,7 @@ public final class DataNode {
     sessions.bind(seams.server());
     chains.bind(seams.server());
     settler.bind(seams.server());
+    cuts.bind(seams.server());
     new DigestService(seams.loop(), operations).bind(seams.server());
     new BackupService(node, operations).bind(seams.server());
   }
@@ -207,6 +212,7 @@ public final class DataNode {
       moves.opened(group);
       watches.opened(group);
       settler.opened(group);
+      cuts.opened(group);
     }
 
     @Override
@@ -215,6 +221,7 @@ public final class DataNode {
       moves.roleChanged(gid);
       watches.roleChanged(gid);
       settler.review(gid);
+      cuts.roleChanged(gid);
     }
 
     @Override

@@ -10,7 +10,12 @@ import io.flotilla.shardkv.rules.KvResult;
  * @param raft its consensus
  * @param machine its state
  */
-public record OpenGroup(RaftGroup<KvResult> raft, KvMachine machine) {
+public record OpenGroup(PausableGroup raft, KvMachine machine) {
+  /** Wraps a replica, so that a cut can pause its proposals. */
+  public OpenGroup(RaftGroup<KvResult> raft, KvMachine machine) {
+    this(new PausableGroup(raft), machine);
+  }
+
   /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
     return raft.status().isLeader();

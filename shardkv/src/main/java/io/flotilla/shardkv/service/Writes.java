@@ -84,6 +84,9 @@ final class Writes {
     Operation request = operation.request();
     if (request.hasPut()) {
       propose(group, operation, Intake.command(request, Now.UNKNOWN));
+    } else if (request.getDecide().getParticipantsCount() > 0
+        && group.raft().pauses(PausableGroup.Pause.DECIDES)) {
+      group.raft().postpone(request.getSerializedSize(), () -> admission.admit(operation, true));
     } else {
       expiry
           .timeOfWrite(group, operation)

@@ -5,6 +5,7 @@
  * <pre>
  * Operations, OpenGroup        admit calls to the local groups
  * ├ PendingOperation, Caller   a call; the receiver of its outcome
+ * ├ PausableGroup              holds proposals while a cut is taken
  * ├ LevelGate                  refuses calls above the feature level
  * ├ ShardGate, ParkedCalls     check ownership; hold calls during a move
  * ├ Reads, Scans               serve gets and pages

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.PausableGroup.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,13 @@ public final class Settler {
 
   /** The progress of one decision. */
   private static final class Push {
+    private final int gid;
     private final Decision decision;
     private final List<Decision.Participant> missing;
     private int running;
 
-    Push(Decision decision) {
+    Push(int gid, Decision decision) {
+      this.gid = gid;
       this.decision = decision;
       this.missing = new ArrayList<>(decision.participants());
     }
@@ -90,6 +93,17 @@ public final class Settler {
     }
   }
 
+  /** Takes the next steps of a group's decisions now, because a cut waits for them. */
+  public void hurry(int gid) {
+    Progress progress = groups.get(gid);
+    Optional<TransactionRows> rows = rows(gid);
+    if (progress != null && rows.isPresent()) {
+      progress.pushes.keySet().removeIf(id -> rows.get().decision(id).isEmpty());
+      progress.pushes.values().forEach(this::advance);
+      sender.flush();
+    }
+  }
+
   /** Starts no more steps. */
   public void stop() {
     isStopped = true;
@@ -109,7 +123,7 @@ public final class Settler {
       Progress progress = groups.computeIfAbsent(gid, any -> new Progress());
       for (Decision decision : rows(gid).map(TransactionRows::decisions).orElse(List.of())) {
         if (!progress.pushes.containsKey(decision.id())) {
-          Push push = new Push(decision);
+          Push push = new Push(gid, decision);
           progress.pushes.put(decision.id(), push);
           advance(push);
         }
@@ -163,13 +177,19 @@ public final class Settler {
     }
   }
 
-  private static void resolved(
-      Push push, Decision.Participant participant, Optional<Verdict> reply) {
+  private void resolved(Push push, Decision.Participant participant, Optional<Verdict> reply) {
     push.running--;
     // SAFETY only-a-reply-acknowledges: after a failed call the lock may still be there
     if (reply.isPresent()) {
       push.missing.remove(participant);
     }
+    if (push.missing.isEmpty() && isDraining(push.gid)) {
+      advance(push);
+    }
+  }
+
+  private boolean isDraining(int gid) {
+    return operations.group(gid).filter(group -> group.raft().pauses(Pause.DECIDES)).isPresent();
   }
 
   /** A timeout only makes the leader ask home. Only home's answer frees the lock. */

@@ -312,6 +312,7 @@ final class UsersTest {
           .containsExactlyInAnyOrder(
               "Users/Self",
               "Node/Hello",
+              "Cuts/Take",
               "Controller/Query",
               "Controller/WatchAfter",
               "Kv/Execute",

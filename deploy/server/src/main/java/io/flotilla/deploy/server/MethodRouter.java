@@ -17,6 +17,7 @@ import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.internal.v1.AuditOuterClass;
 import io.flotilla.internal.v1.BackupOuterClass;
 import io.flotilla.internal.v1.Ctrl;
+import io.flotilla.internal.v1.CutProto;
 import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
@@ -55,6 +56,7 @@ final class MethodRouter implements RpcServer {
           TimeProto.getDescriptor(),
           Ctrl.getDescriptor(),
           TransactionsOuterClass.getDescriptor(),
+          CutProto.getDescriptor(),
           AuditOuterClass.getDescriptor(),
           MonitorOuterClass.getDescriptor(),
           BackupOuterClass.getDescriptor(),

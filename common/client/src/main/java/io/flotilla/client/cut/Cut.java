@@ -1,0 +1,80 @@
+package io.flotilla.client.cut;
+
+import io.flotilla.client.watch.WatchToken;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The modification counters that all shards had at one instant. A change belongs to the cut if its
+ * version is at most the position of its shard. A cut holds each transaction entirely or not at
+ * all, and every write that was acknowledged before it was asked for. Immutable.
+ */
+public final class Cut {
+  private final String cluster;
+  private final Instant time;
+  private final long[] positions;
+
+  private Cut(String cluster, Instant time, long[] positions) {
+    this.cluster = cluster;
+    this.time = time;
+    this.positions = positions;
+  }
+
+  /** A cut with one position for each shard. Public for stored cuts and for test fakes. */
+  public static Cut of(String cluster, Instant time, long... positions) {
+    return new Cut(cluster, time, positions.clone());
+  }
+
+  /** Starts a watch with the first change after the cut. */
+  public WatchToken token() {
+    return WatchToken.of(cluster, 0, positions);
+  }
+
+  /**
+   * The wall clock of one node, read just after the cut's instant. So no write that began after
+   * this time is in the cut, as far as that clock is right. A later cut may have an earlier time if
+   * the clocks differ, but never a lower position.
+   */
+  public Instant time() {
+    return time;
+  }
+
+  /** The id of the cluster. */
+  public String cluster() {
+    return cluster;
+  }
+
+  /** How many shards the cluster has. */
+  public int shardCount() {
+    return positions.length;
+  }
+
+  /** The version of the last change of {@code shard} that belongs to the cut. */
+  public long position(int shard) {
+    return positions[shard];
+  }
+
+  /** A copy of the positions of all shards. */
+  public long[] positions() {
+    return positions.clone();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Cut cut
+        && cluster.equals(cut.cluster)
+        && time.equals(cut.time)
+        && Arrays.equals(positions, cut.positions);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(cluster, time, Arrays.hashCode(positions));
+  }
+
+  @Override
+  public String toString() {
+    return "cut of " + time + " at " + token();
+  }
+}

@@ -1,0 +1,239 @@
+package io.flotilla.shardkv.cut;
+
+import io.flotilla.base.rpc.Backoff;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.CutObstacle.Cause;
+import io.flotilla.internal.v1.CutRoundRequest;
+import io.flotilla.internal.v1.CutRoundResponse;
+import io.flotilla.internal.v1.PinOrder;
+import io.flotilla.internal.v1.TakeCutRequest;
+import io.flotilla.internal.v1.TakeCutResponse;
+import io.flotilla.internal.v1.TakeCutResponse.Outcome;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.service.Operations;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Makes one attempt at a time, for all requests that are waiting, and answers each request after
+ * its attempt. It keeps nothing that another coordinator would need. Owned by the loop.
+ */
+final class Coordinator {
+  private static final int WAITING_MAX = 1_024;
+
+  private final Seams seams;
+  private final EventLoop loop;
+  private final WallClock clock;
+  private final Operations operations;
+  private final Attempt.Nodes nodes;
+  private final Backoff backoff;
+  private final Set<Request> waiting = new LinkedHashSet<>();
+
+  /** The requests of the running attempt. */
+  private final List<Request> served = new ArrayList<>();
+
+  private Optional<Attempt> running = Optional.empty();
+  private Optional<Obstacle> lastFailure = Optional.empty();
+  private boolean isScheduled;
+  private long notBeforeNanos;
+  private long limitNanos;
+  private int failures;
+
+  Coordinator(Seams seams, WallClock clock, Operations operations, Attempt.Nodes nodes) {
+    this.seams = seams;
+    this.loop = seams.loop();
+    this.clock = clock;
+    this.operations = operations;
+    this.nodes = nodes;
+    this.backoff = new Backoff(seams.random());
+    this.notBeforeNanos = loop.nanoTime();
+  }
+
+  /**
+   * Answers within {@code patienceNanos}. The node must have a map in which all shards are owned.
+   */
+  void take(TakeCutRequest message, long patienceNanos, Consumer<TakeCutResponse.Builder> then) {
+    if (waiting.size() + served.size() >= WAITING_MAX) {
+      then.accept(failure(Outcome.OBSTACLE, "too many requests wait for a cut"));
+      return;
+    }
+    Request request = new Request(message, patienceNanos, then);
+    (mayShareRunning(request) ? served : waiting).add(request);
+    startWhenDue();
+  }
+
+  /** Pins are prepared in the first round, so a request for pins waits for the next attempt. */
+  private boolean mayShareRunning(Request request) {
+    if (running.isEmpty() || request.order.isPresent()) {
+      return false;
+    }
+    // SAFETY cut-follows-its-request: the looks may lack a write that the caller has seen
+    if (running.get().isPastItsInstant()) {
+      return false;
+    }
+    return true;
+  }
+
+  static TakeCutResponse.Builder failure(Outcome outcome, String reason) {
+    return TakeCutResponse.newBuilder().setOutcome(outcome).setReason(reason);
+  }
+
+  private void startWhenDue() {
+    if (running.isPresent() || isScheduled || waiting.isEmpty()) {
+      return;
+    }
+    long delay = notBeforeNanos - loop.nanoTime();
+    if (delay <= 0) {
+      start();
+      return;
+    }
+    isScheduled = true;
+    loop.schedule(
+        delay,
+        () -> {
+          isScheduled = false;
+          startWhenDue();
+        });
+  }
+
+  private void start() {
+    served.addAll(waiting);
+    waiting.clear();
+    Attempt attempt =
+        new Attempt(
+            loop,
+            clock,
+            this::send,
+            operations.map().orElseThrow(),
+            seams.random().nextLong(),
+            served.stream().flatMap(request -> request.order.stream()).toList(),
+            limitNanos);
+    running = Optional.of(attempt);
+    attempt.start(obstacle -> ended(attempt, obstacle));
+  }
+
+  /** Waits out the rests that the nodes report, so that they need not refuse an attempt. */
+  private void send(
+      NodeAddress node,
+      CutRoundRequest.Builder request,
+      long timeoutNanos,
+      Consumer<Optional<CutRoundResponse>> then) {
+    nodes.send(
+        node,
+        request,
+        timeoutNanos,
+        response -> {
+          response.ifPresent(given -> waitFor(given.getRestNanos()));
+          then.accept(response);
+        });
+  }
+
+  private void waitFor(long nanos) {
+    long now = loop.nanoTime();
+    notBeforeNanos = now + Math.max(notBeforeNanos - now, nanos);
+  }
+
+  private void ended(Attempt attempt, Optional<Obstacle> obstacle) {
+    running = Optional.empty();
+    limitNanos = attempt.nextLimitNanos();
+    seams.meter().count("flotilla_cut_attempts_total", 1);
+    if (obstacle.isPresent()) {
+      failed(obstacle.get());
+    } else {
+      succeeded(attempt);
+    }
+    served.clear();
+    startWhenDue();
+  }
+
+  private void failed(Obstacle obstacle) {
+    seams.meter().count("flotilla_cut_failures_total", obstacle.cause().name(), 1);
+    waitFor(backoff.nanosAfter(failures++));
+    // A rest follows from the failure before it, which is what the caller needs to know.
+    if (obstacle.cause() != Cause.RESTING || lastFailure.isEmpty()) {
+      lastFailure = Optional.of(obstacle);
+    }
+    served.forEach(Request::giveUp);
+  }
+
+  private void succeeded(Attempt attempt) {
+    failures = 0;
+    lastFailure = Optional.empty();
+    TakeCutResponse cut =
+        TakeCutResponse.newBuilder()
+            .setOutcome(Outcome.TAKEN)
+            .setTimeMillis(attempt.timeMillis())
+            .addAllPositions(Arrays.stream(attempt.positions()).boxed().toList())
+            .build();
+    List<PinOrder> unwanted = new ArrayList<>();
+    for (Request request : served) {
+      Optional<String> refusal = request.order.flatMap(order -> attempt.refusalOf(order.getId()));
+      if (refusal.isPresent() || request.isAnswered) {
+        request.order.ifPresent(unwanted::add);
+        refusal.ifPresent(reason -> request.answer(failure(Outcome.PINS_REFUSED, reason)));
+      } else {
+        request.answer(withPins(cut, attempt, request.order));
+      }
+    }
+    attempt.release(unwanted);
+  }
+
+  private static TakeCutResponse.Builder withPins(
+      TakeCutResponse cut, Attempt attempt, Optional<PinOrder> order) {
+    TakeCutResponse.Builder response = cut.toBuilder();
+    if (order.isPresent()) {
+      response.setPin(order.get().getId());
+      attempt.looks().stream()
+          .filter(look -> look.getShardsCount() > 0)
+          .forEach(response::addGroups);
+    }
+    return response;
+  }
+
+  private String whatIsInTheWay() {
+    return lastFailure
+        .or(() -> running.map(Attempt::awaited))
+        .map(Obstacle::text)
+        .orElse("the groups serve their writers after the pause for the last cut");
+  }
+
+  private final class Request {
+    private final Optional<PinOrder> order;
+    private final Consumer<TakeCutResponse.Builder> then;
+    private final Timeout timer;
+    private boolean isAnswered;
+
+    Request(TakeCutRequest message, long patienceNanos, Consumer<TakeCutResponse.Builder> then) {
+      this.order =
+          message.hasPins()
+              ? Optional.of(
+                  message.getPins().toBuilder()
+                      .setId(seams.random().nextLong(1, Long.MAX_VALUE))
+                      .build())
+              : Optional.empty();
+      this.then = then;
+      this.timer = loop.schedule(patienceNanos, this::giveUp);
+    }
+
+    private void giveUp() {
+      answer(failure(Outcome.OBSTACLE, whatIsInTheWay()));
+    }
+
+    private void answer(TakeCutResponse.Builder response) {
+      if (!isAnswered) {
+        isAnswered = true;
+        timer.cancel();
+        waiting.remove(this);
+        then.accept(response);
+      }
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.flotilla.shardkv.cut;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Leaders;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.cut.Cuts;
+import io.flotilla.internal.v1.CutObstacle.Cause;
+import io.flotilla.internal.v1.CutRoundRequest;
+import io.flotilla.internal.v1.CutRoundResponse;
+import io.flotilla.internal.v1.TakeCutRequest;
+import io.flotilla.internal.v1.TakeCutResponse;
+import io.flotilla.internal.v1.TakeCutResponse.Outcome;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Serves the calls for cuts. The leader of the group of shard 0 coordinates, so that all requests
+ * share attempts. A second coordinator can only make attempts fail. Owned by the loop.
+ */
+public final class CutService {
+  /** The method that carries a round to a node. */
+  public static final String ROUND = "flotilla.internal.v1.Cuts/Round";
+
+  private static final String COORDINATE = "flotilla.internal.v1.Cuts/Coordinate";
+  private static final long PATIENCE_NANOS_MAX = 30_000_000_000L;
+
+  private final NodeAccess node;
+  private final EventLoop loop;
+  private final String cluster;
+  private final Operations operations;
+  private final LeaderRounds rounds;
+  private final Coordinator coordinator;
+  private final Leaders leaders = new Leaders();
+
+  /**
+   * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
+   */
+  public CutService(
+      NodeAccess node, Operations operations, WallClock clock, CutPins pins, IntConsumer onDrain) {
+    this.node = node;
+    this.loop = node.seams().loop();
+    this.cluster = node.identity().cluster();
+    this.operations = operations;
+    this.rounds = new LeaderRounds(loop, operations, pins, node.seams().meter(), onDrain);
+    this.coordinator = new Coordinator(node.seams(), clock, operations, this::sendRound);
+  }
+
+  /** Binds the methods. */
+  public void bind(RpcServer server) {
+    LoopServer methods = new LoopServer(loop, server);
+    methods.bind(Cuts.TAKE, (call, reply) -> take(call, reply, true));
+    methods.bind(COORDINATE, (call, reply) -> take(call, reply, false));
+    methods.bind(ROUND, this::round);
+  }
+
+  /** A replica was opened here. */
+  public void opened(OpenGroup group) {
+    int gid = group.raft().id().gid();
+    group.machine().onApplied(() -> rounds.changed(gid));
+  }
+
+  /** The role of a replica has changed. */
+  public void roleChanged(int gid) {
+    rounds.changed(gid);
+  }
+
+  private void round(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    CutRoundRequest request = CutRoundRequest.parseFrom(call.request());
+    if (request.getCluster().equals(cluster)) {
+      rounds.serve(request, response -> reply.answer(response.toByteString()));
+    } else {
+      refuseStranger(reply);
+    }
+  }
+
+  private void take(Call call, RpcReply reply, boolean isFromClient)
+      throws InvalidProtocolBufferException {
+    TakeCutRequest.Builder request = TakeCutRequest.parseFrom(call.request()).toBuilder();
+    if (!request.getCluster().isEmpty() && !request.getCluster().equals(cluster)) {
+      refuseStranger(reply);
+      return;
+    }
+    if (isFromClient && request.hasPins()) {
+      request.getPinsBuilder().setUser(call.access().name());
+    }
+    // The answer must arrive before the caller's deadline, because it names the obstacle.
+    long patienceNanos = Math.min(PATIENCE_NANOS_MAX, call.remainingNanos()) / 8 * 7;
+    route(
+        request.setCluster(cluster).build(),
+        patienceNanos,
+        isFromClient,
+        response -> reply.answer(response.setCluster(cluster).build().toByteString()));
+  }
+
+  private void route(
+      TakeCutRequest request,
+      long patienceNanos,
+      boolean mayForward,
+      Consumer<TakeCutResponse.Builder> then) {
+    Optional<TakeCutResponse.Builder> refusal = refusal();
+    if (refusal.isPresent()) {
+      then.accept(refusal.get());
+      return;
+    }
+    ShardMap map = operations.map().orElseThrow();
+    GroupMembers group = Objects.requireNonNull(map.groups().get(map.shard(0).owner()));
+    Optional<OpenGroup> replica = operations.group(group.gid());
+    int leader = replica.map(here -> here.raft().status().leader()).orElse(0);
+    if (replica.filter(OpenGroup::isLedHere).isPresent()) {
+      coordinator.take(request, patienceNanos, then);
+    } else if (mayForward) {
+      leaders.keepOnly(map.groups().keySet());
+      leaders.led(group, leader);
+      forward(request, group, loop.nanoTime() + patienceNanos, group.nodes().size(), then);
+    } else {
+      then.accept(noCoordinator(group).setLeader(leader));
+    }
+  }
+
+  private Optional<TakeCutResponse.Builder> refusal() {
+    if (operations.map().isEmpty()) {
+      return Optional.of(Coordinator.failure(Outcome.NO_COORDINATOR, "the node has no map yet"));
+    }
+    if (operations.level() < FeatureLevel.FOURTH) {
+      String reason =
+          "cuts need feature level 4, and the cluster is at level "
+              + operations.level()
+              + ": upgrade all nodes";
+      return Optional.of(Coordinator.failure(Outcome.UNSUPPORTED, reason));
+    }
+    ShardMap map = operations.map().get();
+    return IntStream.range(0, map.shardCount())
+        .filter(shard -> !map.groups().containsKey(map.shard(shard).owner()))
+        .mapToObj(shard -> Coordinator.failure(Outcome.OBSTACLE, "no group owns shard " + shard))
+        .findFirst();
+  }
+
+  private void forward(
+      TakeCutRequest request,
+      GroupMembers group,
+      long deadlineNanos,
+      int tries,
+      Consumer<TakeCutResponse.Builder> then) {
+    long remainingNanos = deadlineNanos - loop.nanoTime();
+    if (tries == 0 || remainingNanos <= 0) {
+      then.accept(noCoordinator(group));
+      return;
+    }
+    NodeAddress guess = leaders.guess(group);
+    ask(
+        guess,
+        COORDINATE,
+        request,
+        TakeCutResponse.parser(),
+        remainingNanos,
+        response -> {
+          if (response.filter(given -> given.getOutcome() != Outcome.NO_COORDINATOR).isPresent()) {
+            then.accept(response.get().toBuilder());
+          } else {
+            leaders.failed(group, guess.node());
+            leaders.led(group, response.map(TakeCutResponse::getLeader).orElse(0));
+            forward(request, group, deadlineNanos, tries - 1, then);
+          }
+        });
+  }
+
+  private void sendRound(
+      NodeAddress to,
+      CutRoundRequest.Builder round,
+      long timeoutNanos,
+      Consumer<Optional<CutRoundResponse>> then) {
+    CutRoundRequest request = round.setCluster(cluster).build();
+    ask(to, ROUND, request, CutRoundResponse.parser(), timeoutNanos, then);
+  }
+
+  private <T> void ask(
+      NodeAddress to,
+      String method,
+      Message request,
+      Parser<T> parser,
+      long timeoutNanos,
+      Consumer<Optional<T>> then) {
+    node.seams()
+        .rpc()
+        .ask(
+            to.client(),
+            method,
+            request.toByteString(),
+            timeoutNanos,
+            Replies.parsing(
+                parser,
+                response -> loop.execute(() -> then.accept(Optional.of(response))),
+                failure -> loop.execute(() -> then.accept(Optional.empty()))));
+  }
+
+  private static TakeCutResponse.Builder noCoordinator(GroupMembers group) {
+    return Coordinator.failure(
+        Outcome.NO_COORDINATOR, Obstacle.of(group.gid(), Cause.NO_LEADER).text());
+  }
+
+  private static void refuseStranger(RpcReply reply) {
+    reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "the node belongs to another cluster"));
+  }
+}

@@ -1,0 +1,209 @@
+package io.flotilla.shardkv.cut;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.internal.v1.CutObstacle;
+import io.flotilla.internal.v1.CutObstacle.Cause;
+import io.flotilla.internal.v1.CutRoundRequest;
+import io.flotilla.internal.v1.CutRoundRequest.Round;
+import io.flotilla.internal.v1.CutRoundResponse;
+import io.flotilla.internal.v1.CutRoundResponse.RefusedPin;
+import io.flotilla.internal.v1.GroupLook;
+import io.flotilla.internal.v1.PinOrder;
+import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.ReadResult;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/**
+ * Answers the rounds of attempts for the groups that this node leads. It takes part in one attempt
+ * at a time, and rests after each pause, however many callers or coordinators there are. Owned by
+ * the loop.
+ */
+final class LeaderRounds {
+  /** No round may wait, or make others wait, for longer. */
+  static final long LIMIT_NANOS_MAX = 1_000_000_000L;
+
+  private static final int REST_FACTOR = 10;
+  private static final double SECOND_NANOS = 1e9;
+
+  private final EventLoop loop;
+  private final Operations operations;
+  private final CutPins pins;
+  private final Meter meter;
+  private final IntConsumer onDrain;
+  private Optional<Participation> current = Optional.empty();
+  private long restedAtNanos;
+
+  /**
+   * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
+   */
+  LeaderRounds(
+      EventLoop loop, Operations operations, CutPins pins, Meter meter, IntConsumer onDrain) {
+    this.loop = loop;
+    this.operations = operations;
+    this.pins = pins;
+    this.meter = meter;
+    this.onDrain = onDrain;
+    this.restedAtNanos = loop.nanoTime();
+  }
+
+  /** A group has applied entries or changed its role. */
+  void changed(int gid) {
+    if (current.isPresent()) {
+      current.get().changed(gid);
+    }
+  }
+
+  void serve(CutRoundRequest request, Consumer<CutRoundResponse> then) {
+    Consumer<CutRoundResponse.Builder> answer =
+        response -> then.accept(response.setRestNanos(restNanos()).build());
+    switch (request.getRound()) {
+      case ANNOUNCE -> announce(request, answer);
+      case DRAIN, HOLD -> pause(request, answer);
+      case CONFIRM -> new Confirmation(answer).start(request);
+      case RELEASE, UNRECOGNIZED -> {
+        end(request);
+        request.getPinsList().forEach(order -> pins.release(order.getId()));
+        answer.accept(CutRoundResponse.newBuilder());
+      }
+    }
+  }
+
+  private void announce(CutRoundRequest request, Consumer<CutRoundResponse.Builder> answer) {
+    List<OpenGroup> led = new ArrayList<>();
+    for (OpenGroup group : operations.groups()) {
+      if (group.isLedHere()) {
+        led.add(group);
+      }
+    }
+    if (restNanos() > 0 || current.filter(Participation::pausesWriters).isPresent()) {
+      List<Integer> gids = led.stream().map(group -> group.raft().id().gid()).toList();
+      answer.accept(refusal(gids, Cause.RESTING));
+      return;
+    }
+    current.ifPresent(Participation::end);
+    Participation next = new Participation(loop, request.getAttempt(), led, this::paused);
+    current = Optional.of(next);
+    next.announce(limitOf(request), request.getPinsList(), pins, answer);
+  }
+
+  private void pause(CutRoundRequest request, Consumer<CutRoundResponse.Builder> answer) {
+    List<Integer> gids = request.getGroupsList().stream().map(GroupLook::getGid).toList();
+    Optional<Participation> ours = partIn(request).filter(it -> it.expects(request.getRound()));
+    if (ours.isEmpty()) {
+      answer.accept(refusal(gids, Cause.CHANGED));
+      return;
+    }
+    ours.get().pause(request.getRound(), gids, limitOf(request), answer);
+    if (request.getRound() == Round.DRAIN) {
+      gids.forEach(onDrain::accept);
+    }
+  }
+
+  private void end(CutRoundRequest request) {
+    Optional<Participation> ours = partIn(request);
+    if (ours.isPresent()) {
+      current = Optional.empty();
+      ours.get().end();
+    }
+  }
+
+  private Optional<Participation> partIn(CutRoundRequest request) {
+    return current.filter(participation -> participation.isOf(request.getAttempt()));
+  }
+
+  private void paused(long nanos) {
+    meter.observe("flotilla_cut_pause_seconds", nanos / SECOND_NANOS);
+    // A process that was stopped for a minute must not refuse cuts for ten more.
+    long counted = Math.min(nanos, 2 * LIMIT_NANOS_MAX);
+    restedAtNanos = loop.nanoTime() + restNanos() + REST_FACTOR * counted;
+  }
+
+  private long restNanos() {
+    return Math.max(0, restedAtNanos - loop.nanoTime());
+  }
+
+  private static long limitOf(CutRoundRequest request) {
+    return Math.max(0, Math.min(LIMIT_NANOS_MAX, request.getLimitNanos()));
+  }
+
+  private static CutRoundResponse.Builder refusal(List<Integer> gids, Cause cause) {
+    CutRoundResponse.Builder response = CutRoundResponse.newBuilder();
+    gids.forEach(
+        gid -> response.addObstacles(CutObstacle.newBuilder().setGid(gid).setCause(cause)));
+    return response;
+  }
+
+  /** The second look. It needs only the request, so it also succeeds after the pause has ended. */
+  private final class Confirmation {
+    private final Consumer<CutRoundResponse.Builder> answer;
+    private final CutRoundResponse.Builder response = CutRoundResponse.newBuilder();
+    private int missing;
+
+    Confirmation(Consumer<CutRoundResponse.Builder> answer) {
+      this.answer = answer;
+    }
+
+    void start(CutRoundRequest request) {
+      missing = request.getGroupsCount() + 1;
+      request.getGroupsList().forEach(first -> confirm(first, request.getPinsList()));
+      end(request);
+      countDown();
+    }
+
+    private void confirm(GroupLook first, List<PinOrder> orders) {
+      Optional<OpenGroup> found = operations.group(first.getGid()).filter(OpenGroup::isLedHere);
+      if (found.isEmpty()) {
+        refuse(first, Cause.NO_LEADER);
+        return;
+      }
+      OpenGroup group = found.get();
+      GroupStatus status = group.raft().status();
+      // SAFETY cut-looks-twice: the first looks were taken at different times
+      if (!Looks.isUnchanged(first, group.raft().id(), status.term(), status.last().index())) {
+        refuse(first, Cause.CHANGED);
+        return;
+      }
+      if (first.getShardsCount() > 0) {
+        orders.forEach(order -> pin(group, order));
+      }
+      group.raft().readIndex(result -> heardQuorum(first, group, result));
+    }
+
+    private void pin(OpenGroup group, PinOrder order) {
+      pins.pin(group, order)
+          .ifPresent(
+              reason ->
+                  response.addRefusedPins(
+                      RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
+    }
+
+    private void heardQuorum(GroupLook first, OpenGroup group, ReadResult result) {
+      boolean isInTerm = group.raft().status().term() == first.getTerm();
+      // SAFETY cut-needs-a-quorum: the log of a deposed leader is unchanged too
+      if (result instanceof ReadResult.Ready && isInTerm) {
+        response.addGroups(GroupLook.newBuilder().setGid(first.getGid()));
+        countDown();
+      } else {
+        refuse(first, Cause.NO_QUORUM);
+      }
+    }
+
+    private void refuse(GroupLook first, Cause cause) {
+      response.addObstacles(CutObstacle.newBuilder().setGid(first.getGid()).setCause(cause));
+      countDown();
+    }
+
+    private void countDown() {
+      if (--missing == 0) {
+        answer.accept(response);
+      }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.flotilla.shardkv.cut;
+
+import io.flotilla.internal.v1.CutObstacle.Cause;
+import io.flotilla.internal.v1.GroupLook;
+import io.flotilla.raft.GroupId;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.TransactionRows;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * The rules that say whether looks at the groups form a cut. Pure.
+ *
+ * <p>If every group is unchanged in a second look that began after all first looks had ended, then
+ * all groups had these states at one instant. A decision is forgotten only after all its locks are
+ * resolved. So if no group had a decision, every committed transaction was applied everywhere.
+ */
+public final class Looks {
+  private Looks() {}
+
+  /**
+   * Looks at a group that has applied its log up to {@code index}.
+   *
+   * @param bound an exclusive upper bound on the shards that the group knows
+   */
+  public static GroupLook at(
+      GroupId group,
+      long term,
+      long index,
+      int bound,
+      IntFunction<ShardState> shards,
+      TransactionRows transactions) {
+    GroupLook.Builder look =
+        GroupLook.newBuilder()
+            .setGid(group.gid())
+            .setIncarnation(group.incarnation())
+            .setTerm(term)
+            .setIndex(index)
+            .setHasDecision(!transactions.decisions().isEmpty());
+    for (int shard = 0; shard < bound; shard++) {
+      ShardState state = shards.apply(shard);
+      // SAFETY cut-serves-every-shard: the next owner of a frozen shard may have changed it
+      if (state.phase().serves()) {
+        look.addShards(shard).addCounters(state.tally().counter());
+      }
+    }
+    return look.build();
+  }
+
+  /** Whether a leader whose log ends at {@code lastIndex} still has the state of its look. */
+  public static boolean isUnchanged(GroupLook first, GroupId group, long term, long lastIndex) {
+    boolean isSameLeader = first.getIncarnation() == group.incarnation() && first.getTerm() == term;
+    // Equal counters are not enough: a decision may have come and gone without a write at home.
+    // SAFETY cut-compares-the-index: any entry since the look may be a part of a transaction
+    return isSameLeader && first.getIndex() == lastIndex;
+  }
+
+  /**
+   * Why the first looks cannot become a cut, if there is a reason.
+   *
+   * @param ownerOf the gid to blame for a shard that no look serves
+   */
+  public static Optional<Obstacle> obstacle(
+      Collection<GroupLook> looks, int shardCount, IntUnaryOperator ownerOf) {
+    BitSet served = new BitSet();
+    for (GroupLook look : looks) {
+      // SAFETY cut-has-no-decision: another group may not have applied its part yet
+      if (look.getHasDecision()) {
+        return Optional.of(Obstacle.of(look.getGid(), Cause.DECIDING));
+      }
+      look.getShardsList().forEach(served::set);
+    }
+    int missing = served.nextClearBit(0);
+    return missing < shardCount
+        ? Optional.of(Obstacle.of(ownerOf.applyAsInt(missing), Cause.MOVING))
+        : Optional.empty();
+  }
+
+  /** The counter of each shard, from looks that have no obstacle. */
+  public static long[] positions(Collection<GroupLook> looks, int shardCount) {
+    long[] positions = new long[shardCount];
+    for (GroupLook look : looks) {
+      for (int i = 0; i < look.getShardsCount(); i++) {
+        positions[look.getShards(i)] = look.getCounters(i);
+      }
+    }
+    return positions;
+  }
+}
