@@ -7,6 +7,7 @@ import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -52,6 +54,7 @@ final class ClientCore {
   final ReplicaClient replicas;
   final Watchers watchers;
   final Cuts cuts;
+  final Tasks coordination;
   private final ConflictBackoff conflicts;
 
   private final RangeCall.Context ranges;
@@ -77,6 +80,7 @@ final class ClientCore {
     this.admin =
         new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
     this.replicas = new ReplicaClient(seams, deadlineNanos);
+    this.coordination = new Tasks(seams.loop());
     this.conflicts = new ConflictBackoff(seams);
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(this::deny);
@@ -127,6 +131,17 @@ final class ClientCore {
         page,
         deadline ->
             new Scan(ranges, deadline, request, page, rows -> page.complete(result.apply(rows))));
+  }
+
+  CompletableFuture<ScanPage> page(CallOptions options, ScanRequest request) {
+    CompletableFuture<ScanPage> page = seams.loop().newFuture();
+    Consumer<ScanRows> answer =
+        rows -> page.complete(ScanPage.of(rows.response(cluster(), shardCount())));
+    return read(
+        options,
+        request,
+        page,
+        deadline -> new Scan(ranges, deadline, request, page, answer).withoutToken());
   }
 
   CompletableFuture<Long> count(CallOptions options, ScanRequest range) {
@@ -295,6 +310,7 @@ final class ClientCore {
   }
 
   private void refuse() {
+    coordination.close();
     flushes.close();
     inbox.close();
     scanInbox.close();

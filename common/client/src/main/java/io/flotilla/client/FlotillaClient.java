@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.Requests;
@@ -137,6 +138,11 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   @Override
+  public CompletableFuture<ScanPage> scan(Range range) {
+    return core.page(options, range.request());
+  }
+
+  @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
     return core.scan(options, request, rows -> rows.response(core.cluster(), core.shardCount()));
   }
@@ -144,6 +150,11 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return core.watchers.watch(spec, options.deadlineNanos());
+  }
+
+  @Override
+  public Coordination coordination() {
+    return new Coordination(new FlotillaClient(core, options.forParts()), core.coordination);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.Requests;
@@ -327,6 +328,16 @@ public interface KeyValueStore extends AutoCloseable {
    * given start.
    */
   CompletableFuture<Watch> watch(WatchSpec spec);
+
+  /**
+   * Locks, leader election, leases that renew themselves, and caches. They need the store's timers,
+   * so a class that wraps a store must forward this method.
+   */
+  default Coordination coordination() {
+    throw new FlotillaException(
+        FlotillaException.Code.UNSUPPORTED,
+        getClass().getName() + " does not forward coordination");
+  }
 
   /**
    * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.

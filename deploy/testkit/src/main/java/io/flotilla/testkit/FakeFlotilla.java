@@ -10,6 +10,8 @@ import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -49,6 +51,8 @@ public final class FakeFlotilla implements KeyValueStore {
   private final FakePriority priority;
   private final AtomicBoolean isClosed;
   private final EventLoop loop;
+  private final FakeLoop timers;
+  private final Tasks coordination;
   private final Duration deadline;
   private final Optional<Executor> executor;
 
@@ -69,6 +73,8 @@ public final class FakeFlotilla implements KeyValueStore {
     this.transactions = new FakeTransactions(rows, expiry);
     this.isClosed = new AtomicBoolean();
     this.loop = new CallerLoop();
+    this.timers = new FakeLoop(loop, this::now);
+    this.coordination = new Tasks(timers);
     this.deadline = DEADLINE_DEFAULT;
     this.executor = Optional.empty();
   }
@@ -81,6 +87,8 @@ public final class FakeFlotilla implements KeyValueStore {
     this.transactions = store.transactions;
     this.isClosed = store.isClosed;
     this.loop = store.loop;
+    this.timers = store.timers;
+    this.coordination = store.coordination;
     this.deadline = deadline;
     this.executor = executor;
   }
@@ -100,11 +108,18 @@ public final class FakeFlotilla implements KeyValueStore {
     }
   }
 
-  /** Lets time pass, and removes the keys and leases that become due. */
+  /**
+   * Lets time pass, and removes the keys and leases that become due. The leases and locks of {@link
+   * #coordination} are renewed meanwhile.
+   */
   public void advance(Duration time) {
     if (time.isNegative()) {
       throw new IllegalArgumentException("time cannot go back: " + time);
     }
+    timers.advance(time, this::pass);
+  }
+
+  private void pass(Duration time) {
     synchronized (rows) {
       expiry.advance(time);
     }
@@ -169,6 +184,11 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   @Override
+  public Coordination coordination() {
+    return new Coordination(this, coordination);
+  }
+
+  @Override
   public KeyValueStore withDeadline(Duration deadline) {
     Refusals.require(
         deadline.compareTo(Duration.ZERO) > 0 && deadline.compareTo(DEADLINE_MAX) <= 0,
@@ -181,6 +201,7 @@ public final class FakeFlotilla implements KeyValueStore {
     synchronized (rows) {
       isClosed.set(true);
     }
+    coordination.close();
     watches.forEach(watch -> watch.end("the client is closed"));
   }
 

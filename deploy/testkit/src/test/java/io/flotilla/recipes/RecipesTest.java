@@ -1,7 +1,6 @@
 package io.flotilla.recipes;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
-import static io.flotilla.client.Transaction.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -58,20 +57,15 @@ final class RecipesTest {
     }
 
     @Test
-    void lockAndSessionLastExactlyWhileTheyAreRenewed() {
-      FencedLock lock = new FencedLock(store, copyFromUtf8("renewed"), LONG);
+    void sessionLastsExactlyWhileItIsUsed() {
       SessionCache sessions = new SessionCache(store, LONG);
-      FencedLock.Hold hold = lock.acquire("ann");
       String id = sessions.open("cart");
       for (int round = 0; round < 3; round++) {
         advance(LONG.minus(SHORT));
-        assertThat(lock.renew(hold)).isTrue();
         assertThat(sessions.use(id)).contains("cart");
       }
       advance(LONG.plus(SHORT));
-      assertThat(lock.renew(hold)).isFalse();
       assertThat(sessions.use(id)).isEmpty();
-      assertThat(lock.tryAcquire("bob")).isPresent();
     }
 
     private void advance(Duration time) {
@@ -87,42 +81,6 @@ final class RecipesTest {
     }
 
     abstract void passTime();
-
-    @Test
-    void lockFencesItsFormerOwner() {
-      FencedLock lock = new FencedLock(store, copyFromUtf8("lock"), LONG);
-      FencedLock.Hold first = lock.acquire("ann");
-      assertThat(lock.tryAcquire("bob")).isEmpty();
-      lock.release(first);
-      FencedLock.Hold second = lock.acquire("bob");
-      lock.release(first);
-
-      assertThat(second.token()).isGreaterThan(first.token());
-      assertThat(lock.renew(second)).isTrue();
-      assertThat(lock.write(second, put(copyFromUtf8("report"), copyFromUtf8("bob")))).isTrue();
-      assertThat(lock.write(first, put(copyFromUtf8("report"), copyFromUtf8("ann")))).isFalse();
-      assertThat(store.get("report").join()).contains("bob");
-    }
-
-    @Test
-    void candidatesLeadOneAfterAnother() {
-      LeaderElection election =
-          new LeaderElection(new FencedLock(store, copyFromUtf8("leader"), LONG));
-      List<Long> terms = new CopyOnWriteArrayList<>();
-      concurrently(
-          number ->
-              election.lead(
-                  "node" + number,
-                  hold -> {
-                    assertThat(election.leader())
-                        .contains(new LeaderElection.Leader("node" + number, hold.token()));
-                    terms.add(hold.token());
-                    return Collections.frequency(terms, hold.token()) < 2;
-                  }));
-
-      assertThat(terms).hasSize(2 * THREADS).isSorted();
-      assertThat(election.leader()).isEmpty();
-    }
 
     @Test
     void sessionEndsWhenClosedOrIdle() {

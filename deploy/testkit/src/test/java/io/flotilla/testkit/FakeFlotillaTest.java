@@ -7,6 +7,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -38,6 +39,21 @@ class FakeFlotillaTest extends StoreContract {
   @Override
   public KeyValueStore storeToClose() {
     return new FakeFlotilla();
+  }
+
+  @Test
+  void aLockIsRenewedWhileTimeAdvancesAndAWaiterRunsOutOfPatience() {
+    FakeFlotilla fake = new FakeFlotilla();
+    HeldLock lock = fake.coordination().lock("job").join();
+    CompletableFuture<Optional<HeldLock>> waiter = fake.coordination().tryLock("job", HOUR);
+
+    fake.advance(HOUR.minusSeconds(1));
+    assertThat(waiter).isNotDone();
+    fake.advance(Duration.ofSeconds(1));
+
+    assertThat(waiter).isCompletedWithValue(Optional.empty());
+    assertThat(lock.isHeld()).isTrue();
+    fake.close();
   }
 
   @Test

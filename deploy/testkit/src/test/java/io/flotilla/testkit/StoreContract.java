@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What the cluster and the fake both promise. Each test uses its own keys. */
-abstract class StoreContract implements WatchContract, AtomicallyContract, LimitsContract {
+abstract class StoreContract
+    implements CoordinationContract, WatchContract, AtomicallyContract, LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");
   static final Duration HOUR = Duration.ofHours(1);

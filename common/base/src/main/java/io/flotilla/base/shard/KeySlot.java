@@ -2,6 +2,8 @@ package io.flotilla.base.shard;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Key to slot to shard, exactly as Redis Cluster maps keys to slots: CRC16 of the key, or of its
@@ -30,6 +32,19 @@ public final class KeySlot {
   /** The shard of {@code key} among {@code shardCount} shards, a power of two up to 16,384. */
   public static int shard(ByteString key, int shardCount) {
     return slot(key) / (SLOTS / shardCount);
+  }
+
+  /** Whether {@code prefix} has a whole tag, so that all keys that start with it share one slot. */
+  public static boolean hasTag(ByteString prefix) {
+    int open = indexOf(prefix, '{', 0);
+    return open >= 0 && indexOf(prefix, '}', open + 1) > open + 1;
+  }
+
+  /** The shards that can hold a key that starts with {@code prefix}: one or all. */
+  public static List<Integer> shardsOf(ByteString prefix, int shardCount) {
+    return hasTag(prefix)
+        ? List.of(shard(prefix, shardCount))
+        : IntStream.range(0, shardCount).boxed().toList();
   }
 
   /** Whether a cluster may have this many shards. */

@@ -31,8 +31,9 @@ public final class Count extends RangeCall {
 
   @Override
   void begin() {
-    unfinishedShards = shardCount();
-    count(allShards(), request.getAfter());
+    List<Integer> shards = shardsOf(request.getPrefix());
+    unfinishedShards = shards.size();
+    count(shards, request.getAfter());
   }
 
   private void count(List<Integer> shards, ByteString after) {

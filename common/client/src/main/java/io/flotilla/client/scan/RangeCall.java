@@ -1,5 +1,6 @@
 package io.flotilla.client.scan;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * A read of all shards: its requests to their owners, its deadline and its end. Owned by the loop.
@@ -97,8 +97,9 @@ public abstract class RangeCall {
     return client.router().map().orElseThrow().shardCount();
   }
 
-  final List<Integer> allShards() {
-    return IntStream.range(0, shardCount()).boxed().toList();
+  /** All shards, or one if the prefix has a whole tag. */
+  final List<Integer> shardsOf(ByteString prefix) {
+    return KeySlot.shardsOf(prefix, shardCount());
   }
 
   /** The shards by the gid of their owner, which is 0 if they have none. */

@@ -29,6 +29,7 @@ public final class Scan extends RangeCall {
   private ScanRows rows;
   private boolean wantsAllValues;
   private int underWay;
+  private boolean needsToken = true;
 
   /**
    * A scan that has not started.
@@ -47,11 +48,17 @@ public final class Scan extends RangeCall {
     this.rows = new ScanRows(request);
   }
 
+  /** Asks only the shards that can hold the keys. A watch token would need all of them. */
+  public Scan withoutToken() {
+    needsToken = false;
+    return this;
+  }
+
   @Override
   void begin() {
     rows = new ScanRows(request);
     wantsAllValues = false;
-    missing.addAll(allShards());
+    missing.addAll(shardsOf(needsToken ? ByteString.EMPTY : request.getPrefix()));
     askOwners();
   }
 

@@ -4,11 +4,9 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.PollRequest;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 
 /**
  * What to watch, and from where. Without a version or a token, a watch starts now.
@@ -60,15 +58,7 @@ public record WatchSpec(
 
   /** The shards that can hold a watched key: one or all. Public for test fakes. */
   public List<Integer> shards(int shardCount) {
-    return isPrefix && !hasTag()
-        ? IntStream.range(0, shardCount).boxed().toList()
-        : List.of(KeySlot.shard(key, shardCount));
-  }
-
-  private boolean hasTag() {
-    String text = key.toString(StandardCharsets.ISO_8859_1);
-    int open = text.indexOf('{');
-    return open >= 0 && text.indexOf('}', open) > open + 1;
+    return isPrefix ? KeySlot.shardsOf(key, shardCount) : List.of(KeySlot.shard(key, shardCount));
   }
 
   PollRequest.Builder poll(PollRequest.Mode mode, int gid, List<Integer> shards) {

@@ -1,5 +1,7 @@
 package io.flotilla.client.watch;
 
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -52,6 +54,12 @@ public final class WatchToken {
           FlotillaException.Code.INVALID_ARGUMENT, "the token belongs to a watch of other keys");
     }
     return Arrays.copyOfRange(flat().positions, from, from + count);
+  }
+
+  /** Whether a change came before this token of a scan. Not for applications. */
+  public boolean includes(ByteString key, long version) {
+    long[] positions = base.positions;
+    return version <= positions[KeySlot.shard(key, positions.length)];
   }
 
   /** This token with a higher position for one shard, in amortized constant time. */

@@ -31,6 +31,7 @@ import io.flotilla.deploy.data.TxnCommand;
 import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
+import io.flotilla.deploy.lock.LockCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
 import io.flotilla.deploy.shell.ShellCommand;
 import io.flotilla.deploy.view.Reasons;
@@ -123,6 +124,7 @@ public final class CommandTree implements Commands {
 
   private void addTools() {
     add("shell", outer -> new ShellCommand(outer, inner -> new CommandTree(inner, false)));
+    add("lock", LockCommand::new);
     add("bench", BenchCommand::new);
     add("drill", outer -> new DrillCommand(outer, CommandTree::new));
     add("check", CheckCommand::new);

@@ -26,6 +26,7 @@ public enum Feature {
   TIGHT_LIMITS(30),
   QUOTA(25),
   COMPACTIONS(15),
+  COORDINATION(20),
   TRANSACT_IDS(15);
 
   private final int percent;
@@ -67,6 +68,7 @@ public enum Feature {
       case OLD_LEVEL -> new OldLevel(random);
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
+      case COORDINATION -> new Coordinators(random);
       case TRANSACT_IDS -> new TransactIds(random);
       case TIGHT_LIMITS -> new TightLimits(random);
     };

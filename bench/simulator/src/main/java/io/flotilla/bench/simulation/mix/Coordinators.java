@@ -1,0 +1,138 @@
+package io.flotilla.bench.simulation.mix;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.model.Ledger;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * Processes take turns with one lock, and write their tokens under its fence. Some give up waiting,
+ * pause beyond their lease, or close their client. Another process {@linkplain JudgedCache caches}
+ * the keys of the mixed load.
+ */
+final class Coordinators implements Activity {
+  private static final long MILLI = 1_000_000;
+  private static final int PROCESSES = 3;
+  private static final ByteString GUARDED = ByteString.copyFromUtf8("guarded");
+
+  private final RandomGenerator random;
+  private final Duration ttl;
+  private final List<HeldLock> won = new ArrayList<>();
+  private Optional<JudgedCache> cache = Optional.empty();
+  private long endNanos;
+  private int busy;
+
+  Coordinators(RandomGenerator random) {
+    this.random = random;
+    this.ttl = Duration.ofMillis(random.nextLong(1_000, 3_000));
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    endNanos = run.simulation.now() + nanos;
+    IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, "owner" + number).rest());
+    cache = Optional.of(new JudgedCache(run));
+  }
+
+  @Override
+  public void finish(Run run) {
+    run.await("each waiter has had its turn", () -> busy == 0);
+    run.awaitSlowly("the cache is fresh", cache.orElseThrow()::isFresh);
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    long highest = 0;
+    for (Ledger.Change write : JudgedCache.changesOf(run, GUARDED)) {
+      long token = Long.parseLong(write.row().orElseThrow().value().toStringUtf8());
+      Check.that(token >= highest, "locks: token %d has written after token %d", token, highest);
+      highest = token;
+    }
+    run.reached("lock won", won.size());
+  }
+
+  private final class Owner {
+    private final Run run;
+    private final String name;
+    private FlotillaClient client;
+
+    Owner(Run run, String name) {
+      this.run = run;
+      this.name = name;
+      this.client = run.cluster.client(name, Duration.ofSeconds(2));
+    }
+
+    void rest() {
+      long pause = random.nextLong(300 * MILLI);
+      if (run.simulation.now() + pause < endNanos) {
+        busy++;
+        run.simulation.at(pause, "lock", this::contend);
+      }
+    }
+
+    private void done() {
+      busy--;
+      rest();
+    }
+
+    private void contend() {
+      Coordination locks = client.coordination().withTtl(ttl);
+      run.then(
+          random.nextInt(4) == 0
+              ? locks.tryLock("job", Duration.ofMillis(random.nextInt(200)))
+              : locks.lock("job").thenApply(Optional::of),
+          answer -> answer.flatMap(lock -> lock).ifPresentOrElse(this::hold, this::done));
+    }
+
+    private void hold(HeldLock lock) {
+      // Wrong clocks may end a lease early. Then only the fence protects.
+      Check.that(
+          run.has(Feature.WRONG_CLOCK)
+              || !lock.isHeld()
+              || won.stream().noneMatch(HeldLock::isHeld),
+          "locks: %s is held beside an earlier one",
+          lock);
+      won.add(lock);
+      run.then(lock.lost(), cause -> run.reached("lock lost", 1));
+      if (random.nextInt(12) == 0) {
+        run.simulation.node(name).pause(random.nextLong(2 * ttl.toNanos()));
+      }
+      write(lock, random.nextInt(1, 4));
+    }
+
+    /** It does not ask whether it still holds the lock, as if it had been paused after asking. */
+    private void write(HeldLock lock, int left) {
+      ByteString token = ByteString.copyFromUtf8(Long.toString(lock.fence().getVersion()));
+      run.then(
+          client.transact(Transaction.when(lock.fence()).then(Transaction.put(GUARDED, token))),
+          result -> {
+            run.reached("write fenced off", result.filter(it -> !it.succeeded()).stream().count());
+            if (left > 1) {
+              write(lock, left - 1);
+            } else {
+              leave(lock);
+            }
+          });
+    }
+
+    private void leave(HeldLock lock) {
+      if (random.nextInt(20) == 0) {
+        client.close();
+        client = run.cluster.client(name, Duration.ofSeconds(2));
+        done();
+      } else {
+        run.then(lock.release(), released -> done());
+      }
+    }
+  }
+}

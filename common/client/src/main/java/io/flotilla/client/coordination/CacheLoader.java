@@ -1,0 +1,169 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.VersionedValue;
+import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.v1.ScanResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Fills a {@link PrefixCache} page by page, and then watches from the moment of the first page. It
+ * does both again whenever the watch ends. Owned by the loop.
+ */
+final class CacheLoader {
+  private static final long BYTES_MAX = 256L << 20;
+
+  /** What the map takes for a row, besides its key and value. */
+  private static final int ROW_BYTES = 160;
+
+  private final KeyValueStore store;
+  private final Tasks tasks;
+  private final ByteString prefix;
+  private final PrefixCache cache;
+  private final CompletableFuture<PrefixCache> loaded;
+
+  /** When each page was read, by the key after which it began. */
+  private final NavigableMap<ByteString, WatchToken> pages = new TreeMap<>(KeyOrder.UNSIGNED);
+
+  private Optional<Watch> watch = Optional.empty();
+  private boolean hasLoaded;
+  private long bytes;
+
+  CacheLoader(KeyValueStore store, Tasks tasks, ByteString prefix) {
+    this.store = store;
+    this.tasks = tasks;
+    this.prefix = prefix;
+    this.cache = new PrefixCache(prefix);
+    this.loaded = tasks.loop.newFuture();
+  }
+
+  /** Any thread. */
+  CompletableFuture<PrefixCache> start() {
+    tasks.track(cache.ended, this::end);
+    tasks.then(cache.ended, cause -> watch.ifPresent(Watch::close), never -> {});
+    tasks.then(loaded, done -> {}, this::end);
+    tasks.loop.execute(this::load);
+    return loaded;
+  }
+
+  private void load() {
+    pages.clear();
+    read(ByteString.EMPTY);
+  }
+
+  private void read(ByteString after) {
+    if (!cache.ended.isDone()) {
+      whileOpen(store.scan(Range.prefix(prefix).after(after).request()), page -> take(after, page));
+    }
+  }
+
+  /** Replaces the part of the copy that the page covers. */
+  private void take(ByteString after, ScanResponse response) {
+    if (response.getWatchToken().isEmpty()) {
+      end(new FlotillaException(Code.UNSUPPORTED, "a node's release has no watches"));
+      return;
+    }
+    ScanPage page = ScanPage.of(response);
+    pages.put(after, WatchToken.parse(response.getWatchToken()));
+    Map<ByteString, Optional<VersionedValue>> news = new TreeMap<>(KeyOrder.UNSIGNED);
+    NavigableMap<ByteString, VersionedValue> rest = cache.rows.tailMap(after, false);
+    page.next()
+        .map(last -> rest.headMap(last, true))
+        .orElse(rest)
+        .forEach((key, old) -> news.put(key, Optional.empty()));
+    page.rows().forEach(row -> news.put(row.key(), Optional.of(row.value())));
+    news.forEach(this::set);
+    page.next().ifPresentOrElse(this::read, this::follow);
+  }
+
+  private void follow() {
+    WatchToken first = Objects.requireNonNull(pages.firstEntry()).getValue();
+    tasks.then(
+        store.watch(WatchSpec.prefix(prefix).from(first)),
+        opened -> {
+          watch = Optional.of(opened);
+          if (cache.ended.isDone()) {
+            opened.close();
+          } else {
+            hasLoaded = true;
+            loaded.complete(cache);
+            awaitChanges(opened);
+          }
+        },
+        this::failed);
+  }
+
+  private void awaitChanges(Watch opened) {
+    whileOpen(
+        opened.next(),
+        (List<KeyChange> changes) -> {
+          changes.forEach(this::apply);
+          awaitChanges(opened);
+        });
+  }
+
+  private void apply(KeyChange change) {
+    WatchToken read = Objects.requireNonNull(pages.lowerEntry(change.key())).getValue();
+    // SAFETY cache-never-goes-back: a later page may hold a newer state than this change
+    if (!read.includes(change.key(), change.version())) {
+      set(change.key(), change.value().map(value -> new VersionedValue(value, change.version())));
+    }
+  }
+
+  private void set(ByteString key, Optional<VersionedValue> row) {
+    Optional<VersionedValue> old =
+        Optional.ofNullable(
+            row.isPresent() ? cache.rows.put(key, row.get()) : cache.rows.remove(key));
+    bytes += sizeOf(key, row) - sizeOf(key, old);
+    if (bytes > BYTES_MAX) {
+      end(new FlotillaException(Code.INVALID_ARGUMENT, "the prefix is above a cache's 256 MiB"));
+    } else if (!row.equals(old)) {
+      cache.listeners.forEach(listener -> tasks.tell(() -> listener.accept(key)));
+    }
+  }
+
+  private static long sizeOf(ByteString key, Optional<VersionedValue> row) {
+    return row.map(present -> ROW_BYTES + key.size() + present.value().size()).orElse(0);
+  }
+
+  private <T> void whileOpen(CompletableFuture<T> call, Consumer<T> next) {
+    tasks.then(
+        call,
+        answer -> {
+          if (!cache.ended.isDone()) {
+            next.accept(answer);
+          }
+        },
+        this::failed);
+  }
+
+  /** A cluster that was never reached fails the call. Later outages are waited out. */
+  private void failed(FlotillaException failure) {
+    if (hasLoaded ? Tasks.passes(failure) : failure.code() == Code.TOO_OLD) {
+      tasks.loop.schedule(Tasks.RETRY_NANOS, this::load);
+    } else {
+      end(failure);
+    }
+  }
+
+  private void end(FlotillaException cause) {
+    cache.ended.complete(cause);
+    loaded.completeExceptionally(cause);
+  }
+}

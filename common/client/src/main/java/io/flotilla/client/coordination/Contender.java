@@ -1,0 +1,201 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.ScanPage.Row;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * One caller's way through a {@link LockQueue}. A waiter watches only the key before its own, so a
+ * release wakes one waiter. The holder watches its own key, to learn if somebody removes it. A
+ * waiter that loses its lease lines up again. Owned by the loop.
+ */
+final class Contender {
+  private final KeyValueStore store;
+  private final Tasks tasks;
+  private final LockQueue queue;
+  private final ByteString owner;
+  private final Duration ttl;
+  private final CompletableFuture<Optional<HeldLock>> result;
+
+  /** How long it may wait; empty for as long as it takes. */
+  private final Optional<Duration> patience;
+
+  private Optional<Place> current = Optional.empty();
+  private boolean hasSeenQueue;
+
+  Contender(
+      KeyValueStore store,
+      Tasks tasks,
+      LockQueue queue,
+      String owner,
+      Duration ttl,
+      Optional<Duration> patience) {
+    this.store = store;
+    this.tasks = tasks;
+    this.queue = queue;
+    this.owner = ByteString.copyFromUtf8(owner);
+    this.ttl = ttl;
+    this.patience = patience;
+    this.result = tasks.loop.newFuture();
+  }
+
+  /** The result is empty if the patience ran out. Cancelling it leaves the queue. Any thread. */
+  CompletableFuture<Optional<HeldLock>> start() {
+    tasks.track(result, result::completeExceptionally);
+    tasks.then(result, lock -> {}, failure -> current.ifPresent(place -> place.lease.leave()));
+    tasks.loop.execute(this::enter);
+    return result;
+  }
+
+  private void enter() {
+    if (!result.isDone()) {
+      tasks.then(
+          KeptLease.grant(store, tasks, queue.prefix(), ttl),
+          lease -> new Place(lease).take(),
+          failure -> retry(failure, this::enter));
+    }
+  }
+
+  /** A cluster that was never reached fails the call. Later outages are waited out. */
+  private void retry(FlotillaException failure, Runnable step) {
+    if (hasSeenQueue && Tasks.passes(failure)) {
+      tasks.loop.schedule(Tasks.RETRY_NANOS, step);
+    } else {
+      result.completeExceptionally(failure);
+    }
+  }
+
+  /** The patience counts from here, so that even none is enough to get a free lock. */
+  private void beginToWait() {
+    hasSeenQueue = true;
+    patience.ifPresent(
+        time -> {
+          Runnable cancel = tasks.loop.schedule(time.toNanos(), this::giveUp)::cancel;
+          var unused = result.whenComplete((lock, failure) -> cancel.run());
+        });
+  }
+
+  /** Answers after the key is gone, so that a caller that then exits leaves nothing in the way. */
+  private void giveUp() {
+    Optional<Place> waiting = current.filter(place -> place.lease.isAlive());
+    if (waiting.isEmpty()) {
+      result.complete(Optional.empty());
+    } else if (!waiting.get().isHolder) {
+      Runnable answer = () -> result.complete(Optional.empty());
+      tasks.then(waiting.get().lease.release(), done -> answer.run(), failure -> answer.run());
+    }
+  }
+
+  /** A key in the queue. Its steps stop when its lease has ended. */
+  private final class Place {
+    private final KeptLease lease;
+    private final ByteString key;
+    private Optional<Watch> watch = Optional.empty();
+    private long version;
+    private boolean isHolder;
+
+    Place(KeptLease lease) {
+      this.lease = lease;
+      this.key = queue.key(lease.lease());
+    }
+
+    void take() {
+      if (result.isDone()) {
+        lease.leave();
+        return;
+      }
+      current = Optional.of(this);
+      tasks.then(lease.ended, ended -> watch.ifPresent(Watch::close), never -> {});
+      tasks.then(lease.lost(), this::lost, never -> {});
+      tasks.then(
+          store.put(key, owner, PutOptions.lease(lease.lease())),
+          put -> {
+            version = put.version();
+            look();
+          },
+          lease::lose);
+    }
+
+    private void lost(FlotillaException cause) {
+      if (!isHolder) {
+        retry(cause, Contender.this::enter);
+      }
+    }
+
+    private void look() {
+      if (lease.isAlive()) {
+        whileAlive(queue.read(store), this::seen);
+      }
+    }
+
+    private void seen(List<Row> rows) {
+      int place = rows.stream().map(row -> row.value().version()).toList().indexOf(version);
+      if (!hasSeenQueue) {
+        beginToWait();
+      }
+      if (place < 0) {
+        lease.lose(new FlotillaException(Code.LEASE_EXPIRED, "the key of the lock was removed"));
+        return;
+      }
+      // SAFETY first-in-queue-holds: the key before this one may only have been another waiter's
+      if (place == 0) {
+        hold();
+      }
+      awaitChange(rows.get(Math.max(0, place - 1)));
+    }
+
+    private void hold() {
+      if (!isHolder) {
+        isHolder = true;
+        if (!result.complete(Optional.of(new HeldLock(queue.name(), key, version, lease)))) {
+          lease.leave();
+        }
+      }
+    }
+
+    private void awaitChange(Row row) {
+      tasks.then(
+          store.watch(WatchSpec.key(row.key()).afterVersion(row.value().version())),
+          opened -> {
+            watch = Optional.of(opened);
+            if (lease.isAlive()) {
+              CompletableFuture<?> change = opened.next();
+              var unused = change.whenComplete((changes, failure) -> opened.close());
+              whileAlive(change, changes -> look());
+            } else {
+              opened.close();
+            }
+          },
+          this::failed);
+    }
+
+    private <T> void whileAlive(CompletableFuture<T> call, Consumer<T> next) {
+      tasks.then(
+          call,
+          answer -> {
+            if (lease.isAlive()) {
+              next.accept(answer);
+            }
+          },
+          this::failed);
+    }
+
+    private void failed(FlotillaException failure) {
+      if (hasSeenQueue && Tasks.passes(failure)) {
+        tasks.loop.schedule(Tasks.RETRY_NANOS, this::look);
+      } else {
+        lease.lose(failure);
+      }
+    }
+  }
+}

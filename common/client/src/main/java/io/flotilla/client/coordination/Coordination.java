@@ -1,0 +1,124 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.handoff.Futures;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Starts locks, elections, leases that renew themselves, and caches. Immutable and thread-safe.
+ *
+ * <p>A call fails if it cannot reach the cluster at its start. After that, a waiter or a cache
+ * waits out every outage. Cancelling a future ends its wait.
+ */
+public final class Coordination {
+  private static final Duration TTL_DEFAULT = Duration.ofSeconds(15);
+  private static final Duration TTL_MIN = Duration.ofSeconds(1);
+  private static final Duration TIME_MAX = Duration.ofDays(365);
+
+  /**
+   * The holder of a lock.
+   *
+   * @param name what it passed to {@link #campaign}; empty for a plain lock
+   * @param token its fencing token
+   */
+  public record Leader(String name, long token) {}
+
+  private final KeyValueStore store;
+  private final Tasks tasks;
+  private final Duration ttl;
+
+  /**
+   * Public for other client implementations and for test fakes.
+   *
+   * @param store must not refuse calls for the application's load, or that load would end leases
+   */
+  public Coordination(KeyValueStore store, Tasks tasks) {
+    this(store, tasks, TTL_DEFAULT);
+  }
+
+  private Coordination(KeyValueStore store, Tasks tasks, Duration ttl) {
+    this.store = store;
+    this.tasks = tasks;
+    this.ttl = ttl;
+  }
+
+  /**
+   * The same with another TTL than 15 s. Others wait that long for a holder that has died, and a
+   * living holder survives an outage of about half that time.
+   */
+  public Coordination withTtl(Duration ttl) {
+    if (ttl.compareTo(TTL_MIN) < 0 || ttl.compareTo(TIME_MAX) > 0) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT, "the TTL must be from 1 s to 365 days");
+    }
+    return new Coordination(store, tasks, ttl);
+  }
+
+  /** Waits for a lock. Waiters get it in the order in which they came. */
+  public CompletableFuture<HeldLock> lock(String name) {
+    return campaign(name, "");
+  }
+
+  /** The same, but empty if others still have the lock after {@code wait}, which may be zero. */
+  public CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration wait) {
+    Duration patience = wait.isNegative() ? Duration.ZERO : wait;
+    return contend(name, "", Optional.of(patience).filter(time -> time.compareTo(TIME_MAX) < 0));
+  }
+
+  /**
+   * Waits to become the leader. An election is a lock whose holder publishes a name, such as its
+   * address.
+   */
+  public CompletableFuture<HeldLock> campaign(String election, String candidate) {
+    CompletableFuture<Optional<HeldLock>> won = contend(election, candidate, Optional.empty());
+    CompletableFuture<HeldLock> lock = Futures.map(won, Optional::orElseThrow);
+    // The lock may be won between the two futures, just as the caller gives up.
+    Futures.onCancel(
+        lock,
+        () -> {
+          var unused = won.thenAccept(late -> late.ifPresent(HeldLock::leave));
+        });
+    return lock;
+  }
+
+  /** The leader of an election, or the holder of a lock; empty if there is none. */
+  public CompletableFuture<Optional<Leader>> leader(String election) {
+    try {
+      return new LockQueue(election)
+          .read(store)
+          .thenApply(
+              rows ->
+                  rows.stream()
+                      .findFirst()
+                      .map(
+                          row ->
+                              new Leader(
+                                  row.value().value().toStringUtf8(), row.value().version())));
+    } catch (FlotillaException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
+  }
+
+  /** Grants a lease for {@code key} and the keys with its {@code {tag}}, and keeps it alive. */
+  public CompletableFuture<KeptLease> lease(ByteString key) {
+    return KeptLease.grant(store, tasks, key, ttl);
+  }
+
+  /** Loads all keys with a prefix, up to 256 MiB, and keeps them fresh. */
+  public CompletableFuture<PrefixCache> cache(ByteString prefix) {
+    return new CacheLoader(store, tasks, prefix).start();
+  }
+
+  private CompletableFuture<Optional<HeldLock>> contend(
+      String name, String owner, Optional<Duration> patience) {
+    try {
+      return new Contender(store, tasks, new LockQueue(name), owner, ttl, patience).start();
+    } catch (FlotillaException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Transaction;
+import io.flotilla.v1.Compare;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A lock, or the leadership of an election, that this process has won. It lasts until it is closed
+ * or lost. Thread-safe, and not reentrant.
+ *
+ * <p>A process can be paused just after it has seen that it holds the lock. So guard every write:
+ * in this store with a transaction, and elsewhere with the {@link #token}.
+ */
+public final class HeldLock implements AutoCloseable {
+  private final String name;
+  private final ByteString key;
+  private final long token;
+  private final KeptLease lease;
+
+  HeldLock(String name, ByteString key, long token, KeptLease lease) {
+    this.name = name;
+    this.key = key;
+    this.token = token;
+    this.lease = lease;
+  }
+
+  /**
+   * The fencing token. Each holder has a higher one than all before it, so another system can
+   * refuse a token below the highest that it has seen.
+   *
+   * @throws FlotillaException LEASE_EXPIRED if the lock is lost or released
+   */
+  public long token() {
+    if (!isHeld()) {
+      throw new FlotillaException(
+          FlotillaException.Code.LEASE_EXPIRED, "the lock " + name + " is no longer held");
+    }
+    return token;
+  }
+
+  /**
+   * A condition for {@link Transaction#when} that holds only until another process can get the
+   * lock.
+   */
+  public Compare fence() {
+    return Transaction.version(key, token);
+  }
+
+  /** Whether no other process can have the lock now. Once it is false, it stays false. */
+  public boolean isHeld() {
+    return lease.isAlive();
+  }
+
+  /** Completes with the cause when the lock is lost. It never completes after a release. */
+  public CompletableFuture<FlotillaException> lost() {
+    return lease.lost();
+  }
+
+  /** Passes the lock on. It never frees the lock of a later holder. */
+  public CompletableFuture<Void> release() {
+    return lease.release();
+  }
+
+  /** Releases the lock, and waits for that as {@link KeptLease#close} does. */
+  @Override
+  public void close() {
+    lease.close();
+  }
+
+  void leave() {
+    lease.leave();
+  }
+
+  @Override
+  public String toString() {
+    return "lock " + name + " with token " + token;
+  }
+}

@@ -1,0 +1,172 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Lease;
+import io.flotilla.client.handoff.Futures;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A lease that renews itself until it is closed or lost. It counts as lost as soon as this process
+ * cannot be sure that it is alive, which is before the cluster ends it. Thread-safe.
+ */
+public final class KeptLease implements AutoCloseable {
+  private static final int RENEWALS_PER_TTL = 3;
+
+  /** The last part of the TTL is left for stopping, and for clocks that run at different rates. */
+  private static final int MARGIN_OF = 10;
+
+  /** Completes at the loss or release. */
+  final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  private final KeyValueStore store;
+  private final Tasks tasks;
+  private final Lease lease;
+  private final long ttlNanos;
+  private final CompletableFuture<FlotillaException> lost;
+  private final AtomicBoolean isOver = new AtomicBoolean();
+
+  /** When the last successful renewal was sent. */
+  private volatile long renewedNanos;
+
+  private volatile Timeout renewal = () -> {};
+  private volatile Timeout watchdog = () -> {};
+
+  private KeptLease(
+      KeyValueStore store, Tasks tasks, Lease lease, long ttlNanos, long grantedNanos) {
+    this.store = store;
+    this.tasks = tasks;
+    this.lease = lease;
+    this.ttlNanos = ttlNanos;
+    this.renewedNanos = grantedNanos;
+    this.lost = tasks.loop.newFuture();
+  }
+
+  static CompletableFuture<KeptLease> grant(
+      KeyValueStore store, Tasks tasks, ByteString key, Duration ttl) {
+    CompletableFuture<KeptLease> granted = tasks.loop.newFuture();
+    tasks.track(granted, granted::completeExceptionally);
+    long sentNanos = tasks.loop.nanoTime();
+    tasks.then(
+        store.grantLease(key, ttl),
+        lease -> {
+          KeptLease kept = new KeptLease(store, tasks, lease, ttl.toNanos(), sentNanos);
+          tasks.track(kept.ended, kept::lose);
+          kept.renewed(sentNanos);
+          if (!granted.complete(kept)) {
+            kept.leave();
+          }
+        },
+        granted::completeExceptionally);
+    return granted;
+  }
+
+  /** The lease, for {@link io.flotilla.client.PutOptions#lease}. */
+  public Lease lease() {
+    return lease;
+  }
+
+  /** Whether the lease is surely alive now. Once it is false, it stays false. */
+  public boolean isAlive() {
+    // SAFETY holder-doubts-first: a paused process may ask before its timers have run
+    if (nanosLeft() <= 0) {
+      lose(new FlotillaException(Code.LEASE_EXPIRED, "the lease could not be renewed in time"));
+    }
+    return !isOver.get();
+  }
+
+  /** Completes with the cause when the lease is lost. It never completes after a release. */
+  public CompletableFuture<FlotillaException> lost() {
+    return lost.copy();
+  }
+
+  /** Stops the renewals, and removes the lease with its keys. */
+  public CompletableFuture<Void> release() {
+    isOver.set(true);
+    CompletableFuture<Void> revoked = Futures.map(store.revoke(lease), existed -> null);
+    stop();
+    return revoked;
+  }
+
+  /**
+   * Releases the lease, and waits for that unless it is lost or the caller is a continuation. If
+   * the release fails, the lease ends after its TTL.
+   */
+  @Override
+  public void close() {
+    if (!isOver.get()) {
+      CompletableFuture<Void> released = release().exceptionally(failure -> null);
+      if (!tasks.loop.inLoop()) {
+        released.join();
+      }
+    }
+  }
+
+  /**
+   * Gives the lease up. It may still be alive in the cluster, where others wait for its end. It is
+   * revoked after the margin, in which the application stops its work.
+   */
+  void lose(FlotillaException cause) {
+    if (isOver.compareAndSet(false, true)) {
+      lost.complete(cause);
+      stop();
+      tasks.loop.schedule(ttlNanos / MARGIN_OF, this::leave);
+    }
+  }
+
+  /** Releases the lease without waiting. */
+  void leave() {
+    var unused = release();
+  }
+
+  private void stop() {
+    renewal.cancel();
+    watchdog.cancel();
+    ended.complete(null);
+  }
+
+  private long nanosLeft() {
+    return ttlNanos - ttlNanos / MARGIN_OF - (tasks.loop.nanoTime() - renewedNanos);
+  }
+
+  private void renewed(long sentNanos) {
+    if (isAlive()) {
+      renewedNanos = sentNanos;
+      watchdog.cancel();
+      watchdog = tasks.loop.schedule(Math.max(0, nanosLeft()), this::isAlive);
+      renewAfter(ttlNanos / RENEWALS_PER_TTL - (tasks.loop.nanoTime() - sentNanos));
+    }
+  }
+
+  private void renewAfter(long nanos) {
+    renewal = tasks.loop.schedule(Math.max(0, nanos), this::renew);
+  }
+
+  private void renew() {
+    if (!isAlive()) {
+      return;
+    }
+    long sentNanos = tasks.loop.nanoTime();
+    tasks.then(
+        store.keepAlive(lease),
+        exists -> {
+          if (exists) {
+            renewed(sentNanos);
+          } else {
+            lose(new FlotillaException(Code.LEASE_EXPIRED, "the lease has expired or was revoked"));
+          }
+        },
+        failure -> {
+          if (Tasks.passes(failure)) {
+            renewAfter(Tasks.RETRY_NANOS);
+          } else {
+            lose(failure);
+          }
+        });
+  }
+}

@@ -1,0 +1,62 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Lease;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage.Row;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The keys of one lock. Each contender has one, under its own lease. They share a tag, so their
+ * versions give the order of arrival, and the key with the lowest version holds the lock.
+ *
+ * @param name the lock's name, with which its keys begin, so that rights on a prefix cover them
+ */
+record LockQueue(String name) {
+  LockQueue {
+    if (name.isEmpty() || !KeySlot.hasTag(prefixOf(name))) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT,
+          "the name of a lock must not be empty, and its first { must not be followed by }");
+    }
+  }
+
+  ByteString prefix() {
+    return prefixOf(name);
+  }
+
+  ByteString key(Lease lease) {
+    return prefix().concat(ByteString.copyFromUtf8(Long.toString(lease.id())));
+  }
+
+  /** The contenders in their order. One that was there during the whole call is among them. */
+  CompletableFuture<List<Row>> read(KeyValueStore store) {
+    return read(store, Range.prefix(prefix()).limit(KeyLimits.SCAN_ROWS_MAX), new ArrayList<>());
+  }
+
+  private CompletableFuture<List<Row>> read(KeyValueStore store, Range range, List<Row> rows) {
+    return store
+        .scan(range)
+        .thenCompose(
+            page -> {
+              rows.addAll(page.rows());
+              if (page.next().isPresent()) {
+                return read(store, range.after(page.next().get()), rows);
+              }
+              rows.sort(Comparator.comparingLong(row -> row.value().version()));
+              return CompletableFuture.completedFuture(rows);
+            });
+  }
+
+  /** The hash spreads the locks over the shards. A tag in the name comes first, and so wins. */
+  private static ByteString prefixOf(String name) {
+    return ByteString.copyFromUtf8(name + "/{lock-" + Integer.toHexString(name.hashCode()) + "}/");
+  }
+}

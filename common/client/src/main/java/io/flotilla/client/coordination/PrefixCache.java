@@ -1,0 +1,75 @@
+package io.flotilla.client.coordination;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.VersionedValue;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * A copy of all keys with a prefix, which a watch keeps fresh. Reads make no call. A key never goes
+ * back to an older state, but the copy lags behind the cluster, in an outage for as long as that
+ * lasts, and it may show a part of a transaction. Thread-safe.
+ */
+public final class PrefixCache implements AutoCloseable {
+  /** Only the {@link CacheLoader} changes them. */
+  final NavigableMap<ByteString, VersionedValue> rows =
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+
+  final List<Consumer<ByteString>> listeners = new CopyOnWriteArrayList<>();
+
+  /** Completes with the reason why the copy is no longer kept fresh. */
+  final CompletableFuture<FlotillaException> ended = new CompletableFuture<>();
+
+  private final ByteString prefix;
+
+  PrefixCache(ByteString prefix) {
+    this.prefix = prefix;
+  }
+
+  /** The value of a key, as text. The key includes the prefix. */
+  public Optional<String> get(String key) {
+    return get(ByteString.copyFromUtf8(key)).map(ByteString::toStringUtf8);
+  }
+
+  /** The value of a key, which includes the prefix. */
+  public Optional<ByteString> get(ByteString key) {
+    if (!key.startsWith(prefix)) {
+      throw new FlotillaException(
+          FlotillaException.Code.INVALID_ARGUMENT,
+          "the key does not start with the prefix of the cache");
+    }
+    return Optional.ofNullable(rows().get(key)).map(VersionedValue::value);
+  }
+
+  /**
+   * All keys in their order. The map follows later changes.
+   *
+   * @throws FlotillaException if the cache is closed or cannot go on, as after the loss of a right
+   */
+  public NavigableMap<ByteString, VersionedValue> rows() {
+    if (ended.isDone()) {
+      FlotillaException cause = ended.join();
+      throw new FlotillaException(cause.code(), String.valueOf(cause.getMessage()));
+    }
+    return Collections.unmodifiableNavigableMap(rows);
+  }
+
+  /** Tells {@code listener} of each key that has changed in the copy. It must not block. */
+  public void onChange(Consumer<ByteString> listener) {
+    listeners.add(listener);
+  }
+
+  @Override
+  public void close() {
+    ended.complete(
+        new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the cache is closed"));
+  }
+}

@@ -1,0 +1,94 @@
+package io.flotilla.client.coordination;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * The background work of one store's leases, locks and caches. Their steps run on its loop, and
+ * they all end when it is closed. Any thread. Not for applications.
+ */
+public final class Tasks {
+  /** A call has already been repeated until its deadline, so this only prevents a busy loop. */
+  static final long RETRY_NANOS = 100_000_000;
+
+  final EventLoop loop;
+  private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
+  private final AtomicLong numbers = new AtomicLong();
+  private volatile boolean isClosed;
+
+  /**
+   * @param loop runs one task at a time
+   */
+  public Tasks(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  /** Ends all work. The loop may have stopped already. */
+  public void close() {
+    isClosed = true;
+    running.values().forEach(end -> end.accept(closed()));
+  }
+
+  /** Calls {@code end} if the store is closed before {@code ended} completes. */
+  void track(CompletableFuture<?> ended, Consumer<FlotillaException> end) {
+    long number = numbers.incrementAndGet();
+    running.put(number, end);
+    var unused = ended.whenComplete((value, failure) -> running.remove(number));
+    if (isClosed) {
+      end.accept(closed());
+    }
+  }
+
+  /** Continues in a task of the loop, because a future's own stages may run on other threads. */
+  <T> void then(
+      CompletableFuture<T> call, Consumer<T> onResult, Consumer<FlotillaException> onFailure) {
+    var unused =
+        call.whenComplete(
+            (result, failure) ->
+                loop.execute(
+                    failure == null
+                        ? () -> onResult.accept(result)
+                        : () -> onFailure.accept(typed(failure))));
+  }
+
+  /** Runs an application's listener, which must not be able to stop the loop. */
+  void tell(Runnable listener) {
+    loop.runContinuation(
+        () -> {
+          try {
+            listener.run();
+          } catch (RuntimeException failure) {
+            System.getLogger(Tasks.class.getName())
+                .log(Level.WARNING, "a listener has failed", failure);
+          }
+        });
+  }
+
+  /** Whether a later attempt can succeed without anybody's help. */
+  static boolean passes(FlotillaException failure) {
+    return switch (failure.code()) {
+      case UNAVAILABLE, UNKNOWN_OUTCOME, BUSY, SESSION_EXPIRED, LEASE_EXPIRED, TOO_OLD -> true;
+      default -> false;
+    };
+  }
+
+  private static FlotillaException typed(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof FlotillaException known) {
+        return known;
+      }
+    }
+    return new FlotillaException(Code.UNKNOWN_OUTCOME, failure.toString());
+  }
+
+  private static FlotillaException closed() {
+    return new FlotillaException(Code.UNAVAILABLE, "the client is closed");
+  }
+}

@@ -1,0 +1,105 @@
+package io.flotilla.deploy.lock;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.SignalStop;
+import io.flotilla.deploy.view.Reasons;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs a program while it holds a lock, and ends the program if the lock is lost. */
+@Command(
+    name = "lock",
+    description = {
+      "Wait for the lock NAME, run COMMAND, and release the lock. Write -- before COMMAND.",
+      "COMMAND gets the fencing token in FLOTILLA_LOCK_TOKEN, and its exit code is passed on. If"
+          + " the lock is lost or a signal comes, COMMAND is ended and the exit code is 4."
+    })
+public final class LockCommand extends ClientCommand {
+  /** The holder learns of a loss a tenth of the TTL before the cluster passes the lock on. */
+  private static final int GRACES_PER_TTL = 20;
+
+  private static final Duration SIGNAL_GRACE = Duration.ofSeconds(10);
+
+  @Parameters(index = "0", paramLabel = "NAME")
+  private String name = "";
+
+  @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND")
+  private List<String> command = List.of();
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      converter = Converters.Span.class,
+      description = "How long the lock outlives a holder that has died. Default: 15s.")
+  private Duration ttl = Duration.ofSeconds(15);
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      converter = Converters.Span.class,
+      description = "Exit with 1 if others have the lock for this long. Default: no limit.")
+  private Optional<Duration> patience = Optional.empty();
+
+  public LockCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) {
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+      throw CommandFailure.usage("the name of a lock must be UTF-8 text");
+    }
+    Program program = new Program(command, shell().env());
+    Coordination coordination = client.coordination().withTtl(ttl);
+    CompletableFuture<Optional<HeldLock>> waiting =
+        coordination.tryLock(name, patience.orElse(ChronoUnit.FOREVER.getDuration()));
+    Runnable stop =
+        () -> {
+          program.end(SIGNAL_GRACE);
+          if (waiting.cancel(false)) {
+            Await.end(client.flush().exceptionally(failure -> null));
+          } else {
+            Await.end(waiting.exceptionally(failure -> Optional.empty()))
+                .ifPresent(HeldLock::close);
+          }
+        };
+    try (SignalStop signals = new SignalStop(shell(), stop, Exit.UNKNOWN)) {
+      signals.arm();
+      Optional<HeldLock> won = Await.end(waiting);
+      try (HeldLock lock =
+          won.orElseThrow(() -> CommandFailure.of(Exit.NO, "another process has the lock"))) {
+        return runUnder(lock, program);
+      }
+    }
+  }
+
+  private int runUnder(HeldLock lock, Program program) {
+    CompletableFuture<Integer> exit = program.start(lock.token());
+    CompletableFuture<FlotillaException> lost = lock.lost();
+    Await.end(CompletableFuture.anyOf(exit, lost));
+    if (!lock.isHeld()) {
+      program.end(ttl.dividedBy(GRACES_PER_TTL));
+      throw CommandFailure.of(
+          Exit.UNKNOWN,
+          "the lock was lost while the command ran: %s; the command has ended",
+          Reasons.of(Await.end(lost)));
+    }
+    return exit.join();
+  }
+}

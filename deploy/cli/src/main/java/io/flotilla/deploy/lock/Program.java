@@ -1,0 +1,79 @@
+package io.flotilla.deploy.lock;
+
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.view.Reasons;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The program that runs under a lock, with the streams of this process. Thread-safe. */
+final class Program {
+  private static final String LOCALE = "LC_ALL";
+
+  private final ProcessBuilder builder;
+  private Optional<Process> process = Optional.empty();
+  private boolean isEnded;
+
+  Program(List<String> words, Map<String, String> environment) {
+    // The JDK would pass a question mark for each byte that the locale's encoding lacks.
+    boolean isUtf8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8);
+    Charset encoding = isUtf8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII;
+    if (!words.stream().allMatch(word -> encoding.newEncoder().canEncode(word))) {
+      throw CommandFailure.usage("the command must be %s text; put it into a script", encoding);
+    }
+    this.builder = new ProcessBuilder(words).inheritIO();
+    // A variable that is left alone keeps its bytes, whatever their encoding.
+    environment.forEach(builder.environment()::putIfAbsent);
+    Optional.ofNullable(System.getProperty("flotilla.locale")).ifPresent(this::restoreLocale);
+  }
+
+  /** The result is the exit code. */
+  synchronized CompletableFuture<Integer> start(long token) {
+    if (isEnded) {
+      throw CommandFailure.of(Exit.UNKNOWN, "interrupted");
+    }
+    builder.environment().put("FLOTILLA_LOCK_TOKEN", Long.toString(token));
+    try {
+      process = Optional.of(builder.start());
+    } catch (IOException refused) {
+      throw CommandFailure.usage("%s", Reasons.of(refused));
+    }
+    return process.get().onExit().thenApply(Process::exitValue);
+  }
+
+  /** Asks the program and its children to end, and kills those that remain after {@code grace}. */
+  void end(Duration grace) {
+    List<ProcessHandle> family = family();
+    family.forEach(ProcessHandle::destroy);
+    CompletableFuture.allOf(
+            family.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, grace.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
+    Stream.concat(family().stream(), family.stream()).forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private synchronized List<ProcessHandle> family() {
+    isEnded = true;
+    return process.stream()
+        .filter(Process::isAlive)
+        .flatMap(root -> Stream.concat(Stream.of(root.toHandle()), root.descendants()))
+        .toList();
+  }
+
+  /** The start script has replaced the variable for the sake of this JVM. */
+  private void restoreLocale(String callers) {
+    if (callers.isEmpty()) {
+      builder.environment().remove(LOCALE);
+    } else {
+      builder.environment().put(LOCALE, callers);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.flotilla.deploy.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.playground.SingleNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("process")
+final class LockCommandTest {
+  @TempDir static Path temp;
+  private static SingleNode node;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(temp.resolve("node"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void theCommandGetsTheTokenAndItsWordsAndPassesOnItsExitCode() throws IOException {
+    Path out = temp.resolve("out");
+    String script = "echo \"$FLOTILLA_LOCK_TOKEN $1\" > \"$0\"; exit 7";
+
+    CommandResult result = node.run("lock", "a", "--", "sh", "-c", script, out.toString(), "$x -h");
+
+    assertThat(result.exit()).isEqualTo(7);
+    assertThat(Files.readString(out)).matches("[1-9][0-9]* \\$x -h\n");
+    assertThat(node.run("count", "--prefix", "a/").out()).isEqualTo("0\n");
+  }
+
+  @Test
+  void aBusyLockOrAMissingProgramRunsNothing() {
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint());
+        HeldLock held = client.coordination().lock("b").join()) {
+      CommandResult busy = node.run("lock", "b", "--wait", "0s", "--", "true");
+
+      assertThat(busy.exit()).isEqualTo(1);
+      assertThat(busy.err()).contains("another process has the lock");
+      assertThat(held.isHeld()).isTrue();
+    }
+    node.run("lock", "b", "--", "no-such-program").refused("no-such-program");
+    node.run("lock", "b", "--wait", "0s", "--", "true").succeeded();
+  }
+
+  @Test
+  void aLostLockEndsTheCommandWithItsChildren() throws IOException {
+    Path pid = temp.resolve("pid");
+    String script = "trap '' TERM; sleep 600 & echo $! > \"$0.new\"; mv \"$0.new\" \"$0\"; wait";
+    CompletableFuture<CommandResult> running =
+        CompletableFuture.supplyAsync(
+            () -> node.run("lock", "c", "--", "sh", "-c", script, pid.toString()));
+    while (!Files.exists(pid) && !running.isDone()) {
+      Await.pause(10);
+    }
+
+    String key = node.run("scan", "--prefix", "c/").out().split("\t", -1)[0];
+    node.run("delete", key).succeeded();
+
+    assertThat(running.join().exit()).isEqualTo(4);
+    assertThat(running.join().err()).contains("the lock was lost");
+    // A killed child may stay as a zombie, which has no command.
+    ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+        .ifPresent(child -> assertThat(child.info().command()).isEmpty());
+  }
+}

@@ -1,0 +1,140 @@
+package io.flotilla.testkit;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.coordination.KeptLease;
+import io.flotilla.client.coordination.PrefixCache;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The part of {@link StoreContract} about locks, elections, kept leases and caches. */
+interface CoordinationContract {
+  KeyValueStore store();
+
+  KeyValueStore storeToClose();
+
+  @Test
+  default void threadsHoldALockOneAfterAnotherWithGrowingTokens() {
+    List<Long> tokens = new ArrayList<>();
+    Runnable work =
+        () -> {
+          for (int turn = 0; turn < 5; turn++) {
+            try (HeldLock lock = store().coordination().lock("threads").join()) {
+              tokens.add(lock.token());
+            }
+          }
+        };
+
+    IntStream.range(0, 8)
+        .mapToObj(number -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(tokens).hasSize(40).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  default void aTryGetsAFreeLockAndLeavesNothingInTheWayOfABusyOne() {
+    Coordination locks = store().coordination();
+    HeldLock first = locks.tryLock("try", Duration.ZERO).join().orElseThrow();
+
+    assertThat(locks.tryLock("try", Duration.ZERO).join()).isEmpty();
+    assertThat(locks.tryLock("try", Duration.ofMillis(20)).join()).isEmpty();
+    first.close();
+
+    assertThat(locks.leader("try").join()).isEmpty();
+    assertThat(first.lost()).isNotDone();
+  }
+
+  @Test
+  default void aHolderWhoseKeyIsRemovedLearnsItAndIsFencedOff() {
+    Coordination locks = store().coordination();
+    HeldLock ann = locks.campaign("boss", "ann").join();
+    CompletableFuture<HeldLock> bob = locks.campaign("boss", "bob");
+    long token = ann.token();
+    assertThat(locks.leader("boss").join()).contains(new Coordination.Leader("ann", token));
+
+    store().delete(ann.fence().getKey()).join();
+
+    assertThat(ann.lost().join().code()).isEqualTo(Code.LEASE_EXPIRED);
+    assertThatThrownBy(ann::token).hasMessageContaining("boss is no longer held");
+    assertThat(store().transact(Transaction.when(ann.fence())).join().succeeded()).isFalse();
+    ann.release().join();
+    assertThat(bob.join().token()).isGreaterThan(token);
+    assertThat(store().transact(Transaction.when(bob.join().fence())).join().succeeded()).isTrue();
+    bob.join().close();
+  }
+
+  @Test
+  default void theKeysOfAKeptLeaseGoWhenItIsClosed() {
+    ByteString key = copyFromUtf8("{kept}address");
+    try (KeptLease kept = store().coordination().lease(key).join()) {
+      store().put(key, key, PutOptions.lease(kept.lease())).join();
+      assertThat(kept.isAlive()).isTrue();
+    }
+
+    assertThat(store().exists(key).join()).isFalse();
+  }
+
+  @Test
+  default void aCacheFollowsItsPrefixAlsoWhenAListenerFails() throws InterruptedException {
+    store().put("cached/old", "1").join();
+    BlockingQueue<ByteString> changed = new LinkedBlockingQueue<>();
+    PrefixCache cache = store().coordination().cache(copyFromUtf8("cached/")).join();
+    cache.onChange(key -> Integer.parseInt(key.toStringUtf8()));
+    cache.onChange(changed::add);
+    assertThat(cache.get("cached/old")).contains("1");
+
+    store().put("cached/new", "2").join();
+    assertThat(changed.take()).isEqualTo(copyFromUtf8("cached/new"));
+    store().delete("cached/old").join();
+    changed.take();
+
+    assertThat(cache.rows()).containsOnlyKeys(copyFromUtf8("cached/new"));
+    assertThatThrownBy(() -> cache.get("new")).hasMessageContaining("prefix");
+    cache.close();
+    assertThatThrownBy(cache::rows).hasMessageContaining("closed");
+  }
+
+  @Test
+  default void closingTheStoreEndsHoldersWaitersAndCaches() {
+    KeyValueStore store = storeToClose();
+    HeldLock held = store.coordination().lock("closing").join();
+    CompletableFuture<HeldLock> waiting = store.coordination().lock("closing");
+    PrefixCache cache = store.coordination().cache(copyFromUtf8("closing/none")).join();
+
+    store.close();
+
+    assertThat(held.lost().join()).hasMessageContaining("closed");
+    assertThatThrownBy(waiting::join).hasMessageContaining("closed");
+    assertThatThrownBy(cache::rows).hasMessageContaining("closed");
+    assertThatThrownBy(store.coordination().lock("closing")::join).hasMessageContaining("closed");
+  }
+
+  @Test
+  default void aNameWhoseKeysWouldScatterIsRefused() {
+    for (String name : List.of("", "a{}b", "x".repeat(5_000))) {
+      assertThatThrownBy(store().coordination().lock(name)::join)
+          .cause()
+          .isInstanceOfSatisfying(
+              FlotillaException.class,
+              failure -> assertThat(failure.code()).isEqualTo(Code.INVALID_ARGUMENT));
+    }
+  }
+}
