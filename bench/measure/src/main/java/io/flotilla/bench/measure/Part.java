@@ -14,6 +14,7 @@ enum Part {
   TLS,
   TRANSACTIONS,
   WATCHES,
+  LOCKS,
   GROUPS,
   CLIENTS,
   MOVES,
@@ -34,6 +35,7 @@ enum Part {
       case TLS -> RatioParts.tls(lab, section);
       case TRANSACTIONS -> TransactionsPart.measure(lab, section);
       case WATCHES -> WatchesPart.measure(lab, section);
+      case LOCKS -> LocksPart.measure(lab, section);
       case GROUPS -> SizeParts.groups(lab, section);
       case CLIENTS -> ClientsPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);
