@@ -22,6 +22,8 @@
     <forkCount>2</forkCount>
     <!-- The start script and the packages take the jars from here. -->
     <packages>${project.basedir}/../target</packages>
+    <!-- These go into lib/storage, which is not on the class path of a server. -->
+    <storage.groups>software.amazon,org.reactivestreams,com.google.crypto.tink</storage.groups>
     <sbom.directory>${packages}</sbom.directory>
   </properties>
 
@@ -45,6 +47,24 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.crypto.tink</groupId>
+      <artifactId>tink</artifactId>
+    </dependency>
+    <!-- For web identity, which is how a pod gets a role. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>
@@ -136,7 +156,20 @@
             <configuration>
               <outputDirectory>${packages}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${storage.groups}</excludeGroupIds>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>storage-class-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${packages}/lib/storage</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${storage.groups}</includeGroupIds>
             </configuration>
           </execution>
         </executions>

@@ -1,0 +1,13 @@
+package io.flotilla.deploy.storage;
+
+import java.io.IOException;
+
+/** A file is not what was written. */
+public final class Damaged extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** The file at {@code path} is damaged, as {@code sign} shows. */
+  public Damaged(String path, String sign) {
+    super(path + ": is damaged (" + sign + ")");
+  }
+}

@@ -1,0 +1,14 @@
+package io.flotilla.deploy.storage;
+
+import picocli.CommandLine.Option;
+
+/** The options of a command that writes stored files. */
+public final class EncodingOptions extends KeyOption {
+  @Option(names = "--compress", description = "Compress the files with gzip.")
+  private boolean compress;
+
+  @Override
+  public Encoding encoding() {
+    return compress ? super.encoding().compressed() : super.encoding();
+  }
+}

@@ -1,0 +1,71 @@
+package io.flotilla.deploy.storage;
+
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.TypedPath;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A tree of files that are written once, whole or not at all. A directory appears with its first
+ * file. Any thread.
+ */
+public interface Storage {
+  /** A file or a directory. A directory has no bytes. */
+  record Entry(String name, boolean isDirectory, long bytes) {}
+
+  /** The storage that a user means by a path or by {@code s3://BUCKET/PATH}. It does no I/O. */
+  static Storage at(String pathOrUrl, Shell shell) {
+    return pathOrUrl.startsWith(S3Storage.SCHEME)
+        ? S3Storage.at(pathOrUrl, shell.env())
+        : in(TypedPath.of(pathOrUrl));
+  }
+
+  /** The storage in a local directory. */
+  static Storage in(Path directory) {
+    return new DirectoryStorage(directory);
+  }
+
+  /** The directory {@code name} in this one. */
+  Storage child(String name);
+
+  /** Begins a file. */
+  Upload create(String name) throws IOException;
+
+  /**
+   * Reads a file from {@code offset} on, which is 0 or less than its size.
+   *
+   * @throws java.nio.file.NoSuchFileException if it is absent
+   */
+  InputStream open(String name, long offset) throws IOException;
+
+  /** Reads a whole file. */
+  default InputStream open(String name) throws IOException {
+    return open(name, 0);
+  }
+
+  /** The finished files and the directories in this directory, by name. */
+  List<Entry> list() throws IOException;
+
+  /** Deletes a file, if it exists. */
+  void delete(String name) throws IOException;
+
+  /** Deletes this directory with all that is in it, unfinished uploads included. */
+  void deleteAll() throws IOException;
+
+  /** Gives this directory the file {@code name} of another, as cheaply as the two allow. */
+  void link(Storage from, String name) throws IOException;
+
+  /** Removes the uploads below this directory that a killed process began over a day ago. */
+  void sweep() throws IOException;
+
+  /** The local directory, unless this is a bucket. */
+  Optional<Path> directory();
+
+  /** The path or URL of a file, for messages. */
+  default String path(String name) {
+    return child(name).toString();
+  }
+}
