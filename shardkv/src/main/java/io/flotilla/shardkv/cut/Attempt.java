@@ -107,7 +107,10 @@ final class Attempt {
   /** What the attempt is waiting for. */
   Obstacle awaited() {
     if (round == Round.ANNOUNCE) {
-      return unfound.firstEntry().getValue();
+      return unfound.values().stream()
+          .filter(obstacle -> obstacle.cause() != Cause.NO_LEADER)
+          .findFirst()
+          .orElseGet(() -> Obstacle.withoutLeader(List.copyOf(unfound.keySet())));
     }
     GroupLook group = Objects.requireNonNull(groups.get(awaitedGroups.first()));
     return Obstacle.of(group.getGid(), Cause.NO_ANSWER).on(group.getNode());
@@ -136,9 +139,19 @@ final class Attempt {
     return Math.min(LeaderRounds.LIMIT_NANOS_MAX, 2 * neededNanos);
   }
 
-  /** Ends the attempt on all nodes, and drops the pins of {@code unwanted}. */
+  /**
+   * After a success, drops the pins of {@code unwanted}, and lets the nodes go that had no part.
+   */
   void release(List<PinOrder> unwanted) {
-    addresses.keySet().forEach(node -> release(node, unwanted));
+    TreeSet<Integer> leaders = new TreeSet<>();
+    groups.values().forEach(group -> leaders.add(group.getNode()));
+    for (int node : addresses.keySet()) {
+      if (!leaders.contains(node)) {
+        release(node, orders);
+      } else if (!unwanted.isEmpty()) {
+        release(node, unwanted);
+      }
+    }
   }
 
   private void release(int node, List<PinOrder> unwanted) {
@@ -265,7 +278,7 @@ final class Attempt {
   private void fail(Obstacle obstacle) {
     boolean wasTooShort = round != Round.ANNOUNCE && obstacle.isLate();
     neededNanos = wasTooShort ? limitNanos : limitNanos / 2;
-    release(orders);
+    addresses.keySet().forEach(node -> release(node, orders));
     end(Optional.of(obstacle));
   }
 

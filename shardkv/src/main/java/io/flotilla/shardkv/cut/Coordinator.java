@@ -27,7 +27,11 @@ import java.util.function.Consumer;
  * its attempt. It keeps nothing that another coordinator would need. Owned by the loop.
  */
 final class Coordinator {
+  private static final String ATTEMPTS = "flotilla_cut_attempts_total";
   private static final int WAITING_MAX = 1_024;
+
+  /** After this time without attempts, the last failure says nothing about the next one. */
+  private static final long STALE_NANOS = 1_000_000_000L;
 
   private final Seams seams;
   private final EventLoop loop;
@@ -105,6 +109,9 @@ final class Coordinator {
   }
 
   private void start() {
+    if (loop.nanoTime() - notBeforeNanos > STALE_NANOS) {
+      lastFailure = Optional.empty();
+    }
     served.addAll(waiting);
     waiting.clear();
     Attempt attempt =
@@ -144,27 +151,29 @@ final class Coordinator {
   private void ended(Attempt attempt, Optional<Obstacle> obstacle) {
     running = Optional.empty();
     limitNanos = attempt.nextLimitNanos();
-    seams.meter().count("flotilla_cut_attempts_total", 1);
-    if (obstacle.isPresent()) {
-      failed(obstacle.get());
-    } else {
+    if (obstacle.isEmpty()) {
       succeeded(attempt);
+    } else if (obstacle.get().cause() == Cause.RESTING) {
+      // This was only too early, because the pause before was another coordinator's or has failed.
+      waitFor(backoff.nanosAfter(failures));
+      served.forEach(Request::giveUp);
+    } else {
+      failed(obstacle.get());
     }
     served.clear();
     startWhenDue();
   }
 
   private void failed(Obstacle obstacle) {
+    seams.meter().count(ATTEMPTS, 1);
     seams.meter().count("flotilla_cut_failures_total", obstacle.cause().name(), 1);
     waitFor(backoff.nanosAfter(failures++));
-    // A rest follows from the failure before it, which is what the caller needs to know.
-    if (obstacle.cause() != Cause.RESTING || lastFailure.isEmpty()) {
-      lastFailure = Optional.of(obstacle);
-    }
+    lastFailure = Optional.of(obstacle);
     served.forEach(Request::giveUp);
   }
 
   private void succeeded(Attempt attempt) {
+    seams.meter().count(ATTEMPTS, 1);
     failures = 0;
     lastFailure = Optional.empty();
     TakeCutResponse cut =

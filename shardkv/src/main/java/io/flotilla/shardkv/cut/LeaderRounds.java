@@ -118,10 +118,10 @@ final class LeaderRounds {
     return current.filter(participation -> participation.isOf(request.getAttempt()));
   }
 
-  private void paused(long nanos) {
+  private void paused(long nanos, long limitsNanos) {
     meter.observe("flotilla_cut_pause_seconds", nanos / SECOND_NANOS);
-    // A process that was stopped for a minute must not refuse cuts for ten more.
-    long counted = Math.min(nanos, 2 * LIMIT_NANOS_MAX);
+    // A stall of the process is not the cut's cost, and must not delay the next one tenfold.
+    long counted = Math.min(nanos, limitsNanos);
     restedAtNanos = loop.nanoTime() + restNanos() + REST_FACTOR * counted;
   }
 
@@ -173,7 +173,7 @@ final class LeaderRounds {
       if (first.getShardsCount() > 0) {
         orders.forEach(order -> pin(group, order));
       }
-      group.raft().readIndex(result -> heardQuorum(first, group, result));
+      group.raft().readIndex(result -> heardQuorum(first, result));
     }
 
     private void pin(OpenGroup group, PinOrder order) {
@@ -184,10 +184,9 @@ final class LeaderRounds {
                       RefusedPin.newBuilder().setId(order.getId()).setReason(reason)));
     }
 
-    private void heardQuorum(GroupLook first, OpenGroup group, ReadResult result) {
-      boolean isInTerm = group.raft().status().term() == first.getTerm();
+    private void heardQuorum(GroupLook first, ReadResult result) {
       // SAFETY cut-needs-a-quorum: the log of a deposed leader is unchanged too
-      if (result instanceof ReadResult.Ready && isInTerm) {
+      if (result instanceof ReadResult.Ready) {
         response.addGroups(GroupLook.newBuilder().setGid(first.getGid()));
         countDown();
       } else {

@@ -52,10 +52,12 @@ public final class Looks {
 
   /** Whether a leader whose log ends at {@code lastIndex} still has the state of its look. */
   public static boolean isUnchanged(GroupLook first, GroupId group, long term, long lastIndex) {
-    boolean isSameLeader = first.getIncarnation() == group.incarnation() && first.getTerm() == term;
+    if (first.getIncarnation() != group.incarnation() || first.getTerm() != term) {
+      return false;
+    }
     // Equal counters are not enough: a decision may have come and gone without a write at home.
     // SAFETY cut-compares-the-index: any entry since the look may be a part of a transaction
-    return isSameLeader && first.getIndex() == lastIndex;
+    return first.getIndex() == lastIndex;
   }
 
   /**
@@ -74,9 +76,11 @@ public final class Looks {
       look.getShardsList().forEach(served::set);
     }
     int missing = served.nextClearBit(0);
-    return missing < shardCount
-        ? Optional.of(Obstacle.of(ownerOf.applyAsInt(missing), Cause.MOVING))
-        : Optional.empty();
+    // SAFETY cut-lacks-no-shard: a shard may be between two groups, or in one that was not asked
+    if (missing < shardCount) {
+      return Optional.of(Obstacle.of(ownerOf.applyAsInt(missing), Cause.MOVING));
+    }
+    return Optional.empty();
   }
 
   /** The counter of each shard, from looks that have no obstacle. */

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.cut;
 
 import io.flotilla.internal.v1.CutObstacle;
 import io.flotilla.internal.v1.CutObstacle.Cause;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Why an attempt has failed.
@@ -9,8 +11,21 @@ import io.flotilla.internal.v1.CutObstacle.Cause;
  * @param text one line for the caller, which names the group
  */
 public record Obstacle(Cause cause, String text) {
+  private static final int NAMED_MAX = 8;
+
   static Obstacle of(int gid, Cause cause) {
     return new Obstacle(cause, "group " + gid + " " + predicate(cause));
+  }
+
+  /** Names several groups, because a node answers for all of its groups when the last is ready. */
+  static Obstacle withoutLeader(List<Integer> gids) {
+    if (gids.size() == 1) {
+      return of(gids.get(0), Cause.NO_LEADER);
+    }
+    String named =
+        gids.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+    String more = gids.size() > NAMED_MAX ? " and " + (gids.size() - NAMED_MAX) + " more" : "";
+    return new Obstacle(Cause.NO_LEADER, "groups " + named + more + " have no leader that answers");
   }
 
   /** An obstacle that the group's leader on {@code node} has reported. */

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -31,7 +30,7 @@ import java.util.stream.IntStream;
 final class Participation {
   private final EventLoop loop;
   private final long attempt;
-  private final LongConsumer onPaused;
+  private final PauseListener onPaused;
   private final TreeMap<Integer, Member> members = new TreeMap<>();
   private final TreeMap<Integer, Member> unready = new TreeMap<>();
   private Round round = Round.RELEASE;
@@ -39,7 +38,14 @@ final class Participation {
   private Optional<Consumer<CutRoundResponse.Builder>> caller = Optional.empty();
   private Optional<Timeout> timer = Optional.empty();
   private OptionalLong pausedAtNanos = OptionalLong.empty();
+  private long limitsNanos;
   private boolean isOver;
+
+  /** Observes the pauses of writers. */
+  interface PauseListener {
+    /** A pause has ended. It outlasts its limits only if the process was stalled. */
+    void ended(long nanos, long limitsNanos);
+  }
 
   private static final class Member {
     private final OpenGroup group;
@@ -55,10 +61,7 @@ final class Participation {
     }
   }
 
-  /**
-   * @param onPaused receives the nanoseconds for which writers had to wait
-   */
-  Participation(EventLoop loop, long attempt, List<OpenGroup> groups, LongConsumer onPaused) {
+  Participation(EventLoop loop, long attempt, List<OpenGroup> groups, PauseListener onPaused) {
     this.loop = loop;
     this.attempt = attempt;
     this.onPaused = onPaused;
@@ -104,6 +107,7 @@ final class Participation {
         members.remove(gid).group.raft().resume();
       }
     }
+    limitsNanos += limitNanos;
     pausedAtNanos = OptionalLong.of(pausedAtNanos.orElse(loop.nanoTime()));
     begin(next, next == Round.DRAIN ? Pause.DECIDES : Pause.ALL, limitNanos, to);
     reviewAll();
@@ -230,7 +234,7 @@ final class Participation {
 
   private void expire() {
     timer.ifPresent(Timeout::cancel);
-    pausedAtNanos.ifPresent(since -> onPaused.accept(loop.nanoTime() - since));
+    pausedAtNanos.ifPresent(since -> onPaused.ended(loop.nanoTime() - since, limitsNanos));
     pausedAtNanos = OptionalLong.empty();
     answer();
     members.values().forEach(member -> member.group.raft().resume());

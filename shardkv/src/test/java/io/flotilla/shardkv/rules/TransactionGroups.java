@@ -93,6 +93,10 @@ final class TransactionGroups {
     return view(image).states().get(shard);
   }
 
+  TransactionRows transactions(int image) {
+    return view(image).rules().transactions();
+  }
+
   List<Lock> locks(int image) {
     return List.copyOf(view(image).rules().transactions().locks());
   }

@@ -42,7 +42,9 @@ final class TransactionModel {
     /** A client appends to the key of shard 0. */
     WRITER,
     /** A client reads shards 0 and 1 without locks. */
-    READER
+    READER,
+    /** A coordinator tries to take cuts, and leaders may be deposed meanwhile. */
+    CUTS
   }
 
   private final TransactionGroups rules = new TransactionGroups();
@@ -51,11 +53,17 @@ final class TransactionModel {
   private final List<TransactionScript> scripts = new ArrayList<>();
   private final TransactionScript writer = TransactionScript.parse(9, "+0");
   private final List<Event> events;
+  private final TransactionCuts cuts;
   private final Set<TransactionWorld> seen = new LinkedHashSet<>();
   private final ArrayDeque<TransactionWorld> open = new ArrayDeque<>();
   private final Set<Long> committed = new TreeSet<>();
 
   TransactionModel(List<String> transactions, List<Event> events) {
+    this(transactions, events, TransactionCuts.Flaw.NONE);
+  }
+
+  TransactionModel(List<String> transactions, List<Event> events, TransactionCuts.Flaw flaw) {
+    this.cuts = new TransactionCuts(rules, flaw);
     transactions.forEach(words -> scripts.add(TransactionScript.parse(scripts.size(), words)));
     this.events = events;
   }
@@ -69,6 +77,7 @@ final class TransactionModel {
       expand(open.remove());
     }
     Violation.unless(committed.size() == scripts.size(), "a transaction never commits");
+    Violation.unless(!events.contains(Event.CUTS) || cuts.accepted() > 1, "no cut holds a write");
     return seen.size();
   }
 
@@ -129,6 +138,9 @@ final class TransactionModel {
             .ifPresent(look -> step(world, next -> looked(next, look)));
       }
     }
+    if (events.contains(Event.CUTS)) {
+      cuts.steps(world).forEach(change -> step(world, change));
+    }
     for (int shard : List.of(0, 1)) {
       if (events.contains(shard == 0 ? Event.MOVE_0 : Event.MOVE_1)) {
         step(world, next -> moves.advance(next, shard));
@@ -144,6 +156,7 @@ final class TransactionModel {
       return;
     }
     settle(next);
+    cuts.follow(world, next);
     if (seen.add(next)) {
       invariants.check(next);
       open.add(next);

@@ -1,10 +1,14 @@
 package io.flotilla.shardkv.rules;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.flotilla.shardkv.rules.TransactionModel.Event;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks the real rules of transactions in every interleaving. {@link TransactionScript#parse}
@@ -62,6 +66,21 @@ class TransactionModelTest {
   @Test
   void aReaderWithoutLocksSeesOneMoment() {
     holds(List.of("+0 +1 p0", "-0 -1 p0"), Event.READER);
+  }
+
+  @Test
+  void aCutIsTheSingleCopyAtOneMomentOfItsCall() {
+    holds(List.of("+0 +1 p0"), Event.CUTS, Event.WRITER, Event.MOVE_1);
+    holds(List.of("+0 ?1 p0", "+1"), Event.CUTS, Event.MOVE_1);
+    holds(List.of("+0 +1 +2 p0 p1"), Event.CUTS, Event.MOVE_1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  void aCutNeedsEachOfItsRules(TransactionCuts.Flaw flaw) {
+    TransactionModel model =
+        new TransactionModel(List.of("+0 ?1 p0", "+1"), List.of(Event.CUTS, Event.MOVE_1), flaw);
+    assertThatThrownBy(model::search).hasMessageContaining("a cut is not the single copy");
   }
 
   @Test

@@ -18,7 +18,8 @@ import java.util.TreeMap;
  * @param votes what each client has heard, by shard
  * @param outcomes the first answer to each session's operation
  * @param looks what the reader without locks has seen so far
- * @param moments the values of {@code truth} since its first look
+ * @param visits what the attempt at a cut knows of each group
+ * @param moments the values of {@code truth} since the reader's first look, or the request of a cut
  */
 record TransactionWorld(
     List<Integer> groups,
@@ -29,6 +30,7 @@ record TransactionWorld(
     List<Map<Integer, KvResult.Prepared>> votes,
     Map<Long, KvResult> outcomes,
     List<PartRules.Look> looks,
+    List<TransactionCuts.Visit> visits,
     List<List<String>> moments) {
   static final int SHARDS = 3;
 
@@ -42,6 +44,7 @@ record TransactionWorld(
             Collections.nCopies(clients, Map.of()),
             Map.of(),
             List.of(),
+            Collections.nCopies(groups.size(), TransactionCuts.Visit.NONE),
             List.of())
         .copy();
   }
@@ -56,6 +59,7 @@ record TransactionWorld(
         new ArrayList<>(votes),
         new TreeMap<>(outcomes),
         new ArrayList<>(looks),
+        new ArrayList<>(visits),
         new ArrayList<>(moments));
   }
 

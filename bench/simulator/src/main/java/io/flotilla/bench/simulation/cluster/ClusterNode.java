@@ -67,6 +67,7 @@ public final class ClusterNode {
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
   private BiFunction<Rpc, EventLoop, Rpc> rpcWrapper = (rpc, loop) -> rpc;
   private UnaryOperator<RpcServer> serverWrapper = UnaryOperator.identity();
+  private CutRounds.Interceptor cutInterceptor = (request, deliver) -> deliver.accept(request);
   private long placementSteps;
   private int featureLevel;
   private final List<String> lines = new ArrayList<>();
@@ -134,6 +135,11 @@ public final class ClusterNode {
   /** Runs {@code task} on its main loop, unless the process dies first. */
   public void execute(Runnable task) {
     running.orElseThrow().seams().loop().execute(task);
+  }
+
+  /** The same after {@code delayNanos}. */
+  void schedule(long delayNanos, Runnable task) {
+    running.orElseThrow().seams().loop().schedule(delayNanos, task);
   }
 
   /** The time on its clock. */
@@ -216,6 +222,15 @@ public final class ClusterNode {
     serverWrapper = wrapper;
   }
 
+  /** Passes the rounds of cuts that arrive here to {@code interceptor}, from now on. */
+  public void interceptCuts(CutRounds.Interceptor interceptor) {
+    cutInterceptor = interceptor;
+  }
+
+  CutRounds.Interceptor cutInterceptor() {
+    return cutInterceptor;
+  }
+
   /** The highest feature level that it has announced since its last start. */
   public int featureLevel() {
     return featureLevel;
@@ -272,7 +287,9 @@ public final class ClusterNode {
     featureLevel = nodeConfig.featureLevel();
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(
-            rpcWrapper, serverWrapper, wire -> new TappedWire(wire, item -> tap.sent(this, item)));
+            rpcWrapper,
+            server -> new CutRounds(serverWrapper.apply(server), this),
+            wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     ControllerRole controller =
         new ControllerRole(

@@ -8,6 +8,7 @@
  * └ ClusterInit, FailFastListener      the first start; a listener for nodes that must not fail
  * ReplicaObserver, ReplicaViews        show the replicas to the judges
  * TappedWire, MoveTap, InterceptedRpc  observe what a node or a client sends
+ * CutRounds                            intercepts the rounds of cuts, and checks their limits
  * Liveness                             waits until the cluster has recovered
  * </pre>
  */

@@ -32,6 +32,7 @@
  * │ ├ OneEnd, MoveCanFinish                          a move ends once, and can always end
  * │ ├ NothingLeft                                    a released shard leaves no rows
  * │ └ Undisturbed                                    other shards stay in service
+ * ├ CutExisted                                       a cut is the state at one moment of its call
  * └ (sessions)
  *   ├ OneAnswer                                      an operation has the same answer everywhere
  *   └ Watermarks                                     an expired session stays expired

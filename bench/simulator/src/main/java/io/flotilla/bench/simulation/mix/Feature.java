@@ -27,7 +27,8 @@ public enum Feature {
   QUOTA(25),
   COMPACTIONS(15),
   COORDINATION(20),
-  TRANSACT_IDS(15);
+  TRANSACT_IDS(15),
+  CUTS(35);
 
   private final int percent;
 
@@ -66,6 +67,7 @@ public enum Feature {
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);
       case OLD_LEVEL -> new OldLevel(random);
+      case CUTS -> new CutTakers(random);
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
       case COORDINATION -> new Coordinators(random);

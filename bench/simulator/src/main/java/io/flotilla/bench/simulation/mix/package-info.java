@@ -8,6 +8,7 @@
  * ├ Transactions, Ttls, Leases, Increments   features that add calls to the mixed load
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
  * ├ ListTransactions, TransactIds            transactions on keys of their own
+ * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions                       features of their disks

@@ -118,6 +118,7 @@ final class NoSpaceTest {
     scene.await(
         fresh.transact(Transaction.always().then(keys.stream().map(Transaction::delete).toList())));
     assertThat(scene.await(fresh.getAll(keys))).isEmpty();
+    assertThat(scene.await(fresh.cut()).position(shard)).isPositive();
     assertThat(scene.await(fresh.keepAlive(lease))).isTrue();
     assertThat(scene.await(fresh.revoke(lease))).isTrue();
     assertThat(scene.await(fresh.get(OTHER))).isEmpty();

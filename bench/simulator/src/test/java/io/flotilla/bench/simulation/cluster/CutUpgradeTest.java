@@ -1,0 +1,68 @@
+package io.flotilla.bench.simulation.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.StreamHandler;
+import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.sim.Simulation;
+import org.junit.jupiter.api.Test;
+
+/** Every leader must know the rounds of a cut, so cuts wait for the end of an upgrade. */
+final class CutUpgradeTest {
+  private final Scene scene = new Scene(new Simulation(1), 3);
+
+  @Test
+  void cutsAreRefusedUntilTheLastNodeIsUpgraded() {
+    restartAt(FeatureLevel.THIRD);
+    scene.begin();
+    scene.cluster().awaitLevel(FeatureLevel.THIRD);
+    requireRefusal("cuts need feature level 4, and the cluster is at level 3: upgrade all nodes");
+    restartAt(FeatureLevel.LATEST);
+    scene.settle();
+    scene.cluster().awaitLatestLevel();
+    assertThat(scene.await(scene.operator().cut()).shardCount()).isEqualTo(scene.shards());
+  }
+
+  @Test
+  void aClusterOfAnOlderReleaseIsRecognized() {
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.wrapServer(WithoutCuts::new);
+      node.process().crash(false);
+      node.restart();
+    }
+    scene.begin();
+    requireRefusal("cuts need feature level 4, and no data node has that level");
+  }
+
+  private void requireRefusal(String message) {
+    assertThatThrownBy(() -> scene.await(Scene.LONG_NANOS / 60, scene.operator().cut()))
+        .cause()
+        .hasMessage(message)
+        .matches(cause -> ((FlotillaException) cause).code() == FlotillaException.Code.UNSUPPORTED);
+  }
+
+  private void restartAt(int level) {
+    scene.cluster().nodes().get(2).configure(config -> config.withFeatureLevel(level));
+    scene.node(3).crash(true);
+    scene.restart(3);
+  }
+
+  private record WithoutCuts(RpcServer server) implements RpcServer {
+    @Override
+    public void bind(String method, RpcHandler handler) {
+      if (!method.contains(".Cuts/")) {
+        server.bind(method, handler);
+      }
+    }
+
+    @Override
+    public void bindStream(String method, StreamHandler handler) {
+      server.bindStream(method, handler);
+    }
+  }
+}
