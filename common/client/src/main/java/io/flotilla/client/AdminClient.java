@@ -29,6 +29,7 @@ import io.flotilla.v1.PlacementRequest;
 import io.flotilla.v1.PlacementResponse;
 import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
+import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.RebalanceRequest;
 import io.flotilla.v1.RebalanceResponse;
 import io.flotilla.v1.ReplaceRequest;
@@ -235,6 +236,12 @@ public final class AdminClient {
         "ForgetNode",
         ForgetNodeRequest.newBuilder().setNode(node).build(),
         ChangeResponse::parseFrom);
+  }
+
+  /** Gives all later moves an epoch above {@code epoch}. Not for applications. */
+  public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
+    RaiseEpochsRequest request = RaiseEpochsRequest.newBuilder().setAbove(epoch).build();
+    return start("flotilla.v1.Controller/RaiseEpochs", request, ChangeResponse::parseFrom, true);
   }
 
   /** The users with their grants. The result has no hashes. */

@@ -1,8 +1,6 @@
 package io.flotilla.client;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.call.Calls;
@@ -335,7 +333,7 @@ final class ClientCore {
 
   <T> CompletableFuture<T> call(
       CallOptions options,
-      ByteString key,
+      int slot,
       Supplier<Operation.Builder> request,
       Function<Outcome, T> result) {
     CompletableFuture<T> future = seams.loop().newFuture();
@@ -353,7 +351,7 @@ final class ClientCore {
           new PendingCall(
               operation,
               isWrite,
-              KeySlot.slot(key),
+              slot,
               seams.loop().nanoTime() + options.deadlineNanos(),
               new FutureCompletion<>(future, result, pending, bytes, options, isWrite));
       inbox.add(call);

@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.Requests;
+import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -128,7 +130,7 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
-    return core.call(options, key, request, result);
+    return core.call(options, KeySlot.slot(key), request, result);
   }
 
   @Override
@@ -210,6 +212,15 @@ public final class FlotillaClient implements KeyValueStore {
    */
   public ReplicaClient replicas() {
     return core.replicas;
+  }
+
+  /** Makes a restore or a mirror the only writer of the cluster. Not for applications. */
+  public Reservations reservations() {
+    CallOptions parts = options.forParts();
+    return new Reservations(
+        (slot, request) -> core.call(parts, slot, () -> request, outcome -> outcome),
+        core.admin,
+        core.seams);
   }
 
   /** Fails all pending and future calls, and disconnects. Idempotent. */

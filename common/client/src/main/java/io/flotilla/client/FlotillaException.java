@@ -38,7 +38,12 @@ public final class FlotillaException extends RuntimeException {
      * The write adds data, and a disk is above its quota. It did not take effect. Reads and deletes
      * are still served.
      */
-    NO_SPACE
+    NO_SPACE,
+    /**
+     * The cluster is a standby or is being restored, and takes no other writes. The write did not
+     * take effect. Reads are still served.
+     */
+    RESERVED
   }
 
   private final Code code;

@@ -59,7 +59,7 @@ final class FakeOperations {
       case PUT_WITH -> outcome.setPutWith(expiry.put(call.getPutWith()));
       case TOUCH -> outcome.setTouch(expiry.touch(call.getTouch()));
       case LEASE -> outcome.setLease(expiry.lease(call.getLease()));
-      case SCAN, LOOK, PREPARE, DECIDE, REQUEST_NOT_SET ->
+      case SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, REQUEST_NOT_SET ->
           throw new FlotillaException(
               FlotillaException.Code.UNSUPPORTED, "the fake has no raw " + call.getRequestCase());
     };

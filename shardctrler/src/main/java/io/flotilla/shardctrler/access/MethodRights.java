@@ -124,7 +124,8 @@ public final class MethodRights {
         "Drain",
         "TransferLeader",
         "SetPlacement",
-        "ForgetNode");
+        "ForgetNode",
+        "RaiseEpochs");
     add(admin, PUBLIC + "Controller", "Moves", "Nodes", "Placement");
     add(admin, PUBLIC + "Users", "List");
     rules.put(SELF, (access, request) -> access.checkLogin());

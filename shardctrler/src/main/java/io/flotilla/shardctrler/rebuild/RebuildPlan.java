@@ -5,6 +5,7 @@ import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.SeatReport;
+import io.flotilla.internal.v1.ShardReport;
 import io.flotilla.raft.ReplicaNumber;
 import io.flotilla.shardctrler.state.Messages;
 import io.flotilla.shardctrler.state.RebuiltState;
@@ -64,7 +65,12 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
             reports.stream()
                 .map(report -> UserTable.decode(report.getUsers()))
                 .max(Comparator.comparingLong(UserTable::version))
-                .orElseThrow());
+                .orElseThrow(),
+            inventory.groups().values().stream()
+                .flatMap(group -> group.report().getShardsList().stream())
+                .mapToLong(ShardReport::getCounter)
+                .max()
+                .orElse(0));
     return new RebuildPlan(state, inventory.groups(GroupView.Health.LOST));
   }
 

@@ -25,6 +25,7 @@ final class Methods {
   static final String PLACEMENT = "flotilla.v1.Controller/Placement";
   static final String SET_PLACEMENT = "flotilla.v1.Controller/SetPlacement";
   static final String FORGET_NODE = "flotilla.v1.Controller/ForgetNode";
+  static final String RAISE_EPOCHS = "flotilla.v1.Controller/RaiseEpochs";
   static final String CHANGE_USER = "flotilla.v1.Users/Change";
   static final String LIST_USERS = "flotilla.v1.Users/List";
   static final String EXPORT_USERS = "flotilla.v1.Users/Export";
@@ -59,6 +60,7 @@ final class Methods {
           PLACEMENT,
           SET_PLACEMENT,
           FORGET_NODE,
+          RAISE_EPOCHS,
           CHANGE_USER,
           LIST_USERS,
           EXPORT_USERS,

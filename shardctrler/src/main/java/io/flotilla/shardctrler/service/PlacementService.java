@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.service;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.raft.host.NodeAccess;
@@ -24,6 +25,7 @@ import io.flotilla.v1.DrainRequest;
 import io.flotilla.v1.ForgetNodeRequest;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.PlacementResponse;
+import io.flotilla.v1.RaiseEpochsRequest;
 import io.flotilla.v1.SetPlacementRequest;
 import io.flotilla.v1.TransferLeaderRequest;
 import java.util.List;
@@ -104,6 +106,10 @@ final class PlacementService {
       case Methods.FORGET_NODE -> {
         int id = ForgetNodeRequest.parseFrom(bytes).getNode();
         atFeatureLevel(reply, () -> forget(id, reply));
+      }
+      case Methods.RAISE_EPOCHS -> {
+        long epoch = RaiseEpochsRequest.parseFrom(bytes).getAbove();
+        log.read(reply, () -> raiseEpochs(epoch, reply));
       }
       case Methods.DRAIN ->
           drainToWhereThereIsRoom(DrainRequest.parseFrom(bytes), survey.before(call), reply);
@@ -243,6 +249,14 @@ final class PlacementService {
             changes.change(new PlacementCommand.ForgetNode(id).entry(), reply);
           }
         });
+  }
+
+  private void raiseEpochs(long epoch, RpcReply reply) {
+    if (state.get().featureLevel() >= FeatureLevel.FOURTH) {
+      changes.change(new CtrlCommand.RaiseEpochs(epoch), reply);
+    } else {
+      reply.fail(Failures.unavailable("this needs feature level 4; upgrade all nodes first"));
+    }
   }
 
   /** Runs {@code then} only if every replica of the controller can apply placement commands. */

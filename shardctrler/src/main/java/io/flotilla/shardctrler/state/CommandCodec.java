@@ -149,6 +149,7 @@ public final class CommandCodec {
       case GIVE_UP -> new GiveUp(entry.getGiveUp().getReplacement(), entry.getGiveUp().getReason());
       case RAISE_LEVEL ->
           new RaiseLevel(entry.getRaiseLevel().getLevel(), entry.getRaiseLevel().getNodesList());
+      case RAISE_EPOCHS -> new CtrlCommand.RaiseEpochs(entry.getRaiseEpochs());
       case PLACEMENT -> new CtrlCommand.Placement(PlacementCodec.decode(entry.getPlacement()));
       case CHANGE_USER ->
           new CtrlCommand.ChangeUser(UserChange.parseFrom(entry.getChangeUser()), false);
@@ -180,6 +181,8 @@ public final class CommandCodec {
           .addAllReplicas(found.replicas());
     } else if (command instanceof RaiseLevel raise) {
       entry.getRaiseLevelBuilder().setLevel(raise.level()).addAllNodes(raise.nodes());
+    } else if (command instanceof CtrlCommand.RaiseEpochs raise) {
+      entry.setRaiseEpochs(raise.epoch());
     } else if (command instanceof GiveUp giveUp) {
       entry.getGiveUpBuilder().setReplacement(giveUp.replacement()).setReason(giveUp.reason());
     } else {

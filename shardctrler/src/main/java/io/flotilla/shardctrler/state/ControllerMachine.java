@@ -99,6 +99,8 @@ public final class ControllerMachine {
       return shards.assign(assign);
     } else if (command instanceof CtrlCommand.AssignAll all) {
       return shards.assignAll(all);
+    } else if (command instanceof CtrlCommand.RaiseEpochs raise) {
+      return shards.raiseEpochs(raise.epoch());
     } else if (command instanceof CtrlCommand.Rebalance) {
       return shards.rebalance();
     } else if (command instanceof CtrlCommand.Pin pin) {

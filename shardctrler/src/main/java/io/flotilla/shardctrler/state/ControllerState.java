@@ -42,6 +42,10 @@ public final class ControllerState {
   final Replacements replacements = new Replacements();
   final SessionBlocks blocks;
   UserTable users = UserTable.EMPTY;
+
+  /** Every new move has a higher epoch, because a restore or a mirror has raised the versions. */
+  long epochFloor;
+
   private final PlacementState placement = new PlacementState();
   private final MapHistory history;
   private final MapDraft draft;
@@ -258,7 +262,7 @@ public final class ControllerState {
             incarnationOf(entry.owner()),
             entry.target(),
             incarnationOf(entry.target()),
-            entry.epoch() + 1,
+            Math.max(entry.epoch(), epochFloor) + 1,
             Move.Phase.COPY,
             false,
             false,

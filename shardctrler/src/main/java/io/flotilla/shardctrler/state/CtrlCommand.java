@@ -181,6 +181,9 @@ public sealed interface CtrlCommand {
    */
   record Ack(long move, boolean isTarget, long incarnation, MoveTally tally) {}
 
+  /** Gives all later moves an epoch above {@code epoch}. From feature level 4. */
+  record RaiseEpochs(long epoch) implements CtrlCommand {}
+
   /** A command of automatic placement. */
   record Placement(PlacementCommand command) implements CtrlCommand {}
 

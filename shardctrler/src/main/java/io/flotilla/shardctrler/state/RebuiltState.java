@@ -2,6 +2,7 @@ package io.flotilla.shardctrler.state;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.shardctrler.users.UserTable;
@@ -21,6 +22,7 @@ import java.util.SortedMap;
  * @param expireBefore the highest session watermark of any group
  * @param featureLevel the highest level that a node knew the cluster to use
  * @param users the newest table of any node
+ * @param highestVersion the highest counter of any shard
  */
 public record RebuiltState(
     String cluster,
@@ -32,7 +34,8 @@ public record RebuiltState(
     List<NodeAddress> lost,
     long expireBefore,
     int featureLevel,
-    UserTable users) {
+    UserTable users,
+    long highestVersion) {
   /** Older releases know only one incarnation of the controller. */
   public static final int FEATURE_LEVEL = 2;
 
@@ -61,6 +64,11 @@ public record RebuiltState(
     if (!users.isEmpty()) {
       // SAFETY rebuild-keeps-users: a new node would give every certificate full access
       state.users = users.atLeast(Seats.firstNumber(incarnation));
+    }
+    // A restore or a mirror may have raised such versions ahead of their epochs.
+    if (highestVersion / Epochs.CHANGES >= Epochs.MARGIN && featureLevel >= FeatureLevel.FOURTH) {
+      // SAFETY rebuild-keeps-the-floor: a later forced recovery would repeat versions
+      state.epochFloor = Epochs.covering(highestVersion);
     }
     moves.forEach(state::restore);
     map.groups().forEach((gid, group) -> state.incarnations.put(gid, group.incarnation()));

@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.state;
 
+import io.flotilla.base.shard.Epochs;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.shardctrler.rebalance.Place;
 import io.flotilla.shardctrler.rebalance.Rebalancer;
@@ -114,6 +115,20 @@ final class ShardRules {
                     live.id(),
                     live.from(),
                     live.to()));
+  }
+
+  /** A forced recovery may complete a move that is copying, so that needs a high epoch too. */
+  CtrlResult raiseEpochs(long floor) {
+    if (floor < 0 || floor > Epochs.covering(Epochs.FLOOR_MAX)) {
+      return new Refused("the epoch " + Long.toUnsignedString(floor) + " is too high");
+    }
+    state.epochFloor = Math.max(state.epochFloor, floor);
+    for (Move move : List.copyOf(state.moves())) {
+      if (move.phase() == Move.Phase.COPY && !move.isFirstOwnership() && move.newEpoch() <= floor) {
+        abort(move, "the versions of the cluster are raised");
+      }
+    }
+    return changed();
   }
 
   /** Aborts a move that is still copying. Its new epoch is never used. */

@@ -24,7 +24,7 @@ final class StateCodec {
     state.incarnations.forEach(
         (gid, incarnation) ->
             blob.addIncarnationsBuilder().setGid(gid).setIncarnation(incarnation));
-    blob.setNextMove(state.nextMove());
+    blob.setNextMove(state.nextMove()).setEpochFloor(state.epochFloor);
     state.moves().forEach(move -> blob.addMoves(move(move)));
     state.finished().forEach(move -> blob.addFinished(move(move)));
     blob.setNextBlock(state.blocks.next())
@@ -86,6 +86,7 @@ final class StateCodec {
     state.withoutData.addAll(blob.getWithoutDataList());
     state.users = UserTable.decode(blob.getUsers());
     PlacementCodec.restore(blob.getPlacement(), state.placement());
+    state.epochFloor = blob.getEpochFloor();
     state.restoreLevel(FeatureLevel.of(blob.getFeatureLevel()), blob.getOutdatedList());
     if (blob.hasController()) {
       state.restore(new Seats(blob.getSeatsVersion(), Messages.members(blob.getController())));

@@ -51,6 +51,7 @@ final class CodecTest {
           new AssignAll(List.of(new Assign(1, 2), new Assign(3, 1))),
           new AssignAll(List.of()),
           new Rebalance(),
+          new CtrlCommand.RaiseEpochs(130),
           new Pin(4, true),
           new Pin(4, false),
           new Cancel(12),

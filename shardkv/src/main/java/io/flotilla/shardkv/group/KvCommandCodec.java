@@ -11,6 +11,7 @@ import io.flotilla.shardkv.digest.DigestCursor;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.TransactionReader;
 import io.flotilla.shardkv.rules.txn.TransactionWriter;
+import io.flotilla.v1.Operation;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -33,6 +34,7 @@ public final class KvCommandCodec {
   private static final byte DECIDE = 41;
   private static final byte SETTLE = 42;
   private static final byte DECIDE_ONCE = 43;
+  private static final byte RESERVED = 50;
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
@@ -54,6 +56,8 @@ public final class KvCommandCodec {
       return tagged(PREPARE, TransactionWriter.encode(prepare));
     } else if (command instanceof KvCommand.Settle settle) {
       return tagged(SETTLE, TransactionWriter.encode(settle));
+    } else if (command instanceof KvCommand.Reserved step) {
+      return tagged(RESERVED, ReservedCodec.encode(step));
     } else if (command instanceof KvCommand.Piece piece) {
       return encodePiece(MoveMessages.toProto(piece).toByteString());
     } else if (command instanceof KvCommand.Freeze freeze) {
@@ -95,7 +99,11 @@ public final class KvCommandCodec {
     boolean isOfGroup = tag >= CONTROL && tag <= DIGEST;
     boolean isOfTransaction = tag >= PREPARE && tag <= DECIDE_ONCE;
     return bytes.byteAt(0) == VERSION
-        && (ChangeCodec.hasTag(tag) || isOfTransaction || isOfGroup || ExpiryCodec.hasTag(tag));
+        && (ChangeCodec.hasTag(tag)
+            || isOfTransaction
+            || tag == RESERVED
+            || isOfGroup
+            || ExpiryCodec.hasTag(tag));
   }
 
   /** Decodes a command; empty if the bytes are malformed. */
@@ -119,6 +127,7 @@ public final class KvCommandCodec {
         case DECIDE, DECIDE_ONCE ->
             TransactionReader.decide(body, tag == DECIDE_ONCE).map(KvCommand.class::cast);
         case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
+        case RESERVED -> ReservedCodec.command(Operation.parseFrom(body));
         case DIGEST -> {
           DigestStep step = DigestStep.parseFrom(body);
           yield step.getFrom().size() <= DigestCursor.BYTES_MAX
@@ -143,6 +152,7 @@ public final class KvCommandCodec {
     if (bytes.size() < HEAD_BYTES
         || bytes.byteAt(1) < CONTROL
         || ChangeCodec.hasTag(bytes.byteAt(1))
+        || bytes.byteAt(1) == RESERVED
         || bytes.byteAt(1) == PREPARE
         || bytes.byteAt(1) == DECIDE
         || bytes.byteAt(1) == DECIDE_ONCE) {

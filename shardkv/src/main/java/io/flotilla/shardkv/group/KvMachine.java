@@ -27,6 +27,7 @@ import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.PartRules;
 import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
@@ -421,6 +422,16 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** See {@link GroupRules#isHeld}. */
   public boolean isHeld(int shard, ByteString key, long lease) throws StoreDamage {
     return guard.ask(() -> rules.isHeld(shard, key, lease));
+  }
+
+  /** Who may write to a served shard. */
+  public Reservation reservation(int shard) throws StoreDamage {
+    return guard.ask(() -> rules.reservations().get(shard));
+  }
+
+  /** A note of a served shard's only writer. */
+  public Optional<ByteString> note(int shard, int number) throws StoreDamage {
+    return guard.ask(() -> rules.reservations().note(shard, number));
   }
 
   /** Whether a key or lease of any shard may have a deadline. */

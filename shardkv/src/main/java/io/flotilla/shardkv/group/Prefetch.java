@@ -5,6 +5,7 @@ import io.flotilla.raft.Entry;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.LeaseRows;
+import io.flotilla.shardkv.rules.ReservedStep;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
@@ -73,6 +74,8 @@ final class Prefetch {
           .request()
           .map(given -> SessionRows.key(given.id().session()))
           .ifPresent(key -> rows.add(new RowKey(home, RowKind.SESSION, key)));
+    } else if (command instanceof KvCommand.Reserved reserved) {
+      need(reserved);
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);
@@ -100,6 +103,14 @@ final class Prefetch {
         ByteString session = SessionRows.key(operation.id().session());
         rows.add(new RowKey(namespace, RowKind.SESSION, session));
       }
+    }
+  }
+
+  private void need(KvCommand.Reserved command) {
+    ShardState state = states.get(command.shard());
+    if (state.phase().serves() && command.step() instanceof ReservedStep.Write write) {
+      Namespace namespace = state.namespace(command.shard());
+      write.entries().forEach(entry -> rows.add(new RowKey(namespace, RowKind.DATA, entry.key())));
     }
   }
 

@@ -86,6 +86,7 @@ final class GroupsReportService {
             .addShardsBuilder()
             .setShard(shard)
             .setState(MoveMessages.toProto(machine.status(shard)).getState())
+            .setCounter(state.tally().counter())
             .setFence(state.fence())
             .setEpoch(state.epoch())
             .setMove(state.transit().move())

@@ -48,7 +48,11 @@ public record Answer(Kind kind, long version) {
     /** The key belongs to another lease. */
     OTHER_LEASE(18),
     /** The lease has as many keys as it may. */
-    LEASE_FULL(19);
+    LEASE_FULL(19),
+    /** The shard belongs to a standby. */
+    STANDBY(30),
+    /** The shard is being restored. */
+    RESTORING(31);
 
     private static final Kind[] BY_CODE = byCode();
 
@@ -63,7 +67,7 @@ public record Answer(Kind kind, long version) {
     }
 
     static boolean isCode(int code) {
-      return code >= 1 && code < BY_CODE.length;
+      return code >= 1 && code < BY_CODE.length && BY_CODE[code] != null;
     }
 
     static Kind ofCode(int code) {
@@ -71,7 +75,7 @@ public record Answer(Kind kind, long version) {
     }
 
     private static Kind[] byCode() {
-      Kind[] kinds = new Kind[values().length + 1];
+      Kind[] kinds = new Kind[RESTORING.code + 1];
       kinds[0] = WRITTEN;
       for (Kind kind : values()) {
         kinds[kind.code] = kind;

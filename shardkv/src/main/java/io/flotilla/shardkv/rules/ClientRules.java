@@ -19,6 +19,7 @@ final class ClientRules {
   private final ChangeRules changes;
   private final ReapRules reaping;
   private final TransactionRows transactions;
+  private final ReservationRows reservations;
   private final Effect<KvCommand.Mutate> mutation = this::execute;
 
   /**
@@ -33,7 +34,9 @@ final class ClientRules {
       ShardRows rows,
       ChangeRules changes,
       ReapRules reaping,
-      TransactionRows transactions) {
+      TransactionRows transactions,
+      ReservationRows reservations) {
+    this.reservations = reservations;
     this.states = states;
     this.sessions = new SessionRows(rows);
     this.changes = changes;
@@ -69,6 +72,11 @@ final class ClientRules {
   }
 
   private KvResult execute(KvCommand.Mutate operation) throws StoreDamage {
+    Optional<Answer.Kind> obstacle = reservations.obstacle(operation.shard());
+    // SAFETY reserved-shards-refuse-writes: the copy would differ from its source
+    if (obstacle.isPresent()) {
+      return new KvResult.Answered(Answer.of(obstacle.get()));
+    }
     if (operation.change() instanceof Change.OfLease) {
       return changes.apply(operation.shard(), operation.key(), operation.change());
     }

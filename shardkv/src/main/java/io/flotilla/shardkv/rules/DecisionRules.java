@@ -30,7 +30,9 @@ final class DecisionRules {
           Answer.Kind.VALUE_LIMIT,
           Answer.Kind.NO_LEASE,
           Answer.Kind.OTHER_LEASE,
-          Answer.Kind.LEASE_FULL);
+          Answer.Kind.LEASE_FULL,
+          Answer.Kind.STANDBY,
+          Answer.Kind.RESTORING);
 
   private final ShardStates states;
   private final TransactionRows table;

@@ -21,6 +21,8 @@ public final class GroupRules {
   private final LockRules locks;
   private final DecisionRules decisions;
   private final ReapRules reaping;
+  private final ReservationRows reservations;
+  private final ReservationRules reserving;
 
   /** Rules that read and change {@code states} and {@code rows} and nothing else. */
   public GroupRules(ShardStates states, ShardRows rows, MoveSizes sizes) {
@@ -32,11 +34,14 @@ public final class GroupRules {
     ChangedKeys changes = new ChangedKeys(rows, sizes.changeBytes());
     KeyRules keys = new KeyRules(states, rows, changes, listener);
     this.transactions = new TransactionRows(states, rows);
+    this.reservations = new ReservationRows(states, rows);
+    this.reserving = new ReservationRules(states, reservations, keys, transactions);
     this.reaping = new ReapRules(states, rows, keys, transactions);
     ChangeRules writes = new ChangeRules(states, rows, keys, reaping);
-    this.client = new ClientRules(states, rows, writes, reaping, transactions);
+    this.client = new ClientRules(states, rows, writes, reaping, transactions, reservations);
     this.parts =
-        new PartRules(states, keys, new BranchRules(states, rows, keys, reaping), transactions);
+        new PartRules(
+            states, keys, new BranchRules(states, rows, keys, reaping), transactions, reservations);
     this.locks = new LockRules(states, transactions, parts);
     this.decisions = new DecisionRules(states, transactions, parts, locks, client);
     this.expiry = new SessionExpiryRules(states, rows);
@@ -47,6 +52,11 @@ public final class GroupRules {
   /** The locks and decisions, once {@link TransactionRows#load} or a command has run. */
   public TransactionRows transactions() {
     return transactions;
+  }
+
+  /** Who may write to each shard. */
+  public ReservationRows reservations() {
+    return reservations;
   }
 
   /** Reads for transactions. */
@@ -77,6 +87,8 @@ public final class GroupRules {
       return locks.prepare(prepare);
     } else if (command instanceof KvCommand.Settle settle) {
       return decisions.settle(settle);
+    } else if (command instanceof KvCommand.Reserved step) {
+      return client.apply(step.shard(), step.id(), step, reserving::execute, true);
     } else if (command instanceof KvCommand.Piece piece) {
       return pieces.apply(piece);
     } else if (command instanceof KvCommand.Reap reap) {

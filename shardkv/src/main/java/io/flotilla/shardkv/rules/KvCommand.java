@@ -231,6 +231,9 @@ public sealed interface KvCommand {
   /** Advances the time of a shard, and removes one key if it or its lease is due. */
   record ReapKey(long now, int shard, ByteString key) implements KvCommand {}
 
+  /** A step of a shard's only writer, once. From feature level 4. */
+  record Reserved(int shard, OpId id, long writer, ReservedStep step) implements KvCommand {}
+
   /** A row in a piece. */
   record MovedRow(Kind kind, ByteString key, ByteString value, long counter, Lifetime lifetime) {
     /** A row that does not expire. */

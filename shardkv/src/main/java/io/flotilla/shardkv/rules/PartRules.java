@@ -24,8 +24,15 @@ public final class PartRules {
   private final KeyRules keys;
   private final BranchRules branches;
   private final TransactionRows table;
+  private final ReservationRows reservations;
 
-  PartRules(ShardStates states, KeyRules keys, BranchRules branches, TransactionRows table) {
+  PartRules(
+      ShardStates states,
+      KeyRules keys,
+      BranchRules branches,
+      TransactionRows table,
+      ReservationRows reservations) {
+    this.reservations = reservations;
     this.states = states;
     this.keys = keys;
     this.branches = branches;
@@ -94,6 +101,15 @@ public final class PartRules {
 
   /** Why a write of either branch would fail. A decided transaction can no longer fail. */
   Optional<Answer.Kind> obstacle(Part part) throws StoreDamage {
+    for (Branch branch : Branch.values()) {
+      for (Part.Write write : part.writes(branch)) {
+        Optional<Answer.Kind> reserved = reservations.obstacle(write.key().shard());
+        // SAFETY reserved-shards-refuse-transactions: the copy would differ from its source
+        if (reserved.isPresent()) {
+          return reserved;
+        }
+      }
+    }
     Optional<Answer.Kind> obstacle = branches.obstacle(part.then());
     // SAFETY both-branches-are-checked: the branch is not known before the decision
     if (obstacle.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.flotilla.shardkv.rules;
 
-/** Observes changes to a shard's phase, epoch, fence or move. */
+/** Observes changes to a shard's phase, epoch, fence or move, and jumps of its counter. */
 public interface ShardListener {
   /**
    * Called on the group's loop, after a command is fully applied and before it is answered, or

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.Epochs;
 import io.flotilla.shardkv.store.row.Namespace;
 
 /**
@@ -131,7 +132,7 @@ public record ShardState(
     static final Tally EMPTY = new Tally(0, 0, 0, 0, 0);
 
     /** An upper bound on the changes in one epoch: three years at 10,000 per second. */
-    public static final long CHANGES_OF_EPOCH = 1L << 40;
+    public static final long CHANGES_OF_EPOCH = Epochs.CHANGES;
 
     /** The counters of a shard that has never used expiry. */
     public Tally(long counter, long expireBefore, long rows, long bytes, long sessions) {
@@ -154,6 +155,10 @@ public record ShardState(
     /** Counts imported rows without advancing the modification counter. */
     Tally counting(long rowsMore, long bytesMore) {
       return new Tally(counter, expireBefore, rows + rowsMore, bytes + bytesMore, sessions, time);
+    }
+
+    Tally raisedTo(long floor) {
+      return new Tally(floor, expireBefore, rows, bytes, sessions, time);
     }
 
     Tally withSessions(long count) {

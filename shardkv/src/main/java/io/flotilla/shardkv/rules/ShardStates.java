@@ -83,6 +83,16 @@ public final class ShardStates {
     }
   }
 
+  /** Makes the later versions of {@code shard} higher than {@code floor}. */
+  void raiseCounter(int shard, long floor) {
+    ShardState before = get(shard);
+    if (before.tally().counter() < floor) {
+      set(shard, before.with(before.tally().raisedTo(floor)));
+      // SAFETY a-floor-is-a-gap: the history of watches counts on consecutive versions
+      listener.changed(shard, before, get(shard));
+    }
+  }
+
   /** Counts rows that were added to, or removed from, the session table of {@code shard}. */
   void countSessions(int shard, int more) {
     ShardState state = get(shard);

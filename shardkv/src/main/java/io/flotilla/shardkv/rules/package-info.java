@@ -18,6 +18,8 @@
  * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
  * ├ ReapRules, ShardTime, Outage       remove what is due by the shard's time
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
+ * ├ ReservationRules, ReservedStep     give a shard to one writer; that writer's steps
+ * │ └ ReservationRows, Reservation     who may write, and the writer's notes
  * ├ SessionExpiryRules                 expires sessions
  * ├ MoveRules, Stamp, MoveSizes        the steps of a move, its id, its sizes
  * ├ ChangedKeys                        keys written during an export

@@ -11,11 +11,12 @@ final class LevelGate {
   /** The lowest {@link FeatureLevel} at which the operation is admitted. */
   static int levelOf(Operation operation) {
     return switch (OperationTable.familyOf(operation)) {
-      case GET, SCAN -> FeatureLevel.FIRST;
+      case GET, SCAN, RESERVATION -> FeatureLevel.FIRST;
       case WRITE -> OperationTable.writeOf(operation).level();
       case PREPARE, LOOK -> FeatureLevel.THIRD;
       case DECIDE ->
           operation.getDecide().getPart().hasOp() ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+      case RESERVED_STEP -> FeatureLevel.FOURTH;
       case UNKNOWN -> throw new AssertionError("an unknown operation was admitted");
     };
   }

@@ -10,6 +10,7 @@ import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.ReservedCalls;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.shardkv.store.KvStore;
@@ -108,7 +109,13 @@ final class Reads {
     } else if (operation.request().hasLook()) {
       look(group, operation);
     } else if (gate.pass(group, operation)) {
-      get(group, operation, false);
+      if (!operation.request().hasReservation()) {
+        get(group, operation, false);
+      } else if (group.machine().isOpen()) {
+        operation.complete(ReservedCalls.look(group.machine(), operation.request()));
+      } else {
+        operation.complete(Refusals.notLeader(0));
+      }
     }
   }
 

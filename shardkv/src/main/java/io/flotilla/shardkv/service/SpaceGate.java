@@ -106,7 +106,9 @@ final class SpaceGate {
       case WRITE -> OperationTable.writeOf(request).addsData().test(request);
       case PREPARE -> addsData(request.getPrepare().getPart());
       case DECIDE -> addsData(request.getDecide().getPart());
-      case GET, SCAN, LOOK, UNKNOWN -> false;
+      case RESERVED_STEP ->
+          request.getReservedStep().hasWrite() || request.getReservedStep().hasPutNote();
+      case GET, SCAN, LOOK, RESERVATION, UNKNOWN -> false;
     };
   }
 

@@ -8,6 +8,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.group.ReservedCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
@@ -82,7 +83,9 @@ final class Writes {
   /** A plain put replaces its key, due or not. */
   private void propose(OpenGroup group, PendingOperation operation) {
     Operation request = operation.request();
-    if (request.hasPut()) {
+    if (request.hasReservedStep()) {
+      propose(group, operation, ReservedCodec.command(request).orElseThrow());
+    } else if (request.hasPut()) {
       propose(group, operation, Intake.command(request, Now.UNKNOWN));
     } else if (request.getDecide().getParticipantsCount() > 0
         && group.raft().pauses(PausableGroup.Pause.DECIDES)) {

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.PieceCursor;
+import io.flotilla.shardkv.rules.ReservedStep;
 import io.flotilla.shardkv.rules.Stamp;
 import io.flotilla.shardkv.rules.Term;
 import io.flotilla.shardkv.rules.TestGroup;
@@ -95,6 +96,7 @@ final class EveryCommandTest {
                   new KvCommand.Prepare(SHARD, 1, ID, 1, PART),
                   new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),
                   new KvCommand.Settle(STEPS),
+                  new KvCommand.Reserved(SHARD, ID, 1, new ReservedStep.Release(7)),
                   new KvCommand.Reap(100, 1, List.of(SHARD)),
                   new KvCommand.ReapKey(100, SHARD, BYTES),
                   new KvCommand.Dated(

@@ -92,7 +92,7 @@ final class FailureStatus {
       case TOO_OLD, FUTURE_VERSION -> Status.OUT_OF_RANGE;
       case BUSY, NO_SPACE -> Status.RESOURCE_EXHAUSTED;
       case LEASE_EXPIRED -> Status.NOT_FOUND;
-      case SESSION_EXPIRED -> Status.FAILED_PRECONDITION;
+      case SESSION_EXPIRED, RESERVED -> Status.FAILED_PRECONDITION;
       case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
       case PERMISSION_DENIED -> Status.PERMISSION_DENIED;
       case UNKNOWN_OUTCOME -> Status.UNKNOWN;

@@ -36,7 +36,9 @@ public record RpcFailure(Code code, String message) {
     /** A watch was to start at a version that does not exist yet. */
     FUTURE_VERSION,
     /** The write adds data, and a disk is above its quota; no effect. */
-    NO_SPACE
+    NO_SPACE,
+    /** The cluster is a standby or is being restored; no effect. */
+    RESERVED
   }
 
   /** Whether the caller's credentials or rights were refused, so that a retry does not help. */

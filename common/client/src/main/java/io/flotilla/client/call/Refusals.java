@@ -44,7 +44,8 @@ final class Refusals {
         // A cluster with another number of shards may have taken over the endpoints.
         watch.wake();
         // This depends only on the operation, or is recorded under its id, so retries get it too.
-        calls.fail(call, new FlotillaException(Code.INVALID_ARGUMENT, refusal.getMessage()));
+        Code code = refusal.getReserved() ? Code.RESERVED : Code.INVALID_ARGUMENT;
+        calls.fail(call, new FlotillaException(code, refusal.getMessage()));
       }
       case UNAUTHENTICATED ->
           calls.deny(call, new FlotillaException(Code.UNAUTHENTICATED, refusal.getMessage()));

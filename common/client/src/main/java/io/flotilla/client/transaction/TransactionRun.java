@@ -213,7 +213,9 @@ public final class TransactionRun {
   private void refused(TransactionParts parts, Request step, FlotillaException failure) {
     boolean isFinal =
         step.operation().hasPrepare()
-            && (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.LEASE_EXPIRED);
+            && (failure.code() == Code.INVALID_ARGUMENT
+                || failure.code() == Code.LEASE_EXPIRED
+                || failure.code() == Code.RESERVED);
     if (!isFinal && failure.code() != Code.NO_SPACE) {
       fail(failure);
       // SAFETY refusals-ask-for-the-record: the caller would believe that nothing was changed

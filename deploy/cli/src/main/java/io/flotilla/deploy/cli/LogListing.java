@@ -158,6 +158,10 @@ final class LogListing implements Consumer<WalDump.Batch> {
           piece.rows().size(),
           piece.last().isPresent() ? ", the last" : "");
     }
+    if (command instanceof KvCommand.Reserved reserved && !withValues) {
+      String step = reserved.step().getClass().getSimpleName();
+      return "Reserved " + step + " shard " + reserved.shard() + " writer " + reserved.writer();
+    }
     if (command instanceof KvCommand.Prepare prepare && !withValues) {
       return "Prepare " + keys(prepare.part()) + " home " + prepare.home() + " " + prepare.id();
     }

@@ -71,7 +71,10 @@ final class UnaryCalls {
       case BUSY ->
           new RpcFailure(
               refusal.getNoSpace() ? RpcFailure.Code.NO_SPACE : RpcFailure.Code.BUSY, message);
-      case INVALID_ARGUMENT -> new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, message);
+      case INVALID_ARGUMENT ->
+          new RpcFailure(
+              refusal.getReserved() ? RpcFailure.Code.RESERVED : RpcFailure.Code.INVALID_ARGUMENT,
+              message);
       case LEASE_EXPIRED -> new RpcFailure(RpcFailure.Code.LEASE_EXPIRED, message);
       case SESSION_EXPIRED -> new RpcFailure(RpcFailure.Code.SESSION_EXPIRED, message);
       case UNSUPPORTED -> new RpcFailure(RpcFailure.Code.UNIMPLEMENTED, message);

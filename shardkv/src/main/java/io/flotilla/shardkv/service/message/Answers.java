@@ -20,6 +20,9 @@ public final class Answers {
   private Answers() {}
 
   public static Outcome of(Operation operation, Answer answer) {
+    if (operation.hasReservedStep()) {
+      return ReservedCalls.stepped(answer);
+    }
     return switch (answer.kind()) {
       case WRITTEN,
           DELETED,
@@ -37,6 +40,12 @@ public final class Answers {
       case OTHER_LEASE -> Refusals.invalid("the key already has another lease");
       case LEASE_FULL ->
           Refusals.invalid("a lease has at most " + ExpiryLimits.LEASE_KEYS_MAX + " keys");
+      case STANDBY ->
+          Refusals.reserved(
+              "this cluster is a standby; write to its primary, or run 'ctl promote' if that is lost");
+      case RESTORING ->
+          Refusals.reserved(
+              "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
       case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
       case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);

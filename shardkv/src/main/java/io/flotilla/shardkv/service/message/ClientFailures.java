@@ -32,6 +32,7 @@ public final class ClientFailures {
             case LEASE_EXPIRED -> RpcFailure.Code.LEASE_EXPIRED;
             case BUSY -> RpcFailure.Code.BUSY;
             case NO_SPACE -> RpcFailure.Code.NO_SPACE;
+            case RESERVED -> RpcFailure.Code.RESERVED;
             case TOO_OLD -> RpcFailure.Code.TOO_OLD;
             case FUTURE_VERSION -> RpcFailure.Code.FUTURE_VERSION;
             case UNSUPPORTED -> RpcFailure.Code.UNIMPLEMENTED;

@@ -47,6 +47,9 @@ public final class Intake {
     if (TransactionIntake.covers(operation)) {
       return TransactionIntake.problemOf(operation).or(() -> opProblem(operation));
     }
+    if (operation.hasReservedStep() || operation.hasReservation()) {
+      return ReservedCalls.problemOf(operation).or(() -> opProblem(operation));
+    }
     ByteString key = keyOf(operation);
     if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return Optional.of(
@@ -87,8 +90,8 @@ public final class Intake {
 
   public static boolean isRead(Operation operation) {
     return switch (OperationTable.familyOf(operation)) {
-      case GET, SCAN, LOOK -> true;
-      case WRITE, PREPARE, DECIDE, UNKNOWN -> false;
+      case GET, SCAN, LOOK, RESERVATION -> true;
+      case WRITE, PREPARE, DECIDE, RESERVED_STEP, UNKNOWN -> false;
     };
   }
 
@@ -101,7 +104,7 @@ public final class Intake {
     return switch (OperationTable.familyOf(operation)) {
       case GET -> operation.getGet().getKey();
       case WRITE -> OperationTable.writeOf(operation).key().apply(operation);
-      case SCAN, PREPARE, DECIDE, LOOK, UNKNOWN -> ByteString.EMPTY;
+      case SCAN, PREPARE, DECIDE, LOOK, RESERVED_STEP, RESERVATION, UNKNOWN -> ByteString.EMPTY;
     };
   }
 

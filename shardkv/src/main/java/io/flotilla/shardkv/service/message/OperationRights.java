@@ -49,6 +49,7 @@ public final class OperationRights {
       case WRITE -> checkWrite(operation, access);
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
+      case RESERVED_STEP, RESERVATION -> access.check(Role.ADMIN, ByteString.EMPTY);
       // It may be an operation of a newer release, which another node would execute.
       case UNKNOWN -> access.check(Role.ADMIN, ByteString.EMPTY);
     };

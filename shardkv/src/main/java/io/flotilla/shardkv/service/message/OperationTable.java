@@ -40,6 +40,8 @@ public final class OperationTable {
     WRITE,
     PREPARE,
     DECIDE,
+    RESERVED_STEP,
+    RESERVATION,
     UNKNOWN
   }
 
@@ -197,6 +199,8 @@ public final class OperationTable {
           Family.WRITE;
       case PREPARE -> Family.PREPARE;
       case DECIDE -> Family.DECIDE;
+      case RESERVED_STEP -> Family.RESERVED_STEP;
+      case RESERVATION -> Family.RESERVATION;
       case REQUEST_NOT_SET -> Family.UNKNOWN;
     };
   }
@@ -218,7 +222,7 @@ public final class OperationTable {
       case PUT_WITH -> PUT_WITH;
       case TOUCH -> TOUCH;
       case LEASE -> LEASE;
-      case GET, SCAN, LOOK, PREPARE, DECIDE, REQUEST_NOT_SET ->
+      case GET, SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, REQUEST_NOT_SET ->
           throw new AssertionError("no write to one key: " + operation.getRequestCase());
     };
   }

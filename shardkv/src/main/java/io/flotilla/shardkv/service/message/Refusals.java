@@ -43,6 +43,13 @@ public final class Refusals {
         .build();
   }
 
+  /** Released clients do not know the flag, and fail the call at once for its code. */
+  static Outcome reserved(String message) {
+    return Outcome.newBuilder()
+        .setRefusal(invalid(message).getRefusal().toBuilder().setReserved(true))
+        .build();
+  }
+
   public static Outcome invalid(String message) {
     return of(Refusal.Code.INVALID_ARGUMENT, message);
   }

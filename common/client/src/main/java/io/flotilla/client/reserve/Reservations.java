@@ -1,0 +1,105 @@
+package io.flotilla.client.reserve;
+
+import io.flotilla.base.shard.Epochs;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.AdminClient;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reserves all shards of a cluster for one writer. Shard 0 is reserved first and released last, so
+ * it alone tells whether any shard is reserved. Needs an admin. Any thread.
+ */
+public final class Reservations {
+  /** The low bits of a writer's id are drawn, so that two that start at once differ. */
+  private static final int DRAWN_BITS = 32;
+
+  /** Sends an operation to the shard of a slot, and retries it until the deadline. */
+  public interface Sender {
+    CompletableFuture<Outcome> send(int slot, Operation.Builder request);
+  }
+
+  private final Sender sender;
+  private final AdminClient admin;
+  private final ClientSeams seams;
+
+  public Reservations(Sender sender, AdminClient admin, ClientSeams seams) {
+    this.sender = sender;
+    this.admin = admin;
+    this.seams = seams;
+  }
+
+  /** The reservation of shard 0. */
+  public CompletableFuture<ReservationResponse> first() {
+    return read(0, 1, 0);
+  }
+
+  /** The reservations of all shards. That of shard 0, with the memo, is read last. */
+  public CompletableFuture<Standing> look() {
+    return first().thenCompose(first -> look(first.getShardCount()));
+  }
+
+  private CompletableFuture<Standing> look(int count) {
+    return all(IntStream.range(1, count).mapToObj(shard -> read(shard, count, 0)).toList())
+        .thenCompose(
+            others ->
+                first()
+                    .thenApply(
+                        first ->
+                            new Standing(
+                                Stream.concat(Stream.of(first), others.stream()).toList())));
+  }
+
+  /**
+   * Reserves all shards, and fences their earlier writer. It fails with RESERVED if a newer writer
+   * has come, or a shard was released, since the look.
+   *
+   * @param floor all later versions are above it; see {@link VersionFloor}
+   */
+  public CompletableFuture<ReservedWriter> reserve(Standing seen, Purpose purpose, long floor) {
+    return next(seen)
+        .thenCompose(writer -> writer.reserve(purpose, floor).thenApply(done -> writer));
+  }
+
+  /** A writer that is newer than all in {@code seen}, and has not reserved anything yet. */
+  public CompletableFuture<ReservedWriter> next(Standing seen) {
+    CompletableFuture<ReservedWriter> next = seams.loop().newFuture();
+    seams
+        .loop()
+        .execute(
+            () -> {
+              long generation = (seen.writer() >>> DRAWN_BITS) + 1;
+              long id = (generation << DRAWN_BITS) + seams.random().nextInt(Integer.MAX_VALUE);
+              next.complete(new ReservedWriter(this, seen, id));
+            });
+    return next;
+  }
+
+  CompletableFuture<ReservationResponse> read(int shard, int count, int note) {
+    Operation.Builder request = Operation.newBuilder();
+    request.getReservationBuilder().setNote(note);
+    return send(shard, count, request).thenApply(Outcome::getReservation);
+  }
+
+  CompletableFuture<Outcome> send(int shard, int count, Operation.Builder request) {
+    return sender.send(shard * (KeySlot.SLOTS / count), request);
+  }
+
+  CompletableFuture<?> raiseEpochs(long floor) {
+    return floor == 0
+        ? CompletableFuture.completedFuture(floor)
+        : admin.raiseEpochs(Epochs.covering(floor));
+  }
+
+  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> calls) {
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> calls.stream().map(CompletableFuture::join).toList());
+  }
+}

@@ -1,0 +1,183 @@
+package io.flotilla.client.reserve;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservedRow;
+import io.flotilla.v1.ReservedStepRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The only writer of a cluster. Once a newer writer has come or the shards are released, its calls
+ * fail with RESERVED and have no effect. A call that fails otherwise may still take effect later,
+ * so the caller must then continue as a new writer. Any thread.
+ */
+public final class ReservedWriter {
+  /** One log entry. A single row may exceed the bytes. */
+  private static final int BATCH_BYTES_MAX = 256 << 10;
+
+  private static final int BATCH_ROWS_MAX = 2_000;
+
+  private final Reservations reservations;
+  private final Standing seen;
+  private final long id;
+  private final int count;
+
+  ReservedWriter(Reservations reservations, Standing seen, long id) {
+    this.reservations = reservations;
+    this.seen = seen;
+    this.id = id;
+    this.count = seen.shards().size();
+  }
+
+  /** What {@link Standing#writer} shows while this is the newest writer. */
+  public long id() {
+    return id;
+  }
+
+  /** See {@link Reservations#reserve}. */
+  public CompletableFuture<Void> reserve(Purpose purpose, long floor) {
+    IntFunction<CompletableFuture<Void>> reserve = shard -> reserve(shard, purpose, floor);
+    // SAFETY epochs-cover-the-floor: a forced recovery would start the versions below it
+    CompletableFuture<?> covered = reservations.raiseEpochs(floor);
+    return covered
+        .thenCompose(done -> reserve.apply(0))
+        .thenCompose(done -> each(IntStream.range(1, count), reserve));
+  }
+
+  private CompletableFuture<Void> reserve(int shard, Purpose purpose, long floor) {
+    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
+    step.getReserveBuilder()
+        .setPurpose(purpose)
+        .setSeen(seen.shards().get(shard).getWriter())
+        .setFloor(floor);
+    return take(shard, step);
+  }
+
+  /** Ends a release that was interrupted, and does not touch the shards that are free already. */
+  public CompletableFuture<Void> releaseRest(long floor) {
+    return releaseAll(
+        floor,
+        shard ->
+            Standing.isHeld(seen.shards().get(shard))
+                ? reserve(shard, seen.shards().get(shard).getPurpose(), 0)
+                    .thenCompose(done -> release(shard, floor))
+                : CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * Opens the cluster to all writers.
+   *
+   * @param floor all later versions are above it; 0 leaves them as they are
+   */
+  public CompletableFuture<Void> release(long floor) {
+    return releaseAll(floor, shard -> release(shard, floor));
+  }
+
+  private CompletableFuture<Void> releaseAll(
+      long floor, IntFunction<CompletableFuture<Void>> release) {
+    return reservations
+        .raiseEpochs(floor)
+        .thenCompose(done -> each(IntStream.range(1, count), release))
+        .thenCompose(done -> release.apply(0));
+  }
+
+  private CompletableFuture<Void> release(int shard, long floor) {
+    return take(shard, ReservedStepRequest.newBuilder().setRelease(floor));
+  }
+
+  /** Writes and removes keys. The rows of one key are applied in their order. */
+  public CompletableFuture<Void> write(List<ReservedRow> rows) {
+    TreeMap<Integer, List<ReservedRow>> byShard = new TreeMap<>();
+    for (ReservedRow row : rows) {
+      byShard
+          .computeIfAbsent(KeySlot.shard(row.getKey(), count), any -> new ArrayList<>())
+          .add(row);
+    }
+    List<CompletableFuture<Void>> shards = new ArrayList<>();
+    byShard.forEach((shard, its) -> shards.add(write(shard, its, 0)));
+    return Reservations.all(shards).thenAccept(done -> {});
+  }
+
+  private CompletableFuture<Void> write(int shard, List<ReservedRow> rows, int from) {
+    int to = from + 1;
+    long bytes = rows.get(from).getSerializedSize();
+    while (to < rows.size() && to - from < BATCH_ROWS_MAX) {
+      bytes += rows.get(to).getSerializedSize();
+      if (bytes > BATCH_BYTES_MAX) {
+        break;
+      }
+      to++;
+    }
+    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
+    step.getWriteBuilder().addAllRows(rows.subList(from, to));
+    int next = to;
+    CompletableFuture<Void> batch = take(shard, step);
+    return next == rows.size() ? batch : batch.thenCompose(done -> write(shard, rows, next));
+  }
+
+  /**
+   * Stores what a later writer needs to continue.
+   *
+   * @param momentMillis the moment of the source that the data has reached; 0 for none
+   */
+  public CompletableFuture<Void> remember(ByteString memo, long momentMillis) {
+    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
+    step.getRememberBuilder().setMemo(memo).setMomentMs(momentMillis);
+    return take(0, step);
+  }
+
+  /**
+   * Stores about 1 MiB where no user sees it. Notes count from 1 and are spread over the shards.
+   */
+  public CompletableFuture<Void> putNote(int number, ByteString content) {
+    ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
+    step.getPutNoteBuilder().setNumber(number).setContent(content);
+    return take((number - 1) % count, step);
+  }
+
+  /** Reads a note of this writer or an earlier one. */
+  public CompletableFuture<Optional<ByteString>> note(int number) {
+    return reservations
+        .read((number - 1) % count, count, number)
+        .thenApply(
+            found -> {
+              requireHeld(found.getWriter() == id);
+              return found.hasNote() ? Optional.of(found.getNote()) : Optional.empty();
+            });
+  }
+
+  /** Removes the notes, if none has a number above {@code highest}. */
+  public CompletableFuture<Void> dropNotes(int highest) {
+    return each(
+        IntStream.range(0, Math.min(highest, count)),
+        shard -> take(shard, ReservedStepRequest.newBuilder().setDropNotes(true)));
+  }
+
+  private static CompletableFuture<Void> each(
+      IntStream shards, IntFunction<CompletableFuture<Void>> call) {
+    return Reservations.all(shards.mapToObj(call).toList()).thenAccept(done -> {});
+  }
+
+  private CompletableFuture<Void> take(int shard, ReservedStepRequest.Builder step) {
+    return reservations
+        .send(shard, count, Operation.newBuilder().setReservedStep(step.setWriter(id)))
+        .thenAccept(outcome -> requireHeld(outcome.getReservedStep().getDone()));
+  }
+
+  private static void requireHeld(boolean isHeld) {
+    if (!isHeld) {
+      throw new FlotillaException(
+          FlotillaException.Code.RESERVED,
+          "another mirror, promotion or restore has taken the cluster over");
+    }
+  }
+}

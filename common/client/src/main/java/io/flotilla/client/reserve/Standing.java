@@ -1,0 +1,51 @@
+package io.flotilla.client.reserve;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The reservations of all shards, each as it was at some moment of one look. Immutable.
+ *
+ * @param shards by their number
+ */
+public record Standing(List<ReservationResponse> shards) {
+  /** How many keys the cluster holds. */
+  public long rows() {
+    return shards.stream().mapToLong(ReservationResponse::getRows).sum();
+  }
+
+  /** What the cluster is reserved for; empty if no shard is reserved. */
+  public Optional<Purpose> purpose() {
+    return shards.stream()
+        .filter(Standing::isHeld)
+        .map(ReservationResponse::getPurpose)
+        .findFirst();
+  }
+
+  /** Whether every shard is reserved. */
+  public boolean isWhole() {
+    return shards.stream().allMatch(Standing::isHeld);
+  }
+
+  /** What a writer has last {@link ReservedWriter#remember remembered}. */
+  public ByteString memo() {
+    return shards.get(0).getMemo();
+  }
+
+  /** No key has a higher version. */
+  public long highestVersion() {
+    return shards.stream().mapToLong(ReservationResponse::getCounter).max().orElseThrow();
+  }
+
+  /** The newest writer of any shard. */
+  public long writer() {
+    return shards.stream().mapToLong(ReservationResponse::getWriter).max().orElseThrow();
+  }
+
+  static boolean isHeld(ReservationResponse shard) {
+    return shard.getPurpose() != Purpose.PURPOSE_UNSPECIFIED;
+  }
+}

@@ -1,0 +1,146 @@
+package io.flotilla.shardkv.group;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.Epochs;
+import io.flotilla.base.shard.ExpiryLimits;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.shardkv.rules.Reservation;
+import io.flotilla.shardkv.rules.ReservedStep;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.ReservedRow;
+import io.flotilla.v1.ReservedStepRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Converts the steps of a shard's only writer. Their log entries hold the operation as the client
+ * has sent it, without its route. Stateless; any thread.
+ */
+public final class ReservedCodec {
+  /** A note holds at least one change of the largest size. */
+  private static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (32 << 10);
+
+  private ReservedCodec() {}
+
+  /** The command of a step; empty if a field is out of range. */
+  public static Optional<KvCommand> command(Operation operation) {
+    ReservedStepRequest request = operation.getReservedStep();
+    OpId id =
+        new OpId(
+            operation.getOp().getSession(),
+            operation.getOp().getSeq(),
+            operation.getOp().getFirstIncomplete());
+    int shard = operation.getShard();
+    boolean isSound =
+        shard >= 0
+            && shard < Limits.SHARDS_MAX
+            && request.getWriter() > 0
+            && request.getWriter() < Long.MAX_VALUE
+            && request.getSerializedSize() <= BYTES_MAX;
+    return step(request)
+        .filter(step -> isSound)
+        .map(step -> new KvCommand.Reserved(shard, id, request.getWriter(), step));
+  }
+
+  private static Optional<ReservedStep> step(ReservedStepRequest request) {
+    return switch (request.getStepCase()) {
+      case RESERVE -> reserve(request.getReserve());
+      case WRITE -> write(request.getWrite().getRowsList());
+      case REMEMBER ->
+          given(
+              isTime(request.getRemember().getMomentMs()),
+              new ReservedStep.Remember(
+                  request.getRemember().getMemo(), request.getRemember().getMomentMs()));
+      case PUT_NOTE ->
+          given(
+              request.getPutNote().getNumber() > 0,
+              new ReservedStep.PutNote(
+                  request.getPutNote().getNumber(), request.getPutNote().getContent()));
+      case DROP_NOTES -> given(request.getDropNotes(), new ReservedStep.DropNotes());
+      case RELEASE ->
+          given(isFloor(request.getRelease()), new ReservedStep.Release(request.getRelease()));
+      case STEP_NOT_SET -> Optional.empty();
+    };
+  }
+
+  private static Optional<ReservedStep> reserve(ReservedStepRequest.Reserve reserve) {
+    return Reservation.Use.ofCode(reserve.getPurposeValue())
+        .filter(use -> use != Reservation.Use.FREE && isFloor(reserve.getFloor()))
+        .map(use -> new ReservedStep.Reserve(use, reserve.getSeen(), reserve.getFloor()));
+  }
+
+  private static Optional<ReservedStep> write(List<ReservedRow> rows) {
+    List<ReservedStep.Entry> entries = new ArrayList<>(rows.size());
+    for (ReservedRow row : rows) {
+      if (row.getKey().isEmpty()
+          || row.getKey().size() > KeyLimits.KEY_BYTES_MAX
+          || row.getValue().size() > KeyLimits.VALUE_BYTES_MAX
+          || !isTime(row.getExpiresAtMs())) {
+        return Optional.empty();
+      }
+      Optional<ByteString> value =
+          row.getDeleted() ? Optional.empty() : Optional.of(row.getValue());
+      entries.add(new ReservedStep.Entry(row.getKey(), value, row.getExpiresAtMs()));
+    }
+    return Optional.of(new ReservedStep.Write(entries));
+  }
+
+  static ByteString encode(KvCommand.Reserved command) {
+    Operation.Builder operation = Operation.newBuilder().setShard(command.shard());
+    OpId id = command.id();
+    operation
+        .getOpBuilder()
+        .setSession(id.session())
+        .setSeq(id.seq())
+        .setFirstIncomplete(id.firstIncomplete());
+    encode(command.step(), operation.getReservedStepBuilder().setWriter(command.writer()));
+    return operation.build().toByteString();
+  }
+
+  private static void encode(ReservedStep step, ReservedStepRequest.Builder request) {
+    if (step instanceof ReservedStep.Reserve reserve) {
+      request
+          .getReserveBuilder()
+          .setPurposeValue(reserve.use().code())
+          .setSeen(reserve.seen())
+          .setFloor(reserve.floor());
+    } else if (step instanceof ReservedStep.Write write) {
+      request
+          .getWriteBuilder()
+          .addAllRows(write.entries().stream().map(ReservedCodec::row).toList());
+    } else if (step instanceof ReservedStep.Remember remember) {
+      request.getRememberBuilder().setMemo(remember.memo()).setMomentMs(remember.momentMillis());
+    } else if (step instanceof ReservedStep.PutNote note) {
+      request.getPutNoteBuilder().setNumber(note.number()).setContent(note.content());
+    } else if (step instanceof ReservedStep.Release release) {
+      request.setRelease(release.floor());
+    } else {
+      request.setDropNotes(true);
+    }
+  }
+
+  private static ReservedRow row(ReservedStep.Entry entry) {
+    return ReservedRow.newBuilder()
+        .setKey(entry.key())
+        .setValue(entry.value().orElse(ByteString.EMPTY))
+        .setExpiresAtMs(entry.expiresAt())
+        .setDeleted(entry.value().isEmpty())
+        .build();
+  }
+
+  private static Optional<ReservedStep> given(boolean isSound, ReservedStep step) {
+    return isSound ? Optional.of(step) : Optional.empty();
+  }
+
+  private static boolean isFloor(long floor) {
+    return floor >= 0 && floor <= Epochs.FLOOR_MAX;
+  }
+
+  private static boolean isTime(long millis) {
+    return millis >= 0 && millis <= ExpiryLimits.TIME_MILLIS_MAX;
+  }
+}

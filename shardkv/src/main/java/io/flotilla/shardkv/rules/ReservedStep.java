@@ -1,0 +1,33 @@
+package io.flotilla.shardkv.rules;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+
+/** What the only writer of a shard asks for. {@link ReservationRules} applies it. Immutable. */
+public sealed interface ReservedStep {
+  /**
+   * Reserves a free shard, or takes it over from a lower writer.
+   *
+   * @param seen the {@link Reservation#writer} that a free shard must still have
+   */
+  record Reserve(Reservation.Use use, long seen, long floor) implements ReservedStep {}
+
+  /** Changes keys, in order. */
+  record Write(List<Entry> entries) implements ReservedStep {}
+
+  /** The new state of one key; without a value, the key is removed. */
+  record Entry(ByteString key, Optional<ByteString> value, long expiresAt) {}
+
+  /** Replaces the memo and the moment of the reservation. */
+  record Remember(ByteString memo, long momentMillis) implements ReservedStep {}
+
+  /** Stores a hidden row. */
+  record PutNote(int number, ByteString content) implements ReservedStep {}
+
+  /** Removes all notes. */
+  record DropNotes() implements ReservedStep {}
+
+  /** Opens the shard to all writers, and removes its notes. */
+  record Release(long floor) implements ReservedStep {}
+}

@@ -1,0 +1,63 @@
+package io.flotilla.shardkv.service.message;
+
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.group.ReservedCodec;
+import io.flotilla.shardkv.rules.Answer;
+import io.flotilla.shardkv.rules.Reservation;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ReservationResponse;
+import io.flotilla.v1.ReservedStepResponse;
+import java.util.Optional;
+
+/** Validates and answers the calls about a shard's reservation. */
+public final class ReservedCalls {
+  private ReservedCalls() {}
+
+  static Optional<String> problemOf(Operation operation) {
+    if (operation.hasReservation()) {
+      return Optional.empty();
+    }
+    if (ReservedCodec.command(operation).isEmpty()) {
+      return Optional.of("the step of the reservation is malformed or too large");
+    }
+    int shard = operation.getShard();
+    return operation.getReservedStep().getWrite().getRowsList().stream()
+            .allMatch(row -> KeySlot.shard(row.getKey(), operation.getShardCount()) == shard)
+        ? Optional.empty()
+        : Optional.of("a key does not belong to shard " + shard);
+  }
+
+  /** The answer for a shard that {@code machine} serves. */
+  public static Outcome look(KvMachine machine, Operation request) {
+    int shard = request.getShard();
+    int note = request.getReservation().getNote();
+    try {
+      Reservation reservation = machine.reservation(shard);
+      ReservationResponse.Builder response =
+          ReservationResponse.newBuilder()
+              .setPurposeValue(reservation.use().code())
+              .setWriter(reservation.writer())
+              .setMemo(reservation.memo())
+              .setMomentMs(reservation.momentMillis())
+              .setRows(machine.shard(shard).tally().rows())
+              .setCounter(machine.shard(shard).tally().counter())
+              .setShardCount(request.getShardCount());
+      if (note > 0) {
+        machine.note(shard, note).ifPresent(response::setNote);
+      }
+      return Outcome.newBuilder().setReservation(response).build();
+    } catch (StoreDamage damage) {
+      return Refusals.notLeader(0);
+    }
+  }
+
+  static Outcome stepped(Answer answer) {
+    return Outcome.newBuilder()
+        .setReservedStep(
+            ReservedStepResponse.newBuilder().setDone(answer.kind() == Answer.Kind.STORED))
+        .build();
+  }
+}
