@@ -349,6 +349,7 @@
               <!-- Only the server, the command and the test kit need these. Three of their records stay,
                    because Javadoc 17 crashes on an excluded record with a type inside. -->
               <sourceFileExcludes>
+                <sourceFileExclude>io/flotilla/client/BackupView.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ClientSeams.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/ExpiryRequests.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/FunctionRunner.java</sourceFileExclude>

@@ -65,6 +65,16 @@ public interface RaftGroup<R> {
    */
   void checkpoint(Runnable then);
 
+  /**
+   * Begins a checkpoint of exactly what is applied in this loop step, even if others are being
+   * written. The state machine must accept that, and must end them in order. {@code then} is called
+   * in the step in which this one has succeeded or failed, unless the group is closed first. It
+   * must check the position of the newest checkpoint.
+   */
+  default void checkpointNow(Runnable then) {
+    checkpoint(then);
+  }
+
   /** Role, term, leader and log positions now. */
   GroupStatus status();
 

@@ -52,8 +52,9 @@ public interface StateMachine<R> {
 
   /**
    * Writes the state as of the last applied batch to durable files, all or nothing; applying goes
-   * on meanwhile. At most one at a time. Only after {@code done} may the log before {@code
-   * header.position()} be dropped.
+   * on meanwhile. At most one at a time, unless the owner of the group calls {@link
+   * RaftGroup#checkpointNow}. Only after {@code done} may the log before {@code header.position()}
+   * be dropped.
    */
   void checkpoint(SnapshotHeader header, CheckpointDone done);
 

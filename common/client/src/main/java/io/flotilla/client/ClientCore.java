@@ -15,11 +15,13 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.client.routing.Endpoints;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.scan.Count;
+import io.flotilla.client.scan.LiveOwners;
 import io.flotilla.client.scan.RangeCall;
 import io.flotilla.client.scan.Scan;
 import io.flotilla.client.scan.ScanRows;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
+import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -52,6 +54,7 @@ final class ClientCore {
   final ReplicaClient replicas;
   final Watchers watchers;
   final Cuts cuts;
+  final Views views;
   final Tasks coordination;
   private final ConflictBackoff conflicts;
 
@@ -85,6 +88,7 @@ final class ClientCore {
     issuers.onDenied(this::deny);
     this.watchers = new Watchers(seams, config.endpoints(), watch);
     this.cuts = new Cuts(seams, config.endpoints(), watch);
+    this.views = new Views(seams, config.endpoints(), cuts);
     this.transactionInbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
     this.scanInbox =
         new Inbox<>(
@@ -98,7 +102,7 @@ final class ClientCore {
         new Flushes(
             seams.loop(),
             () -> Stream.concat(inbox.waiting().stream(), calls.pending().stream()).toList());
-    this.ranges = new RangeCall.Context(seams, router, watch, calls, this::over);
+    this.ranges = new RangeCall.Context(seams, new LiveOwners(router, watch, calls), this::over);
     watch.onClusterChanged(this::forgetCluster);
     watch.onMap(
         map -> {
@@ -298,12 +302,13 @@ final class ClientCore {
     conflicts.close();
     admin.close();
     replicas.close();
-    onClosed.run();
+    views.close(onClosed);
   }
 
   /** Fails all calls after the loop has died, so that no caller waits forever. */
   void abandon() {
     refuse();
+    views.abandon();
     disconnect();
   }
 
@@ -383,6 +388,31 @@ final class ClientCore {
   <T> CompletableFuture<T> track(CallOptions options, CompletableFuture<T> write) {
     flushes.track(options, write);
     return options.deliver(write);
+  }
+
+  /** Counts a read of a view as one pending call. */
+  <T> CompletableFuture<T> admit(CallOptions options, Supplier<CompletableFuture<T>> read) {
+    CompletableFuture<T> refused = seams.loop().newFuture();
+    try {
+      enter(options, 0);
+    } catch (FlotillaException busy) {
+      refused.completeExceptionally(busy);
+      return options.deliver(refused);
+    }
+    CompletableFuture<T> result = refused;
+    try {
+      result = read.get();
+    } catch (FlotillaException invalid) {
+      refused.completeExceptionally(invalid);
+    }
+    return options.deliver(
+        Futures.map(
+            result,
+            value -> value,
+            complete -> {
+              pending.release(0);
+              complete.run();
+            }));
   }
 
   CompletableFuture<Void> flush(CallOptions options) {

@@ -13,6 +13,7 @@ import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.QueryRequest;
@@ -200,6 +201,27 @@ public final class FlotillaClient implements KeyValueStore {
    */
   public CompletableFuture<Cut> cut() {
     return options.deliver(core.cuts.take(options.deadlineNanos()));
+  }
+
+  @Override
+  public CompletableFuture<View> view() {
+    return options.deliver(
+        core.views.open(
+            PinOrder.getDefaultInstance(),
+            options.deadlineNanos(),
+            opened -> new ClientView(core, options, opened)));
+  }
+
+  /**
+   * Opens a view for {@code flotilla ctl backup}. It needs the backup right, and the views of
+   * applications cannot take its place on the nodes. Not for applications.
+   */
+  public CompletableFuture<BackupView> backupView() {
+    return options.deliver(
+        core.views.open(
+            PinOrder.newBuilder().setIsBackup(true).build(),
+            options.deadlineNanos(),
+            opened -> new BackupView(new ClientView(core, options, opened), opened.groups())));
   }
 
   /** The controller's operations. */

@@ -30,6 +30,7 @@ public final class FlotillaException extends RuntimeException {
     PERMISSION_DENIED,
     /**
      * A watch needs changes that are no longer kept. Scan again, and watch from the scan's token.
+     * Or a view has ended: open another, and read again.
      */
     TOO_OLD,
     /** A watch was to start at a version or token that the cluster has not reached. */

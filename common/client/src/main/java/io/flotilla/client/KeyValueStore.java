@@ -304,9 +304,9 @@ public interface KeyValueStore extends AutoCloseable {
    * Reads a page of the keys that start with {@code prefix}, in unsigned byte order across all
    * shards.
    *
-   * <p>Each shard is read linearizably, but there is no snapshot across shards. A page may miss a
-   * concurrent transaction that holds locks, and yet show later writes. Shards may move between
-   * pages. Cancelling the future also stops the scan on the servers.
+   * <p>Each shard is read linearizably, but only a {@link #view} is one moment of all. A page may
+   * miss a concurrent transaction that holds locks, and yet show later writes. Shards may move
+   * between pages. Cancelling the future also stops the scan on the servers.
    *
    * @param limit the maximum number of rows, 1 to 10,000
    * @param token {@link ScanPage#next} of the previous page; empty for the first page
@@ -358,6 +358,17 @@ public interface KeyValueStore extends AutoCloseable {
                     .map(next -> count(range.after(next)))
                     .orElse(CompletableFuture.completedFuture(0L))
                     .thenApply(rest -> rest + page.rows().size()));
+  }
+
+  /**
+   * Opens a view of all keys at one moment of this call. Close it when you have read them. Writers
+   * pause briefly, and each group that has changed writes a checkpoint, so {@link #transact} is
+   * cheaper for a few keys. It fails with UNAVAILABLE unless all groups serve, and with BUSY if too
+   * many views are open.
+   */
+  default CompletableFuture<View> view() {
+    return CompletableFuture.failedFuture(
+        new FlotillaException(FlotillaException.Code.UNSUPPORTED, "this store has no views"));
   }
 
   private static Optional<VersionedValue> versioned(GetResponse response) {

@@ -25,7 +25,7 @@
  * <h2>Scan</h2>
  *
  * <p>A {@link Range} selects keys by prefix and bounds. A scan returns them in order, one {@link
- * ScanPage} at a time.
+ * ScanPage} at a time. A {@link View} shows all keys at one moment, for any number of reads.
  *
  * <h2>Change several keys at once</h2>
  *
@@ -57,6 +57,7 @@ package io.flotilla.client;
 //
 //   atomically    runs an application's function until it commits
 //   transaction   commits one transaction across shards
+//   view          reads what the groups have pinned at a cut
 //   scan          reads a range from all shards
 //   replica       asks the replicas of one group, for ReplicaClient
 //   cut           asks for the positions of all shards at one instant

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 /**
  * Schedules a state machine's checkpoints, so that its log can be compacted. Owned by the loop.
  *
- * <p>One runs at a time. A failed one is retried after a delay, or an idle group would keep its log
- * forever. The log is marked as compacted only after the checkpoint is durable; the other order
- * loses data in a crash.
+ * <p>One runs at a time, except for {@link #startNow}. A failed one is retried after a delay, or an
+ * idle group would keep its log forever. The log is marked as compacted only after the checkpoint
+ * is durable; the other order loses data in a crash.
  */
 final class Checkpoints {
   /** Backoff after a failure such as a full disk; 10 s with the default heartbeat. */
@@ -39,14 +39,20 @@ final class Checkpoints {
   private final long logBytes;
   private final Consumer<LogPosition> onDurable;
   private final List<Runnable> whenIdle = new ArrayList<>();
+
+  /** Those that have begun and not ended, oldest first. */
+  private final List<Run> running = new ArrayList<>();
+
   private LogPosition newest;
   private long bytesAtNewest;
   private long bytesAtLast;
   private long bytesAtQuiet;
   private int ticksQuiet;
-  private boolean isRunning;
   private int ticksToRetry;
   private Optional<DiskException> failure = Optional.empty();
+
+  /** A checkpoint that is being written, and those who wait for its end. */
+  private record Run(LogPosition position, List<Runnable> waiting) {}
 
   /**
    * @param applied the header for a checkpoint written now
@@ -100,7 +106,7 @@ final class Checkpoints {
 
   /** Whether a checkpoint is due by the threshold for quiet groups. */
   boolean isDueInQuiet() {
-    return !isRunning
+    return running.isEmpty()
         && ticksToRetry == 0
         && (machine.wantsCheckpoint(true) || logBytes() > quietBytes());
   }
@@ -111,7 +117,7 @@ final class Checkpoints {
 
   /** Whether no checkpoint is running or waiting for a retry. */
   boolean isIdle() {
-    return !isRunning && ticksToRetry == 0;
+    return running.isEmpty() && ticksToRetry == 0;
   }
 
   /** Starts a checkpoint with the shorter backoff, because writes wait for it or soon will. */
@@ -130,13 +136,31 @@ final class Checkpoints {
    * Starts a checkpoint, unless one is running, a snapshot is being installed, or nothing changed.
    */
   void start() {
+    if (running.isEmpty()) {
+      begin();
+    }
+  }
+
+  /** Starts a checkpoint behind those that are running, and runs {@code then} at its end. */
+  void startNow(Runnable then) {
+    begin();
+    if (running.isEmpty()) {
+      then.run();
+    } else {
+      running.get(running.size() - 1).waiting.add(then);
+    }
+  }
+
+  private void begin() {
     SnapshotHeader header = applied.get();
+    LogPosition last = running.isEmpty() ? newest : running.get(running.size() - 1).position;
     // A checkpoint must record the membership, which a new replica does not know yet.
     boolean lacksMembership = header.membership().voters().isEmpty();
-    if (isRunning || lacksMembership || applier.isHeld() || header.position().equals(newest)) {
+    if (lacksMembership || applier.isHeld() || header.position().equals(last)) {
       return;
     }
-    isRunning = true;
+    Run run = new Run(header.position(), new ArrayList<>());
+    running.add(run);
     ticksToRetry = 0;
     long bytes = applier.bytesApplied();
     bytesAtLast = bytes;
@@ -149,14 +173,14 @@ final class Checkpoints {
             newest = header.position();
             bytesAtNewest = bytes;
             onDurable.accept(newest);
-            idle();
+            ended(run);
           }
 
           @Override
           public void failed(DiskException cause) {
             failure = Optional.of(cause);
             ticksToRetry = TICKS_BEFORE_RETRY;
-            idle();
+            ended(run);
           }
         });
   }
@@ -193,15 +217,19 @@ final class Checkpoints {
 
   /** Runs {@code task} as soon as no checkpoint is being written. */
   void whenIdle(Runnable task) {
-    if (isRunning) {
+    if (!running.isEmpty()) {
       whenIdle.add(task);
     } else {
       task.run();
     }
   }
 
-  private void idle() {
-    isRunning = false;
+  private void ended(Run run) {
+    running.remove(run);
+    run.waiting.forEach(Runnable::run);
+    if (!running.isEmpty()) {
+      return;
+    }
     List<Runnable> waiting = List.copyOf(whenIdle);
     whenIdle.clear();
     waiting.forEach(Runnable::run);

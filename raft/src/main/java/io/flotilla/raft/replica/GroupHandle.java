@@ -183,6 +183,14 @@ final class GroupHandle<R> implements RaftGroup<R> {
     }
   }
 
+  @Override
+  public void checkpointNow(Runnable then) {
+    if (!isClosed) {
+      checkpoints.startNow(then);
+      wake.run();
+    }
+  }
+
   /** Whether no request needs ticks to time out. */
   boolean isIdle() {
     return reads.isIdle() && changes.isIdle();

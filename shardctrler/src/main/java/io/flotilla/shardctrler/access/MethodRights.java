@@ -9,12 +9,16 @@ import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.shardctrler.users.Login;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.UserChange;
+import io.flotilla.v1.ViewGetRequest;
+import io.flotilla.v1.ViewScanRequest;
 import io.flotilla.v1.WatchKeysRequest;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +60,7 @@ public final class MethodRights {
     this.keys = keys;
     this.lookups = lookups;
     addKeys();
+    addViews();
     addCluster();
   }
 
@@ -102,6 +107,36 @@ public final class MethodRights {
     add(MethodRights::node, INTERNAL + "Cuts", "Coordinate", "Round");
   }
 
+  /** The name of a view gives no right: each read needs what it needs outside a view. */
+  private void addViews() {
+    add(this::anyRight, PUBLIC + "Views", "Open", "KeepAlive", "Close");
+    add(this::anyRight, INTERNAL + "Pins", "Keep", "Drop");
+    add(
+        (access, request) ->
+            read(access, Operation.newBuilder().setGet(ViewGetRequest.parseFrom(request).getGet())),
+        PUBLIC + "Views",
+        "Get");
+    add(
+        (access, request) ->
+            read(
+                access,
+                Operation.newBuilder().setScan(ViewScanRequest.parseFrom(request).getScan())),
+        PUBLIC + "Views",
+        "Scan",
+        "Count");
+    add(
+        (access, request) ->
+            read(
+                access,
+                Operation.newBuilder().mergeFrom(PinRequest.parseFrom(request).getOperation())),
+        INTERNAL + "Pins",
+        "Read");
+  }
+
+  private Optional<RpcFailure> read(Access access, Operation.Builder operation) {
+    return keys.operation().apply(operation.build(), access);
+  }
+
   private void addCluster() {
     Rule admin = (access, request) -> admin(access);
     add(this::lookup, PUBLIC + "Controller", "Query", "WatchAfter");
@@ -137,8 +172,7 @@ public final class MethodRights {
         "Hello");
     add((access, request) -> admin(access).filter(RpcFailure::isDenial), INTERNAL + "Node", "Init");
     // A backup records the cluster's id, which only the status has.
-    Rule backup =
-        (access, request) -> access instanceof Login login ? login.checkBackup() : admin(access);
+    Rule backup = (access, request) -> backup(access);
     add(backup, PUBLIC + "Controller", "Status");
     rules.put(EXPORT_USERS, backup);
     add(backup, INTERNAL + "Backup", "Open", "Page", "Rows", "Close");
@@ -180,8 +214,18 @@ public final class MethodRights {
     return access.checkLogin().or(() -> lookups.charge(access.number(), 1));
   }
 
+  private Optional<RpcFailure> cut(Access access, ByteString request)
+      throws InvalidProtocolBufferException {
+    boolean isBackup = TakeCutRequest.parseFrom(request).getPins().getIsBackup();
+    return anyRight(access, request).or(() -> isBackup ? backup(access) : Optional.empty());
+  }
+
+  private static Optional<RpcFailure> backup(Access access) {
+    return access instanceof Login login ? login.checkBackup() : admin(access);
+  }
+
   /** A cut shows no key, and whoever reads any keys needs cuts for views and feeds. */
-  private Optional<RpcFailure> cut(Access access, ByteString request) {
+  private Optional<RpcFailure> anyRight(Access access, ByteString request) {
     return (access instanceof Login login ? login.checkAnyRight() : access.checkLogin())
         .or(() -> lookup(access, request));
   }

@@ -35,6 +35,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.view.ViewPins;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,7 +44,8 @@ import java.util.function.Consumer;
 
 /**
  * Serves backups of the groups that this node leads. A backup is a fresh checkpoint, so it is
- * consistent and reading it does not block the group. Owned by the loop.
+ * consistent and reading it does not block the group. The page calls also read views. Owned by the
+ * loop.
  */
 public final class BackupService {
   private static final String SERVICE = "flotilla.internal.v1.Backup/";
@@ -64,6 +66,7 @@ public final class BackupService {
 
   private final NodeAccess node;
   private final Operations operations;
+  private final ViewPins views;
   private final TreeMap<Long, Kept> kept = new TreeMap<>();
 
   private static final class Kept {
@@ -76,7 +79,8 @@ public final class BackupService {
     }
   }
 
-  public BackupService(NodeAccess node, Operations operations) {
+  public BackupService(NodeAccess node, Operations operations, ViewPins views) {
+    this.views = views;
     this.node = node;
     this.operations = operations;
   }
@@ -278,20 +282,22 @@ public final class BackupService {
   }
 
   private void read(long backup, int shard, ByteString after, RpcReply reply, PageReader reader) {
-    Kept one = kept.get(backup);
-    if (one == null) {
-      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, "this backup is no longer open");
+    Optional<Kept> own = Optional.ofNullable(kept.get(backup));
+    Optional<PinnedGroup> group = own.map(one -> one.group).or(() -> views.groupOf(backup, shard));
+    if (group.isEmpty()) {
+      String why = views.ending(backup).orElse("this backup is no longer open");
+      fail(reply, RpcFailure.Code.INVALID_ARGUMENT, why);
       return;
     }
-    if (!one.group.holds(shard) || after.size() > KeyLimits.KEY_BYTES_MAX) {
+    if (!group.get().holds(shard) || after.size() > KeyLimits.KEY_BYTES_MAX) {
       fail(
           reply,
           RpcFailure.Code.INVALID_ARGUMENT,
           "the shard or start key is invalid for this backup");
       return;
     }
-    one.readNanos = node.seams().loop().nanoTime();
-    node.seams().fileLoop().execute(() -> answer(one.group, reader, reply));
+    own.ifPresent(one -> one.readNanos = node.seams().loop().nanoTime());
+    node.seams().fileLoop().execute(() -> answer(group.get(), reader, reply));
   }
 
   private static void answer(PinnedGroup group, PageReader reader, RpcReply reply) {

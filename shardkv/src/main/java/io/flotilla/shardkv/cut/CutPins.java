@@ -10,25 +10,6 @@ import java.util.function.Consumer;
  * the caller, and fails only the request with that order. On the loop.
  */
 public interface CutPins {
-  /** Refuses every order. */
-  CutPins NONE =
-      new CutPins() {
-        private final Optional<String> refusal = Optional.of("this node keeps no pins");
-
-        @Override
-        public void prepare(OpenGroup group, PinOrder order, Consumer<Optional<String>> ready) {
-          ready.accept(refusal);
-        }
-
-        @Override
-        public Optional<String> pin(OpenGroup group, PinOrder order) {
-          return refusal;
-        }
-
-        @Override
-        public void release(long id) {}
-      };
-
   /**
    * Does the slow work before any writer waits. The attempt fails unless {@code ready} is called
    * within a second, with a refusal or with nothing.

@@ -99,7 +99,8 @@ public final class CutService {
       refuseStranger(reply);
       return;
     }
-    if (isFromClient && request.hasPins()) {
+    // A node that asks for a plain gRPC caller names that user itself.
+    if (request.hasPins() && call.access().number() != 0) {
       request.getPinsBuilder().setUser(call.access().name());
     }
     // The answer must arrive before the caller's deadline, because it names the obstacle.

@@ -449,6 +449,11 @@ public final class KvMachine implements StateMachine<KvResult> {
     return new PinnedGroup(group, store.pin(), sizes);
   }
 
+  /** See {@link KvStore#checkpointsBegun}. */
+  public int checkpointsBegun() {
+    return store.checkpointsBegun();
+  }
+
   /** The size limits of moves. */
   public MoveSizes sizes() {
     return sizes;

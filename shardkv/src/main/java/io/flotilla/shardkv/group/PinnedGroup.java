@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.internal.v1.BackupRows;
 import io.flotilla.internal.v1.UncommittedChanges;
 import io.flotilla.raft.Entry;
@@ -19,6 +20,7 @@ import io.flotilla.shardkv.rules.PieceCursor;
 import io.flotilla.shardkv.rules.PieceCut;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
+import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
 import io.flotilla.shardkv.store.PinnedRows;
 import io.flotilla.shardkv.store.row.Lifetime;
@@ -164,6 +166,35 @@ public final class PinnedGroup implements AutoCloseable {
       }
     }
     return new ScanPage(page, false, List.of(shard));
+  }
+
+  /** A page of served shards, merged by key. A leased row has the deadline of its lease. */
+  public ScanPage page(List<Integer> shards, PageQuery query, int shardCount) throws StoreDamage {
+    PinnedRows.Page page =
+        pinned.page(shards.stream().map(shard -> shard(shard).namespace(shard)).toList(), query);
+    List<PageRow> found = new ArrayList<>(page.rows().size());
+    for (PageRow row : page.rows()) {
+      if (row.row().lifetime().lease() == 0) {
+        found.add(row);
+      } else {
+        Row dated = withDeadline(KeySlot.shard(row.key(), shardCount), row.row());
+        found.add(new PageRow(row.key(), dated, row.omittedBytes()));
+      }
+    }
+    List<Long> counters = shards.stream().map(shard -> shard(shard).tally().counter()).toList();
+    return new ScanPage(found, page.hasMore(), shards, counters);
+  }
+
+  /** The row of a key of a served shard. A leased row has the deadline of its lease. */
+  public Optional<Row> get(int shard, ByteString key) throws StoreDamage {
+    Optional<Row> row =
+        rows.get(shard(shard).namespace(shard), RowKind.DATA, key).filter(it -> !it.isTombstone());
+    return row.isPresent() ? Optional.of(withDeadline(shard, row.get())) : row;
+  }
+
+  /** See {@link PinnedRows#replacedBytes}. */
+  public long replacedBytes() {
+    return pinned.replacedBytes();
   }
 
   /** The data or session rows after {@code after}, as many as one piece of a move carries. */

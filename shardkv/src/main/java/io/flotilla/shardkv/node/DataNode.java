@@ -12,7 +12,6 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.backup.BackupService;
-import io.flotilla.shardkv.cut.CutPins;
 import io.flotilla.shardkv.cut.CutService;
 import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.divergence.DigestService;
@@ -27,6 +26,9 @@ import io.flotilla.shardkv.service.endpoint.KvService;
 import io.flotilla.shardkv.settle.Settler;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.view.PinService;
+import io.flotilla.shardkv.view.PlainViews;
+import io.flotilla.shardkv.view.ViewPins;
 import io.flotilla.shardkv.watch.WatchService;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +48,8 @@ public final class DataNode {
   private final WatchService watches;
   private final Settler settler;
   private final CutService cuts;
+  private final ViewPins pins;
+  private final PlainViews views;
   private final TimeCheck time;
 
   private DataNode(
@@ -76,7 +80,9 @@ public final class DataNode {
             watch::refresh);
     this.settler =
         new Settler(seams.loop(), seams.rpc(), operations, seams.meter(), watch::refresh);
-    this.cuts = new CutService(node, operations, clock, CutPins.NONE, settler::hurry);
+    this.pins = new ViewPins(node, clock, store);
+    this.views = new PlainViews(node, clientSeams, watch, operations);
+    this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
@@ -94,7 +100,9 @@ public final class DataNode {
     settler.bind(seams.server());
     cuts.bind(seams.server());
     new DigestService(seams.loop(), operations).bind(seams.server());
-    new BackupService(node, operations).bind(seams.server());
+    views.bind(seams.server());
+    new PinService(node, operations, pins).bind(seams.server());
+    new BackupService(node, operations, pins).bind(seams.server());
   }
 
   /** Reopens the groups on disk and starts to follow the map. */
@@ -123,6 +131,8 @@ public final class DataNode {
     time.stop();
     watches.stop();
     settler.stop();
+    views.stop();
+    pins.stop();
     operations.traffic().stop();
     memory.stop();
     groups.stop();
@@ -228,6 +238,7 @@ public final class DataNode {
     public void closed(int gid) {
       operations.closed(gid);
       watches.closed(gid);
+      pins.closed(gid);
     }
   }
 }

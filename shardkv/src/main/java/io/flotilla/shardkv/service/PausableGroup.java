@@ -145,6 +145,11 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   @Override
+  public void checkpointNow(Runnable then) {
+    raft.checkpointNow(then);
+  }
+
+  @Override
   public GroupStatus status() {
     return raft.status();
   }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Reads scan pages for local groups, a few at a time, and skips cancelled ones. Owned by the loop.
  */
-final class Scans {
+public final class Scans {
   /** Each scan may hold 2 MiB and occupy a loop for about a millisecond. */
   private static final int RUNNING_MAX = 4;
 
@@ -81,7 +81,8 @@ final class Scans {
     }
   }
 
-  static PageQuery query(ScanRequest scan) {
+  /** What a valid scan asks of the rows. */
+  public static PageQuery query(ScanRequest scan) {
     KeyRange range = KeyRange.ofPrefix(scan.getPrefix()).atOrAfter(scan.getFrom());
     if (!scan.getAfter().isEmpty()) {
       range = scan.getReverse() ? range.below(scan.getAfter()) : range.after(scan.getAfter());

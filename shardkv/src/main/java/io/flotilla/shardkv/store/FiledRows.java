@@ -232,7 +232,7 @@ final class FiledRows {
   }
 
   PinnedRows pin() {
-    return new PinnedCheckpoint(newest, pin(newest));
+    return new PinnedCheckpoint(newest, this::newest, pin(newest));
   }
 
   /** Keeps a checkpoint readable, even if the store is deleted, until the result is run. */

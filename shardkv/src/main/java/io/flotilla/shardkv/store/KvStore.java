@@ -167,9 +167,14 @@ public interface KvStore {
 
   /**
    * Atomically writes the current rows and {@code meta} as the new checkpoint. Later changes
-   * proceed concurrently and are not included. At most one checkpoint runs at a time.
+   * proceed concurrently and are not included. Checkpoints are written one at a time, in order.
    */
   void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done);
+
+  /** How many checkpoints are being written or wait for their turn. */
+  default int checkpointsBegun() {
+    return 0;
+  }
 
   /** See {@link StateMachine#wantsCheckpoint}. */
   default boolean wantsCheckpoint(boolean isQuiet) {

@@ -2,19 +2,29 @@ package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.walk.NamespacesWalk;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Reads a checkpoint that the creator has retained. */
 final class PinnedCheckpoint implements PinnedRows {
   private final Checkpoint checkpoint;
+  private final Supplier<Checkpoint> newest;
   private final Runnable unpin;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
 
   /** {@code unpin} runs once, on the closing thread. */
-  PinnedCheckpoint(Checkpoint checkpoint, Runnable unpin) {
+  PinnedCheckpoint(Checkpoint checkpoint, Supplier<Checkpoint> newest, Runnable unpin) {
+    this.newest = newest;
     this.checkpoint = checkpoint;
     this.unpin = unpin;
   }
@@ -32,6 +42,30 @@ final class PinnedCheckpoint implements PinnedRows {
   @Override
   public RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive) {
     return checkpoint.scan(namespace, kind, fromInclusive);
+  }
+
+  @Override
+  public Page page(List<Namespace> namespaces, PageQuery query) throws StoreDamage {
+    Direction direction = query.direction();
+    ByteString start = direction.start(query.range());
+    NamespacesWalk walk = new NamespacesWalk(query.range(), direction);
+    for (Namespace namespace : namespaces) {
+      walk.add(namespace, checkpoint.walk(namespace, RowKind.DATA, start, direction));
+    }
+    PageCut page = new PageCut(query);
+    while (!walk.atEnd() && (walk.row().isEmpty() || page.take(walk.key(), walk.row().get()))) {
+      walk.advance();
+    }
+    return new Page(page.rows(), !walk.atEnd());
+  }
+
+  @Override
+  public long replacedBytes() {
+    Set<TableEntry> current = new LinkedHashSet<>(newest.get().manifest().tables());
+    return checkpoint.manifest().tables().stream()
+        .filter(table -> !current.contains(table))
+        .mapToLong(TableEntry::bytes)
+        .sum();
   }
 
   @Override

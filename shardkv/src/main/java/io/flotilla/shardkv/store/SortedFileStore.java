@@ -25,6 +25,7 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.WalkCursor;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,12 @@ public final class SortedFileStore implements KvStore {
   private final Optional<LogPosition> lost;
   private SnapshotHeader recovered;
   private ByteString recoveredMeta;
+
+  /** The checkpoints that have begun, oldest first. Their rows are frozen. */
+  private final ArrayDeque<Begun> begun = new ArrayDeque<>();
+
   private boolean isCheckpointing;
+  private long restores;
 
   /** File bytes of dropped namespaces, if they are enough to trigger a merge; otherwise 0. */
   private long goneBytes;
@@ -61,6 +67,8 @@ public final class SortedFileStore implements KvStore {
   private Optional<Runnable> wantedSweep = Optional.empty();
 
   private boolean isClosed;
+
+  private record Begun(Heading heading, long restores, StateMachine.CheckpointDone done) {}
 
   private SortedFileStore(StoreSeams seams, FiledRows files, LostMark mark) throws DiskException {
     this.seams = seams;
@@ -377,30 +385,41 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done) {
-    Check.that(!isCheckpointing && !isClosed, "a second checkpoint at a time, or one after close");
+    Check.that(!isClosed, "a checkpoint after close");
     Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
-    isCheckpointing = true;
     removedSessions = 0;
-    files
-        .rewrites()
-        .checkpoint(
-            new Heading(header, meta),
-            recent.freeze(),
-            failure -> {
-              isCheckpointing = false;
-              if (failure.isPresent()) {
-                recent.notWritten();
-                goneBytes = muchGoneBytes();
-                maybeSweep();
-                done.failed(failure.get());
-              } else {
-                recent.written();
-                goneBytes = muchGoneBytes();
-                files.rewrites().maybeMerge(this::maybeSweep);
-                maybeSweep();
-                done.durable();
-              }
-            });
+    recent.freeze();
+    begun.add(new Begun(new Heading(header, meta), restores, done));
+    writeNext();
+  }
+
+  private void writeNext() {
+    if (isCheckpointing || isClosed || begun.isEmpty()) {
+      return;
+    }
+    isCheckpointing = true;
+    Begun next = begun.element();
+    // SAFETY restore-ends-waiting-checkpoints: an old header would label the restored rows
+    if (next.restores != restores) {
+      ended(Optional.of(new DiskException.Full("a restored checkpoint took its place")));
+      return;
+    }
+    files.rewrites().checkpoint(next.heading, recent.oldestFrozen(), this::ended);
+  }
+
+  private void ended(Optional<DiskException> failure) {
+    StateMachine.CheckpointDone done = begun.remove().done;
+    isCheckpointing = false;
+    if (failure.isPresent()) {
+      recent.notWritten();
+    } else {
+      recent.written();
+      files.rewrites().maybeMerge(this::maybeSweep);
+    }
+    goneBytes = muchGoneBytes();
+    maybeSweep();
+    failure.ifPresentOrElse(done::failed, done::durable);
+    writeNext();
   }
 
   @Override
@@ -421,6 +440,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void restored() {
     files.restored();
+    restores++;
     // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
     recent.clear();
     goneBytes = 0;
@@ -439,6 +459,11 @@ public final class SortedFileStore implements KvStore {
       }
     }
     return new StoreStats(rows, liveBytes, recent.heldBytes(), files.diskBytes());
+  }
+
+  @Override
+  public int checkpointsBegun() {
+    return begun.size();
   }
 
   @Override

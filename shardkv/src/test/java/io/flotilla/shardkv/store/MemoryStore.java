@@ -230,6 +230,16 @@ public final class MemoryStore implements KvStore {
       }
 
       @Override
+      public Page page(List<Namespace> namespaces, PageQuery query) {
+        throw new UnsupportedOperationException("views are tested on files");
+      }
+
+      @Override
+      public long replacedBytes() {
+        return 0;
+      }
+
+      @Override
       public void close() {}
     };
   }

@@ -31,7 +31,7 @@ public record RpcFailure(Code code, String message) {
     UNAUTHENTICATED,
     /** The user lacks a role; no effect. */
     PERMISSION_DENIED,
-    /** A watch needs changes that are no longer kept. */
+    /** A watch needs changes that are no longer kept, or a view has ended. */
     TOO_OLD,
     /** A watch was to start at a version that does not exist yet. */
     FUTURE_VERSION,

@@ -3,6 +3,7 @@ package io.flotilla.client.handoff;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -49,6 +50,17 @@ public final class Futures {
     } catch (RejectedExecutionException shutDown) {
       task.run();
     }
+  }
+
+  /** Gives {@code action} the failure of {@code future}, if it fails. */
+  public static void onFailure(CompletableFuture<?> future, Consumer<Throwable> action) {
+    var unused =
+        future.whenComplete(
+            (value, failure) -> {
+              if (failure != null) {
+                action.accept(failure);
+              }
+            });
   }
 
   public static void onCancel(CompletableFuture<?> future, Runnable action) {

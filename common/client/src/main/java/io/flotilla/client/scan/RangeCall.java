@@ -5,12 +5,9 @@ import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
-import io.flotilla.client.MapWatch;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.request.Requests;
-import io.flotilla.client.routing.ShardRouter;
-import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -31,18 +28,13 @@ public abstract class RangeCall {
    * The parts of the client that it uses. {@code onOver} is called once, before the result
    * completes.
    */
-  public record Context(
-      ClientSeams seams,
-      ShardRouter router,
-      MapWatch watch,
-      Calls calls,
-      Consumer<RangeCall> onOver) {}
+  public record Context(ClientSeams seams, Owners owners, Consumer<RangeCall> onOver) {}
 
   private final Context client;
   private final long deadlineNanos;
   private final CompletableFuture<?> result;
   private final Backoff backoff;
-  private final List<PendingCall> asked = new ArrayList<>();
+  private final List<Owners.Asked> asked = new ArrayList<>();
   private int retries;
   private boolean isOver;
 
@@ -58,8 +50,8 @@ public abstract class RangeCall {
 
   /** Begins as soon as there is a map. */
   public final void start() {
-    if (client.router().map().isEmpty()) {
-      later(this::start, client.watch()::cause);
+    if (shardCount() == 0) {
+      later(this::start, client.owners()::cause);
     } else {
       begin();
     }
@@ -68,8 +60,8 @@ public abstract class RangeCall {
   /** Ends the call without a result, also on the servers. */
   public final void fail(FlotillaException failure) {
     if (!isOver) {
-      asked.forEach(client.calls()::cancel);
       end();
+      asked.forEach(request -> request.cancel().run());
       result.completeExceptionally(failure);
     }
   }
@@ -94,7 +86,7 @@ public abstract class RangeCall {
   }
 
   final int shardCount() {
-    return client.router().map().orElseThrow().shardCount();
+    return client.owners().shardCount();
   }
 
   /** All shards, or one if the prefix has a whole tag. */
@@ -106,7 +98,7 @@ public abstract class RangeCall {
   final SortedMap<Integer, List<Integer>> byOwner(Collection<Integer> shards) {
     TreeMap<Integer, List<Integer>> byOwner = new TreeMap<>();
     for (int shard : shards) {
-      byOwner.computeIfAbsent(client.router().ownerOf(shard), gid -> new ArrayList<>()).add(shard);
+      byOwner.computeIfAbsent(client.owners().ownerOf(shard), gid -> new ArrayList<>()).add(shard);
     }
     return byOwner;
   }
@@ -117,21 +109,13 @@ public abstract class RangeCall {
       return;
     }
     ScanRequest request = scan.clone().addAllShards(shards).build();
-    PendingCall call =
-        new PendingCall(
-            Operation.newBuilder().setScan(request),
-            false,
-            shards.get(0) * (KeySlot.SLOTS / shardCount()),
-            deadlineNanos,
-            new Part(request, then));
-    asked.removeIf(PendingCall::isDone);
-    asked.add(call);
-    client.calls().submit(call);
+    asked.removeIf(earlier -> earlier.isDone().getAsBoolean());
+    asked.add(client.owners().ask(request, deadlineNanos, new Part(request, then)));
   }
 
   /** Runs {@code step} after a pause, because {@code shard} was not where the map says. */
   final void retry(int shard, Runnable step) {
-    client.watch().refresh();
+    client.owners().refresh();
     later(step, () -> "no group serves shard " + shard);
   }
 

@@ -2,6 +2,7 @@
  * Reads a range of keys from the owners of all shards, also while shards move.
  *
  * <pre>
+ * Owners       who answers for the shards: LiveOwners, or a view
  * RangeCall    asks the owners, and keeps the deadline
  * ├ Scan       fetches one page
  * │ └ ScanRows merges the owners' rows

@@ -21,6 +21,7 @@ import io.flotilla.internal.v1.CutProto;
 import io.flotilla.internal.v1.MonitorOuterClass;
 import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
+import io.flotilla.internal.v1.PinProto;
 import io.flotilla.internal.v1.RebuildOuterClass;
 import io.flotilla.internal.v1.TimeProto;
 import io.flotilla.internal.v1.TransactionsOuterClass;
@@ -28,6 +29,7 @@ import io.flotilla.shardctrler.access.AccessGuard;
 import io.flotilla.v1.ControllerOuterClass;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.UsersOuterClass;
+import io.flotilla.v1.ViewProto;
 import io.flotilla.v1.WatchProto;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,8 @@ final class MethodRouter implements RpcServer {
           Ctrl.getDescriptor(),
           TransactionsOuterClass.getDescriptor(),
           CutProto.getDescriptor(),
+          PinProto.getDescriptor(),
+          ViewProto.getDescriptor(),
           AuditOuterClass.getDescriptor(),
           MonitorOuterClass.getDescriptor(),
           BackupOuterClass.getDescriptor(),

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.memory;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -10,6 +11,7 @@ import io.flotilla.shardkv.store.walk.HidingWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -20,18 +22,21 @@ import java.util.TreeSet;
  *
  * <pre>
  *   active   every put goes here
- *   frozen   what the checkpoint being written adds; empty otherwise
+ *   frozen   what each checkpoint that has begun and not ended adds
  *   recent   what the last one added, and what was read from files since
  *   older    what recent was before that
  * </pre>
  *
  * <p>The last two only cache the files, and are dropped when memory is needed. On the group's loop;
- * see {@link RowTable} for what the file loop may do with the frozen overlay.
+ * see {@link RowTable} for what the file loop may do with a frozen overlay.
  */
 public final class RecentRows implements TableMemory.Holder {
   private final TableMemory memory;
   private Overlay active;
-  private Overlay frozen;
+
+  /** Newest first. Only a view makes it longer than one. */
+  private final List<Overlay> frozen = new ArrayList<>();
+
   private Overlay recent;
   private Overlay older;
   private long heldBytes;
@@ -41,7 +46,6 @@ public final class RecentRows implements TableMemory.Holder {
   public RecentRows(TableMemory memory) {
     this.memory = memory;
     this.active = new Overlay(memory);
-    this.frozen = new Overlay(memory);
     this.recent = new Overlay(memory);
     this.older = new Overlay(memory);
   }
@@ -49,8 +53,8 @@ public final class RecentRows implements TableMemory.Holder {
   /** The in-memory entry for a key. The files must be read only if it is unknown. */
   public Slot get(Namespace namespace, RowKind kind, ByteString key) {
     Slot slot = active.get(namespace, kind, key);
-    if (!slot.isKnown()) {
-      slot = frozen.get(namespace, kind, key);
+    for (int i = 0; i < frozen.size() && !slot.isKnown(); i++) {
+      slot = frozen.get(i).get(namespace, kind, key);
     }
     if (!slot.isKnown()) {
       slot = recent.get(namespace, kind, key);
@@ -66,7 +70,11 @@ public final class RecentRows implements TableMemory.Holder {
 
   /** Those of {@code rows} for which {@link #get} would find nothing. */
   public List<RowKey> unknown(List<RowKey> rows) {
-    return older.unknown(recent.unknown(frozen.unknown(active.unknown(rows))));
+    List<RowKey> unknown = active.unknown(rows);
+    for (Overlay changes : frozen) {
+      unknown = changes.unknown(unknown);
+    }
+    return older.unknown(recent.unknown(unknown));
   }
 
   public void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
@@ -86,28 +94,35 @@ public final class RecentRows implements TableMemory.Holder {
   }
 
   /** Freezes the changes since the last checkpoint, for writing. */
-  public Overlay freeze() {
-    frozen = active;
-    active = frozen.next();
+  public void freeze() {
+    frozen.add(0, active);
+    active = active.next();
     account();
-    return frozen;
   }
 
-  /** The frozen rows are durable and become cache. */
+  /** The changes that the next checkpoint in line adds to the files. */
+  public Overlay oldestFrozen() {
+    return frozen.get(frozen.size() - 1);
+  }
+
+  /** The oldest frozen rows are durable and become cache. */
   public void written() {
     older.free();
     older = recent;
-    recent = frozen;
-    frozen = new Overlay(memory);
+    recent = frozen.remove(frozen.size() - 1);
     account();
   }
 
-  /** The checkpoint failed, so the frozen rows are still the only copy. */
+  /** The checkpoint failed, so its rows are still the only copy, and go to the next one. */
   public void notWritten() {
+    Overlay failed = frozen.remove(frozen.size() - 1);
     // SAFETY failed-checkpoint-loses-nothing: rows were written while it ran
-    frozen.absorb(active);
-    active = frozen;
-    frozen = new Overlay(memory);
+    failed.absorb(frozen.isEmpty() ? active : oldestFrozen());
+    if (frozen.isEmpty()) {
+      active = failed;
+    } else {
+      frozen.set(frozen.size() - 1, failed);
+    }
     account();
   }
 
@@ -116,7 +131,7 @@ public final class RecentRows implements TableMemory.Holder {
     active.free();
     active = new Overlay(memory);
     // The file loop may still be reading the frozen rows, so leave them to the collector.
-    frozen = new Overlay(memory);
+    frozen.replaceAll(changes -> new Overlay(memory));
     dropSpare();
     account();
   }
@@ -132,12 +147,28 @@ public final class RecentRows implements TableMemory.Holder {
 
   /** Whether memory hides the whole namespace in the files. */
   public boolean hidesFiles(Namespace namespace) {
-    return active.hidesBelow(namespace) || frozen.hidesBelow(namespace);
+    return unwritten().stream().anyMatch(changes -> changes.hidesBelow(namespace));
   }
 
   /** Whether memory overrides the key in the files. */
   public boolean hidesFiles(Namespace namespace, RowKind kind, ByteString key) {
-    return active.knows(namespace, kind, key) || frozen.knows(namespace, kind, key);
+    return knowsAbove(frozen.size(), namespace, kind, key);
+  }
+
+  /** Whether the active overlay or one of the newest {@code count} frozen ones has the key. */
+  private boolean knowsAbove(int count, Namespace namespace, RowKind kind, ByteString key) {
+    boolean isKnown = active.knows(namespace, kind, key);
+    for (int i = 0; i < count && !isKnown; i++) {
+      isKnown = frozen.get(i).knows(namespace, kind, key);
+    }
+    return isKnown;
+  }
+
+  /** The overlays that files do not have, newest first. */
+  private List<Overlay> unwritten() {
+    List<Overlay> all = new ArrayList<>(frozen);
+    all.add(0, active);
+    return all;
   }
 
   /** Walks the rows that files do not have. */
@@ -147,39 +178,45 @@ public final class RecentRows implements TableMemory.Holder {
 
   /** Walks from a {@link Direction#start}. */
   public LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
-    return new MergedWalk(
-        List.of(
-            active.walk(namespace, kind, start, direction),
-            new HidingWalk(
-                frozen.walk(namespace, kind, start, direction),
-                key -> active.knows(namespace, kind, key))),
-        direction);
+    List<LayerWalk> walks = new ArrayList<>();
+    walks.add(active.walk(namespace, kind, start, direction));
+    for (int i = 0; i < frozen.size(); i++) {
+      int newer = i;
+      walks.add(
+          new HidingWalk(
+              frozen.get(i).walk(namespace, kind, start, direction),
+              key -> knowsAbove(newer, namespace, kind, key)));
+    }
+    return new MergedWalk(walks, direction);
   }
 
   /** Sorts at most {@code max} keys for {@link #walk}. Returns the number processed. */
   public int order(Namespace namespace, RowKind kind, int max) {
     int looked = active.order(namespace, kind, max);
-    return looked + frozen.order(namespace, kind, max - looked);
+    for (Overlay changes : frozen) {
+      looked += changes.order(namespace, kind, max - looked);
+    }
+    return looked;
   }
 
   /** Namespaces with rows that files do not have. */
   public SortedSet<Namespace> namespaces() {
     TreeSet<Namespace> found = new TreeSet<>();
-    frozen.namespaces().stream()
-        .filter(namespace -> frozen.hasRows(namespace) && !active.hidesBelow(namespace))
-        .forEach(found::add);
-    active.namespaces().stream().filter(active::hasRows).forEach(found::add);
+    for (Overlay changes : Lists.reverse(unwritten())) {
+      found.removeIf(changes::hidesBelow);
+      changes.namespaces().stream().filter(changes::hasRows).forEach(found::add);
+    }
     return found;
   }
 
   /** Rows that files do not have. */
   public long rows() {
-    return active.rows() + frozen.rows();
+    return unwritten().stream().mapToLong(Overlay::rows).sum();
   }
 
   /** Bytes of their keys and values. */
   public long liveBytes() {
-    return active.liveBytes() + frozen.liveBytes();
+    return unwritten().stream().mapToLong(Overlay::liveBytes).sum();
   }
 
   @Override
@@ -193,12 +230,16 @@ public final class RecentRows implements TableMemory.Holder {
   }
 
   private void account() {
-    long held = active.bytes() + frozen.bytes();
+    long frozenNow = 0;
+    for (int i = 0; i < frozen.size(); i++) {
+      frozenNow += frozen.get(i).bytes();
+    }
+    long held = active.bytes() + frozenNow;
     long spare = recent.bytes() + older.bytes();
     long heldMore = held - heldBytes;
     long spareMore = spare - spareBytes;
-    memory.frozen(frozen.bytes() - frozenBytes);
-    frozenBytes = frozen.bytes();
+    memory.frozen(frozenNow - frozenBytes);
+    frozenBytes = frozenNow;
     heldBytes = held;
     spareBytes = spare;
     memory.changed(heldMore, spareMore);

@@ -1,0 +1,49 @@
+package io.flotilla.client;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.view.Views;
+import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** A view whose reads have the deadline, the limits and the executor of the client's calls. */
+final class ClientView implements View {
+  private final ClientCore core;
+  private final CallOptions options;
+  private final Views.Opened opened;
+
+  ClientView(ClientCore core, CallOptions options, Views.Opened opened) {
+    this.core = core;
+    this.options = options;
+    this.opened = opened;
+  }
+
+  @Override
+  public Cut cut() {
+    return opened.cut();
+  }
+
+  @Override
+  public CompletableFuture<GetResponse> getResponse(ByteString key) {
+    GetRequest get = GetRequest.newBuilder().setKey(key).build();
+    return core.admit(options, () -> opened.view().get(get, options.deadlineNanos()));
+  }
+
+  @Override
+  public CompletableFuture<ScanResponse> scan(ScanRequest request) {
+    return core.admit(options, () -> opened.view().scan(request, options.deadlineNanos()));
+  }
+
+  @Override
+  public CompletableFuture<Long> count(Range range) {
+    return core.admit(options, () -> opened.view().count(range.request(), options.deadlineNanos()));
+  }
+
+  @Override
+  public CompletableFuture<Void> release() {
+    return options.deliver(opened.view().drop());
+  }
+}

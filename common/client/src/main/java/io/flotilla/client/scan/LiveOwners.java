@@ -1,0 +1,46 @@
+package io.flotilla.client.scan;
+
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.MapWatch;
+import io.flotilla.client.call.Calls;
+import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.routing.ShardRouter;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.ScanRequest;
+
+/** The leaders of the groups that own the shards now. On the loop. */
+public record LiveOwners(ShardRouter router, MapWatch watch, Calls calls) implements Owners {
+  @Override
+  public int shardCount() {
+    return router.map().map(ShardMap::shardCount).orElse(0);
+  }
+
+  @Override
+  public int ownerOf(int shard) {
+    return router.ownerOf(shard);
+  }
+
+  @Override
+  public Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion) {
+    PendingCall call =
+        new PendingCall(
+            Operation.newBuilder().setScan(scan),
+            false,
+            scan.getShards(0) * (KeySlot.SLOTS / shardCount()),
+            deadlineNanos,
+            completion);
+    calls.submit(call);
+    return new Asked(call::isDone, () -> calls.cancel(call));
+  }
+
+  @Override
+  public void refresh() {
+    watch.refresh();
+  }
+
+  @Override
+  public String cause() {
+    return watch.cause();
+  }
+}

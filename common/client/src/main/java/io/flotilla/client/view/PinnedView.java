@@ -1,0 +1,228 @@
+package io.flotilla.client.view;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.Requests;
+import io.flotilla.client.scan.Count;
+import io.flotilla.client.scan.Owners;
+import io.flotilla.client.scan.RangeCall;
+import io.flotilla.client.scan.Scan;
+import io.flotilla.client.scan.ScanRows;
+import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.internal.v1.PinResponse;
+import io.flotilla.internal.v1.ViewToken;
+import io.flotilla.v1.GetRequest;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The pins of one view. Any thread may call, and the futures are completed on the loop. A read with
+ * invalid arguments throws a {@link FlotillaException}.
+ */
+public final class PinnedView {
+  /** A node that does not hear of the end within this time finds the view idle later. */
+  private static final long DROP_NANOS = 3_000_000_000L;
+
+  private final Views views;
+  private final String cluster;
+  private final ViewToken token;
+  private final Map<Integer, PinCalls.Keeper> keepers;
+
+  /** For each shard, the index of its part in the token. */
+  private final int[] parts;
+
+  private final AtomicBoolean isDropped = new AtomicBoolean();
+  private final CompletableFuture<Void> dropped;
+
+  /**
+   * @param token has each shard once
+   * @param keepers by node id
+   */
+  PinnedView(Views views, String cluster, ViewToken token, Map<Integer, PinCalls.Keeper> keepers) {
+    this.views = views;
+    this.cluster = cluster;
+    this.token = token;
+    this.keepers = keepers;
+    this.dropped = views.seams.loop().newFuture();
+    this.parts =
+        new int[token.getPartsList().stream().mapToInt(ViewToken.Part::getShardsCount).sum()];
+    for (int part = 0; part < token.getPartsCount(); part++) {
+      for (int shard : token.getParts(part).getShardsList()) {
+        parts[shard] = part;
+      }
+    }
+  }
+
+  /** What {@link Views#resume} takes. */
+  public ByteString token() {
+    return token.toByteString();
+  }
+
+  /** Reads a key. */
+  public CompletableFuture<GetResponse> get(GetRequest get, long timeoutNanos) {
+    Requests.checkKey(get.getKey());
+    int shard = KeySlot.shard(get.getKey(), parts.length);
+    return Futures.map(
+        read(shard, Operation.newBuilder().setGet(get), timeoutNanos), Outcome::getGet);
+  }
+
+  /** Reads a page. */
+  public CompletableFuture<ScanResponse> scan(ScanRequest request, long timeoutNanos) {
+    Requests.checkScan(request);
+    CompletableFuture<ScanResponse> page = views.seams.loop().newFuture();
+    Consumer<ScanRows> onRows = rows -> page.complete(rows.response(cluster, parts.length));
+    views.start(
+        new Scan(context(timeoutNanos), deadline(timeoutNanos), request, page, onRows), page);
+    return page;
+  }
+
+  /** Counts the keys of a range. The timeout applies to each page. */
+  public CompletableFuture<Long> count(ScanRequest range, long timeoutNanos) {
+    ScanRequest request =
+        range.toBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).clearLimitBytes().build();
+    Requests.checkScan(request);
+    CompletableFuture<Long> count = views.seams.loop().newFuture();
+    views.start(new Count(context(timeoutNanos), deadline(timeoutNanos), request, count), count);
+    return count;
+  }
+
+  /** Keeps the view for another minute, once it can be read. The result is the rows by shard. */
+  public CompletableFuture<Map<Integer, Long>> keep(long timeoutNanos) {
+    CompletableFuture<Map<Integer, Long>> kept = views.seams.loop().newFuture();
+    Map<Integer, Long> rows = new TreeMap<>();
+    List<CompletableFuture<PinResponse>> answers = askAll("Keep", timeoutNanos);
+    for (CompletableFuture<PinResponse> answer : answers) {
+      Futures.onFailure(answer, kept::completeExceptionally);
+    }
+    var unused =
+        allOf(answers)
+            .thenRun(
+                () -> {
+                  answers.stream()
+                      .flatMap(answer -> answer.join().getShardsList().stream())
+                      .forEach(shard -> rows.put(shard.getShard(), shard.getRows()));
+                  kept.complete(rows);
+                });
+    return kept;
+  }
+
+  /** Ends the view on all nodes that can be reached. The future never fails. */
+  public CompletableFuture<Void> drop() {
+    if (!isDropped.getAndSet(true)) {
+      var unused =
+          allOf(askAll("Drop", DROP_NANOS)).whenComplete((all, failure) -> dropped.complete(null));
+    }
+    return dropped();
+  }
+
+  boolean isDropped() {
+    return isDropped.get();
+  }
+
+  /** Completes at the end of {@link #drop}. */
+  CompletableFuture<Void> dropped() {
+    return dropped.copy();
+  }
+
+  private List<CompletableFuture<PinResponse>> askAll(String method, long timeoutNanos) {
+    return keepers.values().stream()
+        .map(keeper -> views.calls.ask(keeper, method, request(), timeoutNanos))
+        .toList();
+  }
+
+  private static CompletableFuture<Void> allOf(List<CompletableFuture<PinResponse>> answers) {
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Outcome> read(int shard, Operation.Builder read, long timeoutNanos) {
+    CompletableFuture<Outcome> outcome = views.seams.loop().newFuture();
+    if (isDropped()) {
+      outcome.completeExceptionally(new FlotillaException(Code.TOO_OLD, "the view is closed"));
+      return outcome;
+    }
+    Operation operation = read.setShard(shard).setShardCount(parts.length).build();
+    CompletableFuture<PinResponse> answer =
+        views.calls.ask(
+            Objects.requireNonNull(keepers.get(token.getParts(parts[shard]).getNode())),
+            "Read",
+            request().setOperation(operation.toByteString()),
+            timeoutNanos);
+    Futures.onFailure(answer, outcome::completeExceptionally);
+    Futures.onCancel(outcome, () -> answer.cancel(false));
+    var unused = answer.thenAccept(response -> parse(response, outcome));
+    return outcome;
+  }
+
+  private static void parse(PinResponse response, CompletableFuture<Outcome> outcome) {
+    try {
+      outcome.complete(Outcome.parseFrom(response.getOutcome()));
+    } catch (InvalidProtocolBufferException malformed) {
+      outcome.completeExceptionally(
+          new FlotillaException(Code.UNAVAILABLE, Replies.MALFORMED.message()));
+    }
+  }
+
+  private PinRequest.Builder request() {
+    return PinRequest.newBuilder().setView(token.getView());
+  }
+
+  private long deadline(long timeoutNanos) {
+    return views.seams.loop().nanoTime() + timeoutNanos;
+  }
+
+  private RangeCall.Context context(long timeoutNanos) {
+    return new RangeCall.Context(views.seams, new Parts(timeoutNanos), over -> {});
+  }
+
+  /** Each request has the whole timeout, because a count may take any number of pages. */
+  private final class Parts implements Owners {
+    private final long timeoutNanos;
+
+    Parts(long timeoutNanos) {
+      this.timeoutNanos = timeoutNanos;
+    }
+
+    @Override
+    public int shardCount() {
+      return parts.length;
+    }
+
+    @Override
+    public int ownerOf(int shard) {
+      return parts[shard] + 1;
+    }
+
+    @Override
+    public Asked ask(ScanRequest scan, long deadlineNanos, PendingCall.Completion completion) {
+      CompletableFuture<Outcome> page =
+          read(scan.getShards(0), Operation.newBuilder().setScan(scan), timeoutNanos);
+      var unused =
+          page.whenComplete(
+              (outcome, failure) -> {
+                if (failure instanceof FlotillaException refused) {
+                  completion.failed(refused);
+                } else if (failure == null) {
+                  completion.answered(outcome);
+                }
+              });
+      return new Asked(page::isDone, () -> page.cancel(false));
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.flotilla.shardkv.view;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcFailure.Code;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.internal.v1.PinResponse;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardkv.group.PinnedGroup;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.Scans;
+import io.flotilla.shardkv.service.TaskLimiter;
+import io.flotilla.shardkv.service.message.Answers;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import io.flotilla.v1.ScanRequest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Serves this node's parts of views, and passes on the calls for other nodes. Owned by the loop.
+ */
+public final class PinService {
+  private static final String SERVICE = "flotilla.internal.v1.Pins/";
+
+  /** Checkpoints share the file loop, and wait for at most this many reads between two slices. */
+  private static final int RUNNING_MAX = 4;
+
+  private static final int WAITING_MAX = 1_024;
+
+  private final NodeAccess node;
+  private final EventLoop loop;
+  private final Operations operations;
+  private final ViewPins pins;
+  private final TaskLimiter reads;
+
+  private interface Method {
+    void serve(PinRequest request, RpcReply reply) throws InvalidProtocolBufferException;
+  }
+
+  public PinService(NodeAccess node, Operations operations, ViewPins pins) {
+    this.node = node;
+    this.loop = node.seams().loop();
+    this.operations = operations;
+    this.pins = pins;
+    this.reads = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+  }
+
+  /** Binds the methods. */
+  public void bind(RpcServer server) {
+    LoopServer methods = new LoopServer(loop, server);
+    methods.bind(SERVICE + "Read", (call, reply) -> route(call, reply, this::read));
+    methods.bind(SERVICE + "Keep", (call, reply) -> route(call, reply, this::keep));
+    methods.bind(SERVICE + "Drop", (call, reply) -> route(call, reply, this::drop));
+  }
+
+  private void route(Call call, RpcReply reply, Method method)
+      throws InvalidProtocolBufferException {
+    PinRequest request = PinRequest.parseFrom(call.request());
+    if (request.getNode() == node.self().node()) {
+      method.serve(request, reply);
+      return;
+    }
+    Optional<NodeAddress> keeper =
+        operations.map().stream()
+            .flatMap(map -> map.groups().values().stream())
+            .flatMap(group -> group.nodes().stream())
+            .filter(member -> member.node() == request.getNode())
+            .findFirst();
+    if (keeper.isEmpty() || request.getIsPassedOn()) {
+      reply.fail(new RpcFailure(Code.UNAVAILABLE, "node " + request.getNode() + " is not known"));
+    } else {
+      node.seams()
+          .rpc()
+          .ask(
+              keeper.get().client(),
+              call.method(),
+              request.toBuilder().setIsPassedOn(true).build().toByteString(),
+              call.remainingNanos(),
+              Replies.onLoop(loop, response -> answer(reply, response), reply::fail));
+    }
+  }
+
+  private void keep(PinRequest request, RpcReply reply) {
+    Optional<HeldView> view = readable(request, reply);
+    if (view.isPresent()) {
+      PinResponse.Builder response = PinResponse.newBuilder();
+      for (PinnedGroup group : view.get().pinned().toList()) {
+        for (int shard : group.served()) {
+          response.addShardsBuilder().setShard(shard).setRows(group.shard(shard).tally().rows());
+        }
+      }
+      reply.answer(response.build().toByteString());
+    }
+  }
+
+  private void drop(PinRequest request, RpcReply reply) {
+    pins.release(request.getView());
+    reply.answer(ByteString.EMPTY);
+  }
+
+  private void read(PinRequest request, RpcReply reply) throws InvalidProtocolBufferException {
+    Operation read = Operation.parseFrom(request.getOperation());
+    Optional<String> problem =
+        read.hasGet() || read.hasScan()
+            ? Intake.problemOf(read, operations.map().map(ShardMap::shardCount).orElse(0))
+            : Optional.of("a view serves only gets and scans");
+    if (problem.isPresent() && operations.map().isPresent()) {
+      reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, problem.get()));
+    } else if (!reads.add(over -> begin(request, read, reply, over))) {
+      reply.fail(new RpcFailure(Code.BUSY, "too many reads of views wait on this node"));
+    }
+  }
+
+  /** The view is looked up only now, because it may have ended while the read waited. */
+  private void begin(PinRequest request, Operation read, RpcReply reply, Runnable over) {
+    Optional<HeldView> view = readable(request, reply);
+    Optional<PinnedGroup> group =
+        view.flatMap(held -> held.groupOf(read.getShard()))
+            .filter(found -> found.served().containsAll(read.getScan().getShardsList()));
+    if (group.isEmpty()) {
+      if (view.isPresent()) {
+        reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, "the view has these shards elsewhere"));
+      }
+      over.run();
+      return;
+    }
+    long timeMillis = view.orElseThrow().timeMillis;
+    node.seams()
+        .fileLoop()
+        .execute(
+            () -> {
+              loop.execute(look(request.getView(), group.get(), read, timeMillis, reply));
+              loop.execute(over);
+            });
+  }
+
+  /** Reads on the file loop, and returns what the main loop must do then. */
+  private Runnable look(
+      long view, PinnedGroup group, Operation read, long timeMillis, RpcReply reply) {
+    try {
+      Outcome outcome = read.hasGet() ? get(group, read, timeMillis) : scan(group, read);
+      ByteString response =
+          PinResponse.newBuilder().setOutcome(outcome.toByteString()).build().toByteString();
+      return () -> answer(reply, response);
+    } catch (StoreDamage damage) {
+      return () -> {
+        pins.end(view, String.valueOf(damage.getMessage()));
+        reply.fail(ended(view));
+      };
+    }
+  }
+
+  private static Outcome get(PinnedGroup group, Operation read, long timeMillis)
+      throws StoreDamage {
+    Outcome.Builder got =
+        Answers.got(group.get(read.getShard(), read.getGet().getKey())).toBuilder();
+    long deadline = got.getGet().getExpiresAtMs();
+    if (deadline != 0) {
+      got.getGetBuilder().setTtlMs(Math.max(1, deadline - timeMillis));
+    }
+    return read.getGet().getOmitValue() ? Answers.withoutValue(got.build()) : got.build();
+  }
+
+  private static Outcome scan(PinnedGroup group, Operation read) throws StoreDamage {
+    ScanRequest scan = read.getScan();
+    List<Integer> shards = scan.getShardsList().stream().distinct().toList();
+    return Answers.scanned(scan, group.page(shards, Scans.query(scan), read.getShardCount()));
+  }
+
+  /** The view of a request. If it is empty, the call has been answered. */
+  private Optional<HeldView> readable(PinRequest request, RpcReply reply) {
+    Optional<HeldView> view = pins.find(request.getView());
+    Optional<Integer> unwritten = view.flatMap(HeldView::unwritten);
+    if (view.isEmpty()) {
+      reply.fail(ended(request.getView()));
+    } else if (unwritten.isPresent()) {
+      String why = "group " + unwritten.get() + " is still writing the checkpoint of the view";
+      reply.fail(new RpcFailure(Code.BUSY, why));
+    }
+    return view.filter(held -> unwritten.isEmpty());
+  }
+
+  private RpcFailure ended(long view) {
+    String unknown = "the view has ended: node " + node.self().node() + " no longer has it";
+    return new RpcFailure(Code.TOO_OLD, pins.ending(view).orElse(unknown));
+  }
+
+  private static void answer(RpcReply reply, ByteString response) {
+    if (reply.memory().hasRoom(response.size())) {
+      reply.answer(response);
+    } else {
+      reply.fail(CallerMemory.FULL);
+    }
+  }
+}
