@@ -683,6 +683,7 @@
                 io/flotilla/base/tls/**,
                 io/flotilla/base/port/**,
                 io/flotilla/base/grpc/**,
+                io/flotilla/client/blocking/**,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,
                 io/flotilla/bench/measure/**,

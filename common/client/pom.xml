@@ -338,6 +338,12 @@
             <configuration>
               <sourceFileIncludes>
                 <sourceFileInclude>io/flotilla/client/*.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/blocking/*.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/coordination/Coordination.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/coordination/HeldLock.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/coordination/KeptLease.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/coordination/PrefixCache.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/coordination/package-info.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/cut/Cut.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/watch/*.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
@@ -364,6 +370,7 @@
                 <sourceFileExclude>io/flotilla/client/watch/Watcher.java</sourceFileExclude>
                 <sourceFileExclude>io/flotilla/client/watch/Watchers.java</sourceFileExclude>
               </sourceFileExcludes>
+              <overview>${project.basedir}/src/main/javadoc/overview.html</overview>
               <doclint>none</doclint>
               <detectOfflineLinks>false</detectOfflineLinks>
               <legacyMode>true</legacyMode>
@@ -396,6 +403,9 @@
                     requires jdk.unsupported;
 
                     exports io.flotilla.client;
+                    exports io.flotilla.client.blocking;
+                    exports io.flotilla.client.coordination;
+                    exports io.flotilla.client.cut;
                     exports io.flotilla.client.watch;
                     exports io.flotilla.v1;
                     // The signatures of those packages name types of these.

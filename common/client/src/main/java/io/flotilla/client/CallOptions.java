@@ -47,6 +47,11 @@ record CallOptions(
     return new CallOptions(deadlineNanos, window, Optional.of(given), failedWrite);
   }
 
+  /** A caller that waits may occupy the executor's only thread. */
+  CallOptions withoutExecutor() {
+    return new CallOptions(deadlineNanos, window, Optional.empty(), failedWrite);
+  }
+
   CallOptions forParts() {
     return new CallOptions(deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>());
   }

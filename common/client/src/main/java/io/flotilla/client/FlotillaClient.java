@@ -5,6 +5,7 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.request.Bulk;
@@ -153,6 +154,12 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return core.watchers.watch(spec, options.deadlineNanos());
+  }
+
+  @Override
+  public BlockingStore<String, String> blocking() {
+    return BlockingStore.over(
+        new FlotillaClient(core, options.withoutExecutor()), core.seams.loop()::inLoop);
   }
 
   @Override

@@ -44,7 +44,11 @@ public final class FlotillaException extends RuntimeException {
      * The cluster is a standby or is being restored, and takes no other writes. The write did not
      * take effect. Reads are still served.
      */
-    RESERVED
+    RESERVED,
+    /** The thread was interrupted in a blocking call, which did not take effect. */
+    INTERRUPTED,
+    /** A codec cannot read a stored key or value. Nothing was changed. */
+    UNREADABLE
   }
 
   private final Code code;
@@ -52,6 +56,12 @@ public final class FlotillaException extends RuntimeException {
   /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
     super(message);
+    this.code = code;
+  }
+
+  /** A failure that another exception has caused. */
+  public FlotillaException(Code code, String message, Throwable cause) {
+    super(message, cause);
     this.code = code;
   }
 
@@ -67,6 +77,25 @@ public final class FlotillaException extends RuntimeException {
   /** Why the call failed, and whether it may have taken effect. */
   public Code code() {
     return code;
+  }
+
+  /** Whether the call did not take effect and never will, so that a retry cannot repeat it. */
+  public boolean isRetrySafe() {
+    return code != Code.UNKNOWN_OUTCOME;
+  }
+
+  /** Whether the cause may pass by itself, so that the same call can succeed later. */
+  public boolean isTransient() {
+    return code == Code.UNAVAILABLE
+        || code == Code.UNKNOWN_OUTCOME
+        || code == Code.SESSION_EXPIRED
+        || code == Code.BUSY;
+  }
+
+  /** Shows the code before the message, as stack traces and logs then do. */
+  @Override
+  public String getLocalizedMessage() {
+    return code + ": " + getMessage();
   }
 
   /** Whether the credentials or rights were refused, so that a retry does not help. */

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Bulk;
@@ -76,6 +77,11 @@ public interface KeyValueStore extends AutoCloseable {
   default <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     return FunctionRunner.runThrough(this, function);
+  }
+
+  /** The same calls without futures, for keys and values that are text or of your own types. */
+  default BlockingStore<String, String> blocking() {
+    return BlockingStore.over(this, () -> false);
   }
 
   /** Fails all pending and future calls. Idempotent. */

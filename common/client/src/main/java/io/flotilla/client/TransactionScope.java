@@ -37,6 +37,11 @@ public final class TransactionScope {
     return keys.read(ByteString.copyFromUtf8(key), ByteString::toStringUtf8);
   }
 
+  /** The stored version of {@code key}, or 0 if it is absent. This counts as a read of the key. */
+  public CompletableFuture<Long> version(ByteString key) {
+    return keys.version(key);
+  }
+
   /** Sets {@code key} to {@code value}. */
   public void put(ByteString key, ByteString value) {
     keys.write(Transaction.put(key, value));

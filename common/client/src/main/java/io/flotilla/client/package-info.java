@@ -2,12 +2,8 @@
  * The Java client of Flotilla. It finds the leader for each key, and retries a call until there is
  * an answer or the deadline has passed. A write takes effect at most once.
  *
- * <pre>{@code
- * try (FlotillaClient store = FlotillaClient.connect("127.0.0.1:7101", "127.0.0.1:7102")) {
- *   store.put("greeting", "hello", PutOptions.ttl(Duration.ofMinutes(5))).join();
- *   Optional<String> greeting = store.get("greeting").join();
- * }
- * }</pre>
+ * <p><b>Start with {@link io.flotilla.client.blocking}</b>, which has every call as plain code.
+ * This package has the connection, and the same calls with futures.
  *
  * <h2>Connect</h2>
  *
@@ -55,6 +51,7 @@ package io.flotilla.client;
 // The map for contributors. ClientCore assembles the subpackages for all views of one client,
 // CallOptions holds what differs between views, and Flushes waits for their writes.
 //
+//   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   atomically    runs an application's function until it commits
 //   transaction   commits one transaction across shards
 //   view          reads what the groups have pinned at a cut

@@ -10,6 +10,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.watch.Watch;
@@ -181,6 +182,11 @@ public final class FakeFlotilla implements KeyValueStore {
           return watch;
         },
         watch -> watch);
+  }
+
+  @Override
+  public BlockingStore<String, String> blocking() {
+    return BlockingStore.over(new FakeFlotilla(this, deadline, Optional.empty()), loop::inLoop);
   }
 
   @Override

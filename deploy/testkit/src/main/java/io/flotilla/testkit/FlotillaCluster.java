@@ -8,6 +8,7 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -179,6 +180,11 @@ public final class FlotillaCluster
   @Override
   public CompletableFuture<Long> count(Range range) {
     return client().count(range);
+  }
+
+  @Override
+  public BlockingStore<String, String> blocking() {
+    return client().blocking();
   }
 
   @Override

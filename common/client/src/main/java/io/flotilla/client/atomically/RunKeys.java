@@ -82,6 +82,18 @@ public final class RunKeys {
     }
   }
 
+  /** The version of {@code key} before this run's writes. */
+  public CompletableFuture<Long> version(ByteString key) {
+    enter();
+    try {
+      return stored(key)
+          .thenApply(found -> found.map(VersionedValue::version).orElse(0L))
+          .toCompletableFuture();
+    } finally {
+      stages.leave();
+    }
+  }
+
   private static Optional<ByteString> after(Optional<ByteString> value, Optional<Write> own) {
     if (own.isEmpty()) {
       return value;

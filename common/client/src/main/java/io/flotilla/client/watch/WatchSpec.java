@@ -28,6 +28,16 @@ public record WatchSpec(
     return new WatchSpec(prefix, true, OptionalLong.empty(), Optional.empty());
   }
 
+  /** Watches one key that is text. */
+  public static WatchSpec key(String key) {
+    return key(ByteString.copyFromUtf8(key));
+  }
+
+  /** Watches all keys that start with this text. */
+  public static WatchSpec prefix(String prefix) {
+    return prefix(ByteString.copyFromUtf8(prefix));
+  }
+
   /** Starts with the key's first change after version {@code seen}; 0 asks for all its changes. */
   public WatchSpec afterVersion(long seen) {
     return new WatchSpec(key, isPrefix, OptionalLong.of(seen), token);

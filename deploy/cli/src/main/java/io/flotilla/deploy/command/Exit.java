@@ -33,6 +33,8 @@ public final class Exit {
       case UNAVAILABLE, BUSY, NO_SPACE, SESSION_EXPIRED, UNSUPPORTED -> UNAVAILABLE;
       case LEASE_EXPIRED, RESERVED -> NO;
       case UNKNOWN_OUTCOME -> UNKNOWN;
+      case INTERRUPTED -> UNAVAILABLE;
+      case UNREADABLE -> USAGE;
     };
   }
 

@@ -28,6 +28,7 @@ final class JavaExamples implements AutoCloseable {
       import static com.google.protobuf.ByteString.copyFromUtf8;
       import com.google.protobuf.ByteString;
       import io.flotilla.client.*;
+      import io.flotilla.client.blocking.*;
       import io.flotilla.client.watch.*;
       import java.nio.file.*;
       import java.time.*;

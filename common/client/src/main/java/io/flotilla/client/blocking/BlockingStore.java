@@ -1,0 +1,293 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Lease;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.PutResult;
+import io.flotilla.client.Range;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.coordination.KeptLease;
+import io.flotilla.client.coordination.PrefixCache;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes keys in plain code. {@link KeyValueStore#blocking} returns one for text, and
+ * {@link #typed} derives others. Immutable, thread-safe, and fit for virtual threads.
+ *
+ * <p>Each call means what the call of {@link KeyValueStore} with the same name means, and throws a
+ * {@link FlotillaException} if it fails. An interrupt ends a call and stays set. The code is then
+ * UNKNOWN_OUTCOME if a write was under way, and INTERRUPTED otherwise. On the client's own thread,
+ * a call throws {@link IllegalStateException} and changes nothing.
+ *
+ * @param <K> the type of the keys
+ * @param <V> the type of the values
+ */
+public final class BlockingStore<K, V> {
+  final Layout<K, V> layout;
+  private final KeyValueStore store;
+  private final Waits waits;
+  private final Optional<Duration> ttl;
+
+  private BlockingStore(
+      KeyValueStore store, Waits waits, Layout<K, V> layout, Optional<Duration> ttl) {
+    this.store = store;
+    this.waits = waits;
+    this.layout = layout;
+    this.ttl = ttl;
+  }
+
+  /**
+   * For implementations of {@link KeyValueStore#blocking}.
+   *
+   * @param isOnLoop whether the calling thread is the one that completes the futures of the store
+   */
+  public static BlockingStore<String, String> over(KeyValueStore store, BooleanSupplier isOnLoop) {
+    Layout<String, String> text = new Layout<>(ByteString.EMPTY, Codec.TEXT, Codec.TEXT);
+    return new BlockingStore<>(store, new Waits(isOnLoop), text, Optional.empty());
+  }
+
+  /**
+   * The keys below {@code prefix}, with other types. The prefix may be empty, and follows that of
+   * this store. Keys, ranges, watches and the names of locks are all relative to it.
+   */
+  public <L, W> BlockingStore<L, W> typed(String prefix, Codec<L> keys, Codec<W> values) {
+    return new BlockingStore<>(store, waits, new Layout<>(below(prefix), keys, values), ttl);
+  }
+
+  /** The same store with another deadline for each call: above 0, at most 1 h. */
+  public BlockingStore<K, V> withDeadline(Duration deadline) {
+    return new BlockingStore<>(store.withDeadline(deadline), waits, layout, ttl);
+  }
+
+  /** The same store with another {@link Coordination#withTtl TTL} for locks and kept leases. */
+  public BlockingStore<K, V> withLockTtl(Duration ttl) {
+    return new BlockingStore<>(store, waits, layout, Optional.of(ttl));
+  }
+
+  /** Reads {@code key} linearizably. The result is empty if the key is absent. */
+  public Optional<V> get(K key) {
+    return get(key, ReadLevel.LINEARIZABLE);
+  }
+
+  /** Reads {@code key} at the given consistency level. */
+  public Optional<V> get(K key, ReadLevel level) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> store.get(row, level)).map(value -> layout.valueOf(row, value));
+  }
+
+  /** The value of {@code key} with its version. */
+  public Optional<Row<K, V>> getVersioned(K key) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> store.getVersioned(row)).map(value -> new Row<>(layout, row, value));
+  }
+
+  /** Whether {@code key} exists. Its value is not transferred. */
+  public boolean exists(K key) {
+    return waits.read(() -> store.exists(layout.key(key)));
+  }
+
+  /** Sets {@code key} to {@code value}, and returns its new version. */
+  public long put(K key, V value) {
+    return waits.write(() -> store.putVersioned(layout.key(key), layout.value(value)));
+  }
+
+  /** Sets {@code key} with a lifetime, and under a condition if the options have one. */
+  public PutResult put(K key, V value, PutOptions options) {
+    return waits.write(() -> store.put(layout.key(key), layout.value(value), options));
+  }
+
+  /** Sets {@code key} if its version is {@code version}; 0 means that it must be absent. */
+  public PutResult putIfVersion(K key, V value, long version) {
+    return waits.write(() -> store.putIfVersion(layout.key(key), layout.value(value), version));
+  }
+
+  /** Sets {@code key} if its bytes are those of {@code expected}; empty expects an absent key. */
+  public PutResult compareAndSet(K key, Optional<V> expected, V value) {
+    return waits.write(
+        () ->
+            store.compareAndSetVersioned(
+                layout.key(key), expected.map(layout::value), layout.value(value)));
+  }
+
+  /** Appends the bytes of {@code value}. An absent key counts as empty. */
+  public void append(K key, V value) {
+    waits.write(() -> store.append(layout.key(key), layout.value(value)));
+  }
+
+  /** Adds {@code delta} to a decimal number, and returns the sum. An absent key counts as 0. */
+  public long increment(K key, long delta) {
+    return waits.write(() -> store.increment(layout.key(key), delta));
+  }
+
+  /** The same, and a key that this call creates ends after {@code ttlIfNew}. */
+  public long increment(K key, long delta, Duration ttlIfNew) {
+    return waits.write(() -> store.increment(layout.key(key), delta, ttlIfNew));
+  }
+
+  /** Removes {@code key}, and says whether it existed. */
+  public boolean delete(K key) {
+    return waits.write(() -> store.delete(layout.key(key)));
+  }
+
+  /** Removes {@code key} if it exists with {@code version}, and says whether it did. */
+  public boolean deleteIfVersion(K key, long version) {
+    return waits.write(() -> store.deleteIfVersion(layout.key(key), version));
+  }
+
+  /** Reads many keys, but not as a snapshot. The result has those that exist, in the same order. */
+  public Map<K, V> getAll(Collection<K> keys) {
+    Map<ByteString, K> asked = new LinkedHashMap<>();
+    keys.forEach(key -> asked.put(layout.key(key), key));
+    Map<K, V> found = new LinkedHashMap<>();
+    waits
+        .read(() -> store.getAll(asked.keySet()))
+        .forEach((row, value) -> found.put(asked.get(row), layout.valueOf(row, value.value())));
+    return found;
+  }
+
+  /** Sets any number of keys, but not atomically. If one is invalid, none is set. */
+  public void putAll(Map<K, V> rows) {
+    Map<ByteString, ByteString> encoded = new LinkedHashMap<>();
+    rows.forEach((key, value) -> encoded.put(layout.key(key), layout.value(value)));
+    waits.write(() -> store.putAll(encoded));
+  }
+
+  /** Removes any number of keys, but not atomically. The result is the number that existed. */
+  public int deleteAll(Collection<K> keys) {
+    return waits.write(() -> store.deleteAll(keys.stream().map(layout::key).toList()));
+  }
+
+  /**
+   * The rows of {@code range} in the order of their keys' bytes. The stream reads a page whenever
+   * it needs one, and need not be closed. {@link Range#limit} sets the size of these pages; use
+   * {@link Stream#limit} to stop early. A scan is not a snapshot.
+   */
+  public Stream<Row<K, V>> scan(Range range) {
+    return Pages.stream(layout, range, page -> waits.read(() -> store.scan(page)));
+  }
+
+  /** Counts the keys of {@code range}. */
+  public long count(Range range) {
+    return waits.read(() -> store.count(layout.range(range)));
+  }
+
+  /**
+   * Runs {@code function} on this thread, commits its writes together, and returns its result. If a
+   * key that it read has changed, it runs again, so it should have no other effects. If it throws,
+   * nothing is written. Conflicts that last beyond the deadline end the call with BUSY.
+   */
+  public <T> T atomically(Function<Tx<K, V>, T> function) {
+    waits.admit();
+    return new CallerRuns<>(scope -> function.apply(new Tx<>(scope, layout, waits))).runIn(store);
+  }
+
+  /** Like {@link #atomically}, for a function without a result. */
+  public void runAtomically(Consumer<Tx<K, V>> function) {
+    atomically(
+        tx -> {
+          function.accept(tx);
+          return true;
+        });
+  }
+
+  /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */
+  public TransactionResult transact(Transaction transaction) {
+    if (!layout.prefix().isEmpty()) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, "transact needs a store without a prefix; use atomically");
+    }
+    return waits.write(() -> store.transact(transaction));
+  }
+
+  /** Watches a key or a prefix. The watch sees every write that begins after this call. */
+  public BlockingWatch<K, V> watch(WatchSpec spec) {
+    Watch watch = waits.open(() -> store.watch(layout.spec(spec)), Watch::close);
+    return new BlockingWatch<>(watch, layout, waits);
+  }
+
+  /** Gives an existing key another lifetime and a new version. The value stays. */
+  public PutResult touch(K key, PutOptions options) {
+    return waits.write(() -> store.touch(layout.key(key), options));
+  }
+
+  /** The time that {@code key} has left; empty if it is absent or does not expire. */
+  public Optional<Duration> timeToLive(K key) {
+    return waits.read(() -> store.timeToLive(layout.key(key)));
+  }
+
+  /** Creates a lease that you renew yourself, for {@code key} and the keys with its tag. */
+  public Lease grantLease(K key, Duration ttl) {
+    return waits.write(() -> store.grantLease(layout.key(key), ttl));
+  }
+
+  /** Starts the TTL of a lease again. The result is false if the lease and its keys are gone. */
+  public boolean keepAlive(Lease lease) {
+    return waits.write(() -> store.keepAlive(lease));
+  }
+
+  /** Removes a lease and its keys atomically, and says whether the lease existed. */
+  public boolean revoke(Lease lease) {
+    return waits.write(() -> store.revoke(lease));
+  }
+
+  /** Creates a lease that renews itself, for {@code key} and the keys with its tag. */
+  public KeptLease lease(K key) {
+    return waits.open(() -> coordination().lease(layout.key(key)), KeptLease::close);
+  }
+
+  /** Waits for a lock, in the order of arrival. {@link Tx#fence} guards the holder's writes. */
+  public HeldLock lock(String name) {
+    return waits.open(() -> coordination().lock(name(name)), HeldLock::close);
+  }
+
+  /** The same, but empty if others still have the lock after {@code wait}, which may be zero. */
+  public Optional<HeldLock> tryLock(String name, Duration wait) {
+    return waits.open(
+        () -> coordination().tryLock(name(name), wait), lock -> lock.ifPresent(HeldLock::close));
+  }
+
+  /** Waits to become the leader of an election, under the name {@code candidate}. */
+  public HeldLock campaign(String election, String candidate) {
+    return waits.open(() -> coordination().campaign(name(election), candidate), HeldLock::close);
+  }
+
+  /** The leader of an election, or the holder of a lock; empty if there is none. */
+  public Optional<Coordination.Leader> leader(String election) {
+    return waits.read(() -> coordination().leader(name(election)));
+  }
+
+  /** Loads all keys that start with {@code prefix}, and keeps them fresh until it is closed. */
+  public CachedKeys<K, V> cache(String prefix) {
+    PrefixCache cache = waits.open(() -> coordination().cache(below(prefix)), PrefixCache::close);
+    return new CachedKeys<>(cache, layout);
+  }
+
+  private Coordination coordination() {
+    return ttl.map(store.coordination()::withTtl).orElseGet(store::coordination);
+  }
+
+  private ByteString below(String text) {
+    return layout.prefix().concat(ByteString.copyFromUtf8(text));
+  }
+
+  private String name(String name) {
+    return below(name).toStringUtf8();
+  }
+}

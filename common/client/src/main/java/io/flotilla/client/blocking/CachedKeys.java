@@ -1,0 +1,43 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.coordination.PrefixCache;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A copy of the keys with a prefix, which a watch keeps fresh. It is a {@link PrefixCache} with the
+ * codecs of its store. Reads make no call. Thread-safe.
+ */
+public final class CachedKeys<K, V> implements AutoCloseable {
+  private final PrefixCache cache;
+  private final Layout<K, V> layout;
+
+  CachedKeys(PrefixCache cache, Layout<K, V> layout) {
+    this.cache = cache;
+    this.layout = layout;
+  }
+
+  /** The last known value of {@code key}, which is the same key as in the store. */
+  public Optional<V> get(K key) {
+    ByteString row = layout.key(key);
+    return cache.get(row).map(value -> layout.valueOf(row, value));
+  }
+
+  /** All rows, in the order of their keys. */
+  public Stream<Row<K, V>> rows() {
+    return cache.rows().entrySet().stream()
+        .map(row -> new Row<>(layout, row.getKey(), row.getValue()));
+  }
+
+  /** Tells {@code listener} of each key that has changed in the copy. It must not block. */
+  public void onChange(Consumer<K> listener) {
+    cache.onChange(key -> listener.accept(layout.keyOf(key)));
+  }
+
+  @Override
+  public void close() {
+    cache.close();
+  }
+}

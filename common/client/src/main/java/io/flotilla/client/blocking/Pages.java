@@ -1,0 +1,49 @@
+package io.flotilla.client.blocking;
+
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** The rows of a scan. It reads a page only when its first row is needed. */
+final class Pages<K, V> extends Spliterators.AbstractSpliterator<Row<K, V>> {
+  private final Layout<K, V> layout;
+  private final Function<Range, ScanPage> read;
+  private Optional<Range> next;
+  private Iterator<ScanPage.Row> rows = Collections.emptyIterator();
+
+  private Pages(Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
+    super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
+    this.layout = layout;
+    this.read = read;
+    this.next = Optional.of(layout.range(range));
+  }
+
+  static <K, V> Stream<Row<K, V>> stream(
+      Layout<K, V> layout, Range range, Function<Range, ScanPage> read) {
+    return StreamSupport.stream(new Pages<>(layout, range, read), false);
+  }
+
+  @Override
+  public boolean tryAdvance(Consumer<? super Row<K, V>> action) {
+    while (!rows.hasNext() && next.isPresent()) {
+      Range range = next.get();
+      ScanPage page = read.apply(range);
+      rows = page.rows().iterator();
+      next = page.next().map(range::after);
+    }
+    if (!rows.hasNext()) {
+      return false;
+    }
+    ScanPage.Row row = rows.next();
+    action.accept(new Row<>(layout, row.key(), row.value()));
+    return true;
+  }
+}

@@ -1,0 +1,69 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.TransactionScope;
+import io.flotilla.client.coordination.HeldLock;
+import java.util.Optional;
+
+/**
+ * The reads and writes of one run of {@link BlockingStore#atomically}. Reads see the run's own
+ * writes, and the writes take effect together when the function returns.
+ */
+public final class Tx<K, V> {
+  private final TransactionScope scope;
+  private final Layout<K, V> layout;
+  private final Waits waits;
+
+  Tx(TransactionScope scope, Layout<K, V> layout, Waits waits) {
+    this.scope = scope;
+    this.layout = layout;
+    this.waits = waits;
+  }
+
+  /** The same transaction with the prefix and codecs of another store of the same client. */
+  public <L, W> Tx<L, W> on(BlockingStore<L, W> store) {
+    return new Tx<>(scope, store.layout, waits);
+  }
+
+  /** Reads {@code key}. If another writer changes it before the commit, the function runs again. */
+  public Optional<V> get(K key) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> scope.get(row)).map(value -> layout.valueOf(row, value));
+  }
+
+  /** Sets {@code key} to {@code value}. */
+  public void put(K key, V value) {
+    scope.put(layout.key(key), layout.value(value));
+  }
+
+  /** Sets {@code key} with a TTL or lease. The options must have no condition. */
+  public void put(K key, V value, PutOptions options) {
+    scope.put(layout.key(key), layout.value(value), options);
+  }
+
+  /** Appends {@code value} without reading the key, so it causes no conflict. */
+  public void append(K key, V value) {
+    scope.append(layout.key(key), layout.value(value));
+  }
+
+  /** Removes {@code key} if it exists. */
+  public void delete(K key) {
+    scope.delete(layout.key(key));
+  }
+
+  /**
+   * Lets the transaction commit only while no other process can have {@code lock}.
+   *
+   * @throws FlotillaException LEASE_EXPIRED if the lock is lost or released
+   */
+  public void fence(HeldLock lock) {
+    long token = lock.token();
+    if (waits.read(() -> scope.version(lock.fence().getKey())) != token) {
+      throw new FlotillaException(
+          Code.LEASE_EXPIRED, "the " + lock + " is no longer held; nothing was changed");
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.flotilla.client.blocking;
+
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Makes calls and waits for them, without holding a monitor. An interrupt stays set.
+ *
+ * @param isOnLoop whether the calling thread is the one that completes the calls
+ */
+record Waits(BooleanSupplier isOnLoop) {
+  <T> T read(Supplier<CompletableFuture<T>> call) {
+    return await(call, Waits::interrupted, late -> {});
+  }
+
+  <T> T write(Supplier<CompletableFuture<T>> call) {
+    return await(call, Waits::interruptedWrite, late -> {});
+  }
+
+  /** For a result that must be closed, even if it arrives just as the caller is interrupted. */
+  <T> T open(Supplier<CompletableFuture<T>> call, Consumer<T> close) {
+    return await(call, Waits::interrupted, close);
+  }
+
+  /** Empty after the timeout. The future is not cancelled, so its result is not lost. */
+  <T> Optional<T> poll(Supplier<CompletableFuture<T>> call, Duration timeout) {
+    admit();
+    try {
+      return Optional.of(
+          call.get().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException late) {
+      return Optional.empty();
+    } catch (ExecutionException failed) {
+      throw unwrapped(failed);
+    } catch (InterruptedException interrupt) {
+      Thread.currentThread().interrupt();
+      throw interrupted();
+    }
+  }
+
+  /** Refuses a call before it is made. */
+  void admit() {
+    if (isOnLoop.getAsBoolean()) {
+      throw new IllegalStateException(
+          "a blocking call cannot run on the client's own thread, as in a continuation or a"
+              + " listener; nothing was changed");
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw interrupted();
+    }
+  }
+
+  private <T> T await(
+      Supplier<CompletableFuture<T>> call,
+      Supplier<FlotillaException> onInterrupt,
+      Consumer<T> discard) {
+    admit();
+    CompletableFuture<T> future = call.get();
+    try {
+      // A read of a transaction heeds an interrupt only in a wait with a timeout.
+      return future.get(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    } catch (ExecutionException failed) {
+      throw unwrapped(failed);
+    } catch (TimeoutException impossible) {
+      throw new AssertionError(impossible);
+    } catch (InterruptedException interrupt) {
+      future.cancel(false);
+      var unused = future.thenAccept(discard);
+      Thread.currentThread().interrupt();
+      throw onInterrupt.get();
+    }
+  }
+
+  static FlotillaException interrupted() {
+    return new FlotillaException(
+        Code.INTERRUPTED, "the thread was interrupted; nothing was changed");
+  }
+
+  static FlotillaException interruptedWrite() {
+    return new FlotillaException(
+        Code.UNKNOWN_OUTCOME,
+        "the thread was interrupted before there was an answer; it may have taken effect");
+  }
+
+  /** The client's exceptions have the stack of its own thread, so they get the caller's here. */
+  static RuntimeException unwrapped(Exception wrapper) {
+    Throwable cause = wrapper.getCause();
+    if (cause instanceof FlotillaException failure) {
+      return new FlotillaException(failure.code(), String.valueOf(failure.getMessage()), failure);
+    } else if (cause instanceof Error error) {
+      throw error;
+    }
+    return cause instanceof RuntimeException own ? own : new CompletionException(cause);
+  }
+}

@@ -1,0 +1,290 @@
+package io.flotilla.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.BlockingWatch;
+import io.flotilla.client.blocking.CachedKeys;
+import io.flotilla.client.blocking.Change;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Row;
+import io.flotilla.client.blocking.Tuple;
+import io.flotilla.client.blocking.Tx;
+import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.watch.WatchSpec;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The calls without futures, on the fake. */
+class BlockingTest {
+  private static final Duration LONG_WAIT = Duration.ofMinutes(1);
+
+  private final FakeFlotilla fake = new FakeFlotilla();
+  private final BlockingStore<String, String> store = fake.blocking();
+  private final BlockingStore<String, Long> stock = store.typed("stock/", Codec.TEXT, Codec.LONG);
+
+  @Test
+  void aTypedStoreSeesOnlyTheKeysBelowItsPrefix() {
+    store.putAll(Map.of("stock", "x", "stock0", "y"));
+    stock.putAll(Map.of("a", 1L, "b", 2L, "c", 3L));
+
+    assertEquals(Optional.of("2"), store.get("stock/b"));
+    assertEquals(4, stock.increment("c", 1));
+    assertEquals(Map.of("c", 4L), stock.getAll(List.of("c", "d")));
+    assertEquals(List.of("a", "b", "c"), keys(stock.scan(Range.all().limit(2))));
+    assertEquals(List.of("b", "a"), keys(stock.scan(Range.all().to("c").reverse().limit(1))));
+    assertEquals(2, stock.count(Range.all().from("b").keysOnly()));
+    assertFails(Code.INVALID_ARGUMENT, () -> stock.transact(Transaction.always()));
+  }
+
+  @Test
+  void aScanReadsAPageOnlyWhenItNeedsOne() {
+    stock.putAll(Map.of("a", 1L, "b", 2L));
+    Iterator<Row<String, Long>> rows = stock.scan(Range.all().limit(1)).iterator();
+    assertEquals(1, rows.next().value());
+    stock.put("b", 5L);
+    assertEquals(5, rows.next().value());
+  }
+
+  @Test
+  void tuplesSortPartByPart() {
+    BlockingStore<Tuple, byte[]> rows = store.typed("t/", Codec.TUPLE, Codec.BYTES);
+    List<Tuple> sorted =
+        List.of(
+            Tuple.of(""),
+            Tuple.of("a"),
+            Tuple.of("a", "z"),
+            Tuple.of("a", Long.MIN_VALUE),
+            Tuple.of("a", -1),
+            Tuple.of("a", 9),
+            Tuple.of("a", 10),
+            Tuple.of("a\0"),
+            Tuple.of("ab"),
+            Tuple.of("é"),
+            Tuple.of(0));
+    sorted.forEach(key -> rows.put(key, new byte[0]));
+
+    assertEquals(sorted, keys(rows.scan(Range.all())));
+    assertEquals(sorted.subList(1, 7), keys(rows.scan(Range.prefix(Tuple.of("a").bytes()))));
+    assertFails(Code.INVALID_ARGUMENT, () -> Tuple.of(1.5));
+  }
+
+  @Test
+  void whatACodecCannotConvertFailsWithItsKeyAndChangesNothing() {
+    store.put("stock/mug", "many");
+    store.typed("", Codec.TEXT, Codec.BYTES).put("binary", new byte[] {-1});
+    Codec<String> broken =
+        Codec.of(
+            text -> {
+              throw new IOException("cannot");
+            },
+            bytes -> new String(bytes, UTF_8));
+
+    String shown = assertFails(Code.UNREADABLE, () -> stock.get("mug")).toString();
+    assertTrue(shown.contains("UNREADABLE: the codec cannot read the value of stock/mug"), shown);
+    assertFails(Code.UNREADABLE, () -> store.get("binary"));
+    assertFails(Code.INVALID_ARGUMENT, () -> store.typed("", Codec.TEXT, broken).put("k", "v"));
+    assertFails(Code.INVALID_ARGUMENT, () -> store.put("k", null));
+    assertFails(
+        Code.UNREADABLE,
+        () ->
+            store.runAtomically(
+                tx -> {
+                  tx.put("k", "v");
+                  tx.on(stock).get("mug");
+                }));
+    assertFalse(store.exists("k"));
+  }
+
+  @Test
+  void aTransactionRunsOnTheCallersThreadUntilItsReadsHold() {
+    stock.put("mug", 10L);
+    List<Thread> runs = new ArrayList<>();
+    long left =
+        store.atomically(
+            tx -> {
+              runs.add(Thread.currentThread());
+              long seen = tx.on(stock).get("mug").orElseThrow();
+              if (runs.size() == 1) {
+                stock.put("mug", 5L);
+              }
+              tx.on(stock).put("mug", seen - 1);
+              tx.put("order", "1 mug");
+              return tx.on(stock).get("mug").orElseThrow();
+            });
+
+    assertEquals(4, left);
+    assertEquals(List.of(Thread.currentThread(), Thread.currentThread()), runs);
+    assertEquals(Optional.of("1 mug"), store.get("order"));
+  }
+
+  @Test
+  void theExceptionOfAFunctionReachesItsCallerAndNothingIsWritten() {
+    for (RuntimeException own : List.of(new IllegalStateException(), new CancellationException())) {
+      Consumer<Tx<String, String>> function =
+          tx -> {
+            tx.put("k", "v");
+            throw own;
+          };
+      assertSame(own, assertThrows(RuntimeException.class, () -> store.runAtomically(function)));
+    }
+    assertFalse(store.exists("k"));
+  }
+
+  @Test
+  void anInterruptBeforeAWriteOrACommitChangesNothing() {
+    Thread.currentThread().interrupt();
+    assertInterrupted(Code.INTERRUPTED, () -> store.put("k", "v"));
+    assertInterrupted(
+        Code.INTERRUPTED,
+        () ->
+            store.runAtomically(
+                tx -> {
+                  tx.put("k", "v");
+                  Thread.currentThread().interrupt();
+                }));
+    assertFalse(store.exists("k"));
+  }
+
+  @Test
+  void anInterruptInAWriteOrACommitLeavesTheOutcomeUnknown() {
+    assertInterrupted(Code.INTERRUPTED, () -> interruptedIn("get").get("k"));
+    assertInterrupted(Code.UNKNOWN_OUTCOME, () -> interruptedIn("putVersioned").put("k", "v"));
+    assertInterrupted(
+        Code.UNKNOWN_OUTCOME, () -> interruptedIn("transact").runAtomically(tx -> tx.delete("k")));
+  }
+
+  @Test
+  void aCallOnTheClientsOwnThreadIsRefusedBeforeItIsMade() {
+    CompletableFuture<Long> call =
+        fake.atomically(tx -> CompletableFuture.completedFuture(store.put("k", "v")));
+    Throwable cause = assertThrows(CompletionException.class, call::join).getCause();
+    assertEquals(IllegalStateException.class, cause.getClass());
+    assertFalse(store.exists("k"));
+  }
+
+  @Test
+  void aClosedClientRefusesCallsAndTransactions() {
+    fake.close();
+    assertTrue(assertFails(Code.UNAVAILABLE, () -> store.put("k", "v")).isRetrySafe());
+    assertFails(Code.UNAVAILABLE, () -> store.runAtomically(tx -> tx.put("k", "v")));
+  }
+
+  @Test
+  void aPollLosesNoChangeToATimeoutOrAnUnreadableValue() {
+    try (BlockingWatch<String, Long> watch = stock.watch(WatchSpec.prefix(""))) {
+      assertEquals(List.of(), watch.poll(Duration.ZERO));
+      store.put("other", "1");
+      store.put("stock/mug", "many");
+      stock.put("mug", 3L);
+
+      List<Change<String, Long>> changes = watch.poll(LONG_WAIT);
+      assertFails(Code.UNREADABLE, changes.get(0)::value);
+      assertEquals("mug", changes.get(1).key());
+      assertEquals(Optional.of(3L), changes.get(1).value());
+    }
+  }
+
+  @Test
+  void aListenerMayBlockAndItsExceptionEndsTheWatch() throws Exception {
+    CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
+    try (BlockingWatch<String, Long> watch = stock.watch(WatchSpec.key("mug"))) {
+      watch.listen(
+          change -> store.increment("sum", change.value().orElseThrow()), failure::complete);
+      assertThrows(IllegalStateException.class, () -> watch.poll(Duration.ZERO));
+      stock.put("mug", 3L);
+      stock.put("mug", 4L);
+      stock.delete("mug");
+
+      assertEquals("No value present", failure.get(1, TimeUnit.MINUTES).getMessage());
+      assertEquals(Optional.of("7"), store.get("sum"));
+    }
+  }
+
+  @Test
+  void aFencedTransactionFailsIfItsLockIsLostBeforeTheCommit() {
+    try (HeldLock lock = stock.lock("count")) {
+      assertEquals(Optional.empty(), store.tryLock("stock/count", Duration.ZERO));
+      assertFails(
+          Code.LEASE_EXPIRED,
+          () ->
+              store.runAtomically(
+                  tx -> {
+                    tx.fence(lock);
+                    tx.put("k", "v");
+                    fake.delete(lock.fence().getKey()).join();
+                  }));
+      assertFalse(store.exists("k"));
+    }
+  }
+
+  @Test
+  void aCacheHasTheTypesOfItsStore() {
+    stock.put("mug", 3L);
+    try (CachedKeys<String, Long> cache = stock.cache("")) {
+      stock.put("cup", 4L);
+      assertEquals(Optional.of(4L), cache.get("cup"));
+      assertEquals(List.of("cup", "mug"), keys(cache.rows()));
+    }
+  }
+
+  /** A wrapper of the fake, in which one method interrupts its caller and is never answered. */
+  private BlockingStore<String, String> interruptedIn(String name) {
+    Thread caller = Thread.currentThread();
+    Object wrapper =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {KeyValueStore.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals(name)) {
+                caller.interrupt();
+                return new CompletableFuture<>();
+              }
+              return method.isDefault()
+                  ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                  : method.invoke(fake, arguments);
+            });
+    return ((KeyValueStore) wrapper).blocking();
+  }
+
+  private static <K, V> List<K> keys(Stream<Row<K, V>> rows) {
+    return rows.map(Row::key).toList();
+  }
+
+  private static void assertInterrupted(Code code, Runnable call) {
+    FlotillaException failure = assertThrows(FlotillaException.class, call::run);
+    assertTrue(Thread.interrupted());
+    assertEquals(code, failure.code());
+    assertEquals(code == Code.INTERRUPTED, failure.isRetrySafe());
+  }
+
+  private static FlotillaException assertFails(Code code, Runnable call) {
+    FlotillaException failure = assertThrows(FlotillaException.class, call::run);
+    assertEquals(code, failure.code());
+    return failure;
+  }
+}
