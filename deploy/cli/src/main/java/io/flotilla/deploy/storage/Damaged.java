@@ -8,6 +8,15 @@ public final class Damaged extends IOException {
 
   /** The file at {@code path} is damaged, as {@code sign} shows. */
   public Damaged(String path, String sign) {
-    super(path + ": is damaged (" + sign + ")");
+    this(path + ": is damaged (" + sign + ")");
+  }
+
+  private Damaged(String message) {
+    super(message);
+  }
+
+  /** The file at {@code path} was written, and is gone. */
+  public static Damaged missing(String path) {
+    return new Damaged(path + ": is missing");
   }
 }

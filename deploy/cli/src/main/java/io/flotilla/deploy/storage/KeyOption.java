@@ -1,11 +1,12 @@
 package io.flotilla.deploy.storage;
 
+import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.Reasons;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -45,7 +46,7 @@ public class KeyOption {
   private static byte[] read(Path file) {
     String text;
     try (InputStream in = Files.newInputStream(file)) {
-      text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.ISO_8859_1).strip();
+      text = onlyLine(in.readNBytes(MAX_FILE_BYTES));
     } catch (IOException refused) {
       throw CommandFailure.usage("--encryption-key: %s", Reasons.of(refused));
     }
@@ -55,5 +56,16 @@ public class KeyOption {
           "%s: a key is 64 hexadecimal digits; make one with: openssl rand -hex 32", file);
     }
     return HexFormat.of().parseHex(text);
+  }
+
+  /** Editors add empty lines, and PowerShell writes UTF-16. */
+  private static String onlyLine(byte[] content) {
+    try {
+      TextLines lines = TextLines.of(new ByteArrayInputStream(content));
+      String first = lines.nextNonBlank().orElse("").strip();
+      return lines.nextNonBlank().isEmpty() ? first : "";
+    } catch (IOException notText) {
+      return "";
+    }
   }
 }
