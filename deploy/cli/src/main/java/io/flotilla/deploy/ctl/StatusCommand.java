@@ -2,11 +2,14 @@ package io.flotilla.deploy.ctl;
 
 import static java.util.stream.Collectors.joining;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.view.JsonText;
+import io.flotilla.deploy.view.ReservedStatus;
 import io.flotilla.deploy.view.StatusJson;
 import io.flotilla.deploy.view.Table;
 import io.flotilla.v1.DownLink;
@@ -14,7 +17,10 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** The cluster at a glance. */
@@ -22,6 +28,8 @@ import picocli.CommandLine.Command;
     name = "status",
     description = "The cluster, its controller's leader, and each group's leader and positions.")
 final class StatusCommand extends ListingCommand {
+  private static final Duration LOOK_MAX = Duration.ofSeconds(2);
+
   StatusCommand(Shell shell) {
     super(shell);
   }
@@ -29,8 +37,9 @@ final class StatusCommand extends ListingCommand {
   @Override
   protected int run(FlotillaClient client) throws IOException {
     StatusResponse status = awaitController(client.admin().status());
+    Optional<ReservedStatus> reserved = reserved(client, status);
     if (isJson()) {
-      JsonText.print(shell().out(), json -> StatusJson.write(json, status));
+      JsonText.print(shell().out(), json -> StatusJson.write(json, status, reserved));
       return Exit.DONE;
     }
     shell()
@@ -44,6 +53,7 @@ final class StatusCommand extends ListingCommand {
             status.getControllerLeader(),
             status.getMapVersion(),
             status.getLiveMoves());
+    reserved.ifPresent(found -> shell().out().println(found.line()));
     Table table =
         new Table(
             "group", "leader", "term", "commit", "applied", "shards", "ops_min", "bytes", "nodes");
@@ -64,6 +74,20 @@ final class StatusCommand extends ListingCommand {
     shell().out().flush();
     status.getWarningsList().forEach(line -> shell().say("warning: %s", line));
     return Exit.DONE;
+  }
+
+  /** The status matters most when a group is down, so it does not wait long for shard 0. */
+  private Optional<ReservedStatus> reserved(FlotillaClient client, StatusResponse status) {
+    if (status.getFeatureLevel() < FeatureLevel.FOURTH
+        || status.getGroupsList().stream().noneMatch(group -> group.getShards() > 0)) {
+      return Optional.empty();
+    }
+    try {
+      return ReservedStatus.of(
+          await(client.withDeadline(LOOK_MAX).reservations().first()), Instant.now());
+    } catch (FlotillaException unknown) {
+      return Optional.empty();
+    }
   }
 
   private void printWarnings(StatusResponse status) {

@@ -8,6 +8,7 @@ import io.flotilla.v1.HotShard;
 import io.flotilla.v1.StatusResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** The state of a cluster as JSON. */
 public final class StatusJson {
@@ -15,8 +16,18 @@ public final class StatusJson {
 
   /** Writes it as one object. */
   public static void write(JsonGenerator json, StatusResponse status) throws IOException {
+    write(json, status, Optional.empty());
+  }
+
+  /** Also writes what the cluster is reserved for. */
+  public static void write(
+      JsonGenerator json, StatusResponse status, Optional<ReservedStatus> reserved)
+      throws IOException {
     json.writeStartObject();
     json.writeStringField("cluster", status.getCluster());
+    if (reserved.isPresent()) {
+      reserved.get().write(json);
+    }
     json.writeNumberField("controller_leader", status.getControllerLeader());
     json.writeNumberField("map_version", status.getMapVersion());
     json.writeNumberField("feature_level", FeatureLevel.of(status.getFeatureLevel()));

@@ -1,0 +1,56 @@
+package io.flotilla.deploy.view;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.flotilla.v1.Purpose;
+import io.flotilla.v1.ReservationResponse;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What a status says about a cluster that has only one writer.
+ *
+ * @param first the reservation of shard 0
+ */
+public record ReservedStatus(ReservationResponse first, Instant now) {
+  /** Empty if the cluster takes all writes. */
+  public static Optional<ReservedStatus> of(ReservationResponse first, Instant now) {
+    return first.getPurpose() == Purpose.PURPOSE_UNSPECIFIED
+        ? Optional.empty()
+        : Optional.of(new ReservedStatus(first, now));
+  }
+
+  /** One line for an operator. */
+  public String line() {
+    if (!isStandby()) {
+      return "this cluster is being RESTORED, and refuses other writes";
+    }
+    return first.getMomentMs() == 0
+        ? "this cluster is a STANDBY in the middle of a full copy, and cannot be promoted yet"
+        : String.format(
+            Locale.ROOT, "this cluster is a STANDBY at %s, %.1f s behind", moment(), lagSeconds());
+  }
+
+  void write(JsonGenerator json) throws IOException {
+    json.writeObjectFieldStart("reserved");
+    json.writeStringField("for", isStandby() ? "standby" : "restore");
+    if (isStandby() && first.getMomentMs() != 0) {
+      json.writeStringField("moment", moment().toString());
+      json.writeNumberField("lag_seconds", lagSeconds());
+    }
+    json.writeEndObject();
+  }
+
+  private boolean isStandby() {
+    return first.getPurpose() == Purpose.STANDBY;
+  }
+
+  private Instant moment() {
+    return Instant.ofEpochMilli(first.getMomentMs());
+  }
+
+  private double lagSeconds() {
+    return Math.max(0, now.toEpochMilli() - first.getMomentMs()) / 1e3;
+  }
+}
