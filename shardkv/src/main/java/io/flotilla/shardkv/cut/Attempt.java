@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.cut;
 
+import java.util.BitSet;
+import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.NodeAddress;
@@ -56,6 +58,7 @@ final class Attempt {
   /** By gid, each group that takes part: its leader's node, and after the hold its first look. */
   private final TreeMap<Integer, GroupLook> groups = new TreeMap<>();
 
+  private final BitSet foundShards = new BitSet();
   private final TreeSet<Integer> awaitedNodes = new TreeSet<>();
   private final TreeSet<Integer> awaitedGroups = new TreeSet<>();
   private final TreeMap<Long, String> refusedPins = new TreeMap<>();
@@ -86,16 +89,24 @@ final class Attempt {
     this.limitNanos = Math.max(LIMIT_NANOS_MIN, limitNanos);
   }
 
+  /**
+   * The group that probably serves {@code shard}; 0 for none. A node that has started while the
+   * controller is down has only its stored map, in which a shard may not have its owner yet.
+   */
+  static int groupOf(ShardMap map, int shard) {
+    ShardEntry entry = map.shard(shard);
+    return entry.owner() != 0 ? entry.owner() : entry.target();
+  }
+
   /** Calls {@code then} once, with nothing if the attempt has found a cut. */
   void start(Consumer<Optional<Obstacle>> then) {
     onEnd = then;
     map.groups().values().stream()
         .flatMap(group -> group.nodes().stream())
         .forEach(node -> addresses.put(node.node(), node));
-    map.shards()
-        .forEach(
-            shard ->
-                unfound.computeIfAbsent(shard.owner(), gid -> Obstacle.of(gid, Cause.NO_LEADER)));
+    for (int shard = 0; shard < map.shardCount(); shard++) {
+      unfound.computeIfAbsent(groupOf(map, shard), gid -> Obstacle.of(gid, Cause.NO_LEADER));
+    }
     addresses.keySet().forEach(node -> send(node, List.of()));
   }
 
@@ -193,14 +204,15 @@ final class Attempt {
     response.getRefusedPinsList().forEach(pin -> refusedPins.put(pin.getId(), pin.getReason()));
   }
 
-  /** Nodes that are down do not delay the attempt, once every owner of a shard has a leader. */
+  /** Nodes that are down do not delay the attempt, once every shard or its owner is found. */
   private void announced(int node, CutRoundResponse response) {
     response
         .getObstaclesList()
         .forEach(reported -> unfound.replace(reported.getGid(), Obstacle.of(reported, node)));
     for (GroupLook group : response.getGroupsList()) {
       unfound.remove(group.getGid());
-      groups.put(group.getGid(), placed(group, node));
+      group.getShardsList().forEach(foundShards::set);
+      groups.put(group.getGid(), placed(group.toBuilder().clearShards().build(), node));
     }
     limitNanos =
         Math.min(
@@ -208,7 +220,7 @@ final class Attempt {
             Math.max(limitNanos, LIMIT_TRIPS * response.getTripNanos()));
     Optional<Obstacle> rest =
         unfound.values().stream().filter(known -> known.cause() == Cause.RESTING).findFirst();
-    if (unfound.isEmpty()) {
+    if (unfound.isEmpty() || foundShards.cardinality() == map.shardCount()) {
       drainedFromNanos = loop.nanoTime();
       begin(Round.DRAIN);
     } else if (rest.isPresent() || awaitedNodes.isEmpty()) {
@@ -245,7 +257,7 @@ final class Attempt {
   /** This is the cut's instant, if every group confirms its look. */
   private void confirm() {
     Optional<Obstacle> obstacle =
-        Looks.obstacle(groups.values(), map.shardCount(), shard -> map.shard(shard).owner());
+        Looks.obstacle(groups.values(), map.shardCount(), shard -> groupOf(map, shard));
     if (obstacle.isPresent()) {
       fail(obstacle.get());
       return;

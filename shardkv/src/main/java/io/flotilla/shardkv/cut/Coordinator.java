@@ -62,7 +62,7 @@ final class Coordinator {
   }
 
   /**
-   * Answers within {@code patienceNanos}. The node must have a map in which all shards are owned.
+   * Answers within {@code patienceNanos}. The node must have a map with groups.
    */
   void take(TakeCutRequest message, long patienceNanos, Consumer<TakeCutResponse.Builder> then) {
     if (waiting.size() + served.size() >= WAITING_MAX) {

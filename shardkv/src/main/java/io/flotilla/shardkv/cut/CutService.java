@@ -99,41 +99,43 @@ public final class CutService {
       refuseStranger(reply);
       return;
     }
+    Consumer<TakeCutResponse.Builder> then =
+        response -> reply.answer(response.setCluster(cluster).build().toByteString());
+    Optional<TakeCutResponse.Builder> refusal = refusal();
+    if (refusal.isPresent()) {
+      then.accept(refusal.get());
+      return;
+    }
+    if (isFromClient) {
+      request.setCluster(cluster).setGid(Attempt.groupOf(operations.map().orElseThrow(), 0));
+    }
     // A node that asks for a plain gRPC caller names that user itself.
     if (request.hasPins() && call.access().number() != 0) {
       request.getPinsBuilder().setUser(call.access().name());
     }
     // The answer must arrive before the caller's deadline, because it names the obstacle.
     long patienceNanos = Math.min(PATIENCE_NANOS_MAX, call.remainingNanos()) / 8 * 7;
-    route(
-        request.setCluster(cluster).build(),
-        patienceNanos,
-        isFromClient,
-        response -> reply.answer(response.setCluster(cluster).build().toByteString()));
+    route(request.build(), patienceNanos, isFromClient, then);
   }
 
+  /** The leader does not ask its own map whether it should coordinate, because maps may differ. */
   private void route(
       TakeCutRequest request,
       long patienceNanos,
       boolean mayForward,
       Consumer<TakeCutResponse.Builder> then) {
-    Optional<TakeCutResponse.Builder> refusal = refusal();
-    if (refusal.isPresent()) {
-      then.accept(refusal.get());
-      return;
-    }
-    ShardMap map = operations.map().orElseThrow();
-    GroupMembers group = Objects.requireNonNull(map.groups().get(map.shard(0).owner()));
-    Optional<OpenGroup> replica = operations.group(group.gid());
+    Optional<OpenGroup> replica = operations.group(request.getGid());
     int leader = replica.map(here -> here.raft().status().leader()).orElse(0);
     if (replica.filter(OpenGroup::isLedHere).isPresent()) {
       coordinator.take(request, patienceNanos, then);
     } else if (mayForward) {
+      ShardMap map = operations.map().orElseThrow();
+      GroupMembers group = Objects.requireNonNull(map.groups().get(request.getGid()));
       leaders.keepOnly(map.groups().keySet());
       leaders.led(group, leader);
       forward(request, group, loop.nanoTime() + patienceNanos, group.nodes().size(), then);
     } else {
-      then.accept(noCoordinator(group).setLeader(leader));
+      then.accept(noCoordinator(request.getGid()).setLeader(leader));
     }
   }
 
@@ -150,8 +152,8 @@ public final class CutService {
     }
     ShardMap map = operations.map().get();
     return IntStream.range(0, map.shardCount())
-        .filter(shard -> !map.groups().containsKey(map.shard(shard).owner()))
-        .mapToObj(shard -> Coordinator.failure(Outcome.OBSTACLE, "no group owns shard " + shard))
+        .filter(shard -> !map.groups().containsKey(Attempt.groupOf(map, shard)))
+        .mapToObj(shard -> Coordinator.failure(Outcome.NO_COORDINATOR, "no group owns shard " + shard))
         .findFirst();
   }
 
@@ -163,7 +165,7 @@ public final class CutService {
       Consumer<TakeCutResponse.Builder> then) {
     long remainingNanos = deadlineNanos - loop.nanoTime();
     if (tries == 0 || remainingNanos <= 0) {
-      then.accept(noCoordinator(group));
+      then.accept(noCoordinator(group.gid()));
       return;
     }
     NodeAddress guess = leaders.guess(group);
@@ -213,9 +215,9 @@ public final class CutService {
                 failure -> loop.execute(() -> then.accept(Optional.empty()))));
   }
 
-  private static TakeCutResponse.Builder noCoordinator(GroupMembers group) {
+  private static TakeCutResponse.Builder noCoordinator(int gid) {
     return Coordinator.failure(
-        Outcome.NO_COORDINATOR, Obstacle.of(group.gid(), Cause.NO_LEADER).text());
+        Outcome.NO_COORDINATOR, Obstacle.of(gid, Cause.NO_LEADER).text());
   }
 
   private static void refuseStranger(RpcReply reply) {

@@ -210,7 +210,10 @@ final class Participation {
     } else if (round == Round.HOLD) {
       response.addGroups(lookAt(member.group));
     } else {
-      response.addGroups(GroupLook.newBuilder().setGid(gid));
+      GroupLook.Builder look = response.addGroupsBuilder().setGid(gid);
+      if (round == Round.ANNOUNCE) {
+        IntStream.of(member.group.machine().servedShards()).forEach(look::addShards);
+      }
     }
   }
 

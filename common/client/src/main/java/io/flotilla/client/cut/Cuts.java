@@ -22,7 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -37,6 +37,10 @@ public final class Cuts {
   private static final long CALL_NANOS = 3_000_000_000L;
 
   private static final long CALL_NANOS_MAX = 12_000_000_000L;
+
+  /** How long nodes may not know the call. A node that is starting might not know it yet either. */
+  private static final long UNKNOWN_NANOS = 2_000_000_000L;
+
   private static final int PENDING_MAX = 1_024;
 
   private final ClientSeams seams;
@@ -114,8 +118,8 @@ public final class Cuts {
     private final TakeCutRequest.Builder message;
     private final long deadlineNanos;
 
-    /** The nodes that do not know the call: controllers without data, and older releases. */
-    private final Set<String> unable = new TreeSet<>();
+    /** Since when nodes of an older release are the only ones that have answered. */
+    private OptionalLong unknownSinceNanos = OptionalLong.empty();
 
     private Optional<String> obstacle = Optional.empty();
     private Code code = Code.UNAVAILABLE;
@@ -182,15 +186,16 @@ public final class Cuts {
     }
 
     private void failed(String address, RpcFailure failure) {
-      if (failure.code() == RpcFailure.Code.UNIMPLEMENTED) {
-        unable.add(address);
+      boolean isUnknown = failure.code() == RpcFailure.Code.UNIMPLEMENTED && obstacle.isEmpty();
+      if (isUnknown) {
+        unknownSinceNanos = OptionalLong.of(unknownSinceNanos.orElse(loop.nanoTime()));
       }
       if (failure.isDenial()) {
         fail(FlotillaException.denied(failure));
-      } else if (unable.size() >= endpoints.count() && !maps.cluster().isEmpty()) {
+      } else if (isUnknown && loop.nanoTime() - unknownSinceNanos.getAsLong() > UNKNOWN_NANOS) {
         fail(
             new FlotillaException(
-                Code.UNSUPPORTED, "cuts need feature level 4, and no data node has that level"));
+                Code.UNSUPPORTED, "cuts need feature level 4, and the nodes run an older release"));
       } else {
         if (failure.code() == RpcFailure.Code.BUSY && obstacle.isEmpty()) {
           code = Code.BUSY;

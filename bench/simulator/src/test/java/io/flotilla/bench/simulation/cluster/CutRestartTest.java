@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,9 +13,9 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.sim.Simulation;
 import org.junit.jupiter.api.Test;
 
-/** Every leader must know the rounds of a cut, so cuts wait for the end of an upgrade. */
-final class CutUpgradeTest {
-  private final Scene scene = new Scene(new Simulation(1), 3);
+/** Cuts after nodes have restarted: with another release, or without a controller to ask. */
+final class CutRestartTest {
+  private final Scene scene = new Scene(new Simulation(1), 4);
 
   @Test
   void cutsAreRefusedUntilTheLastNodeIsUpgraded() {
@@ -30,17 +31,30 @@ final class CutUpgradeTest {
 
   @Test
   void aClusterOfAnOlderReleaseIsRecognized() {
+    restartWithout(".Cuts/");
+    scene.begin();
+    requireRefusal("cuts need feature level 4, and the nodes run an older release");
+  }
+
+  @Test
+  void nodesThatHaveOnlyTheirStoredMapsTakeCuts() {
+    scene.begin();
+    scene.cluster().awaitLatestLevel();
+    scene.await(scene.operator().put("key", "value"));
+    restartWithout("Controller");
+    assertThat(LongStream.of(scene.await(scene.operator().cut()).positions()).sum()).isEqualTo(1);
+  }
+
+  private void restartWithout(String methods) {
     for (ClusterNode node : scene.cluster().nodes()) {
-      node.wrapServer(WithoutCuts::new);
+      node.wrapServer(server -> new Without(methods, server));
       node.process().crash(false);
       node.restart();
     }
-    scene.begin();
-    requireRefusal("cuts need feature level 4, and no data node has that level");
   }
 
   private void requireRefusal(String message) {
-    assertThatThrownBy(() -> scene.await(Scene.LONG_NANOS / 60, scene.operator().cut()))
+    assertThatThrownBy(() -> scene.await(Scene.LONG_NANOS / 20, scene.operator().cut()))
         .cause()
         .hasMessage(message)
         .matches(cause -> ((FlotillaException) cause).code() == FlotillaException.Code.UNSUPPORTED);
@@ -52,10 +66,10 @@ final class CutUpgradeTest {
     scene.restart(3);
   }
 
-  private record WithoutCuts(RpcServer server) implements RpcServer {
+  private record Without(String methods, RpcServer server) implements RpcServer {
     @Override
     public void bind(String method, RpcHandler handler) {
-      if (!method.contains(".Cuts/")) {
+      if (!method.contains(methods)) {
         server.bind(method, handler);
       }
     }
