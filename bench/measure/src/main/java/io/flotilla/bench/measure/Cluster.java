@@ -1,5 +1,11 @@
 package io.flotilla.bench.measure;
 
+import java.util.Map;
+import java.util.TreeMap;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import com.google.common.io.Resources;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.flotilla.base.shard.ShardMap;
@@ -37,12 +43,13 @@ final class Cluster {
   final Store store;
 
   private final Site site;
+  private final int base;
   private int lastGid = GROUPS;
 
   Cluster(Site site, String name, Release release, boolean isSecure) throws Exception {
     this.site = site;
     directory = site.directory(name);
-    int base = Site.freeBase(1, 2, 3, 101, 102, 103, 201, 202, 203);
+    base = Site.freeBase(1, 2, 3, 101, 102, 103, 201, 202, 203);
     ProcessBuilder playground = new ProcessBuilder(release.command().toString(), "playground");
     playground.command().addAll(List.of("--dir=" + directory, "--base-port=" + base));
     playground.command().add("--groups=" + GROUPS);
@@ -107,6 +114,22 @@ final class Cluster {
               .forEach(transfer -> transfer.handle((done, failure) -> true).join());
           return misplaced.isEmpty();
         });
+  }
+
+  /** The series whose names start with {@code prefix}, each summed over the nodes. */
+  Map<String, Double> metrics(String prefix) throws IOException {
+    Map<String, Double> sums = new TreeMap<>();
+    for (int node : NODES) {
+      URI page = URI.create("http://" + Site.HOST + ":" + (base + 100 + node) + "/metrics");
+      for (String line : Resources.readLines(page.toURL(), StandardCharsets.UTF_8)) {
+        if (line.startsWith(prefix)) {
+          int space = line.lastIndexOf(' ');
+          sums.merge(
+              line.substring(0, space), Double.parseDouble(line.substring(space)), Double::sum);
+        }
+      }
+    }
+    return sums;
   }
 
   private static int leaderOf(GroupStatusMessage group) {

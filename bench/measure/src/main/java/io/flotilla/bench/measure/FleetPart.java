@@ -8,6 +8,7 @@ import java.io.IOException;
 /** What events cost a large cluster, in the simulator. */
 final class FleetPart {
   private static final int SMOKE_NODES = 15;
+  private static final int CUTS = 10;
 
   private FleetPart() {}
 
@@ -21,6 +22,7 @@ final class FleetPart {
     FleetReport report =
         new FleetReport(
             lab.isSmoke ? SMOKE_NODES : lab.fleetNodes, lab.isSmoke ? 256 : KeySlot.SLOTS);
+    FleetReport.Cuts cuts = report.takeCuts(CUTS);
     for (FleetEvent event : FleetEvent.values()) {
       String name = nameOf(event);
       Text.say("%s", name);
@@ -48,6 +50,9 @@ final class FleetPart {
     section.add("It costs another node and a busy client this much:");
     section.add(others);
     section.add("The whole map has {} kB.", report.mapBytes() / 1e3);
+    section.add(
+        "Of {} attempts at a cut, {} succeeded. The median pause was {} ms, and the longest {} ms.",
+        cuts.attempts(), cuts.successes(), cuts.medianPauseMillis(), cuts.longestPauseMillis());
   }
 
   private static String nameOf(FleetEvent event) {

@@ -15,6 +15,7 @@ enum Part {
   TRANSACTIONS,
   WATCHES,
   LOCKS,
+  CUTS,
   GROUPS,
   CLIENTS,
   MOVES,
@@ -36,6 +37,7 @@ enum Part {
       case TRANSACTIONS -> TransactionsPart.measure(lab, section);
       case WATCHES -> WatchesPart.measure(lab, section);
       case LOCKS -> LocksPart.measure(lab, section);
+      case CUTS -> CutsPart.measure(lab, section);
       case GROUPS -> SizeParts.groups(lab, section);
       case CLIENTS -> ClientsPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);

@@ -32,6 +32,7 @@ final class Fleet {
 
   final Simulation simulation = new Simulation(1);
   final Accounts accounts = new Accounts(simulation);
+  final CutMeter cutMeter = new CutMeter();
   final List<FleetNode> nodes = new ArrayList<>();
   final List<FleetClient> idleClients = new ArrayList<>();
   final List<FleetClient> busyClients = new ArrayList<>();
@@ -40,7 +41,7 @@ final class Fleet {
   Fleet(int size, int shards) {
     Check.that(isValidSize(size), "a fleet of %d nodes", size);
     for (int id = 1; id <= size; id++) {
-      nodes.add(new FleetNode(simulation, accounts, id));
+      nodes.add(new FleetNode(simulation, accounts, cutMeter, id));
     }
     admin = new FleetClient(simulation, accounts, "admin", FleetNode.controllers()).admin();
     initialize(shards);

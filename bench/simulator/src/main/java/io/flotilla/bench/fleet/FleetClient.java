@@ -33,6 +33,10 @@ final class FleetClient {
     return machine.name();
   }
 
+  FlotillaClient library() {
+    return client;
+  }
+
   AdminClient admin() {
     return client.admin();
   }

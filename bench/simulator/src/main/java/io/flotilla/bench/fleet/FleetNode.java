@@ -37,11 +37,13 @@ final class FleetNode {
 
   private final Simulation simulation;
   private final Accounts accounts;
+  private final Meter meter;
   private final int id;
   private final SimNode process;
   private RunningNode running;
 
-  FleetNode(Simulation simulation, Accounts accounts, int id) {
+  FleetNode(Simulation simulation, Accounts accounts, Meter meter, int id) {
+    this.meter = meter;
     this.simulation = simulation;
     this.accounts = accounts;
     this.id = id;
@@ -142,10 +144,10 @@ final class FleetNode {
             WAL);
     RunningNode.Wrappers counting =
         new RunningNode.Wrappers(
-            (rpc, loop) -> accounts.counting(name(), rpc),
+            (rpc, loop) -> new CostlyRounds(accounts.counting(name(), rpc), loop),
             UnaryOperator.identity(),
             wire -> accounts.counting(name(), wire));
-    Seams seams = RunningNode.seams(simulation, process, config, counting, Meter.NONE);
+    Seams seams = RunningNode.seams(simulation, process, config, counting, meter);
     return RunningNode.start(seams, config, controller, data, new FailFastListener());
   }
 }

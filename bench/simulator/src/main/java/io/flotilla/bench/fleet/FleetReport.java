@@ -29,6 +29,10 @@ public final class FleetReport {
       long nodeFrames,
       Traffic client) {}
 
+  /** The attempts at some cuts, and how long they paused the writers of a node. */
+  public record Cuts(
+      long attempts, long successes, double medianPauseMillis, double longestPauseMillis) {}
+
   /** Starts the fleet. */
   public FleetReport(int nodes, int shards) {
     fleet = new Fleet(nodes, shards);
@@ -57,6 +61,11 @@ public final class FleetReport {
         mean(List.of(fleet.plainNode().name())),
         fleet.accounts.of(fleet.plainNode().name()).frames,
         mean(fleet.busyClients.stream().map(FleetClient::name).toList()));
+  }
+
+  /** Takes {@code count} cuts while every group is written to. */
+  public Cuts takeCuts(int count) {
+    return new CutTrial(fleet).take(count);
   }
 
   /** The encoded size of the whole map. */

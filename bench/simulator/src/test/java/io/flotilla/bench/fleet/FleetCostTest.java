@@ -38,6 +38,13 @@ final class FleetCostTest {
     assertThat(fleet.failedPuts()).isZero();
   }
 
+  @Test
+  void cutsSucceedWhileEveryGroupIsWrittenTo() {
+    FleetReport.Cuts cuts = new CutTrial(fleet).take(3);
+    assertThat(cuts.attempts()).isEqualTo(3).isEqualTo(cuts.successes());
+    assertThat(cuts.longestPauseMillis()).isLessThan(25);
+  }
+
   private void play(FleetEvent event) {
     fleet.accounts.reset();
     event.play(fleet);

@@ -1,0 +1,97 @@
+package io.flotilla.bench.measure;
+
+import io.flotilla.bench.load.Workload;
+import io.flotilla.client.FlotillaClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** How long cuts pause the writers of a cluster under full load, and how often they succeed. */
+final class CutsPart {
+  private static final Load TRANSFERS = Load.of(Workload.TRANSFER, 64).over(1_000, 0);
+  private static final int CUTS = 40;
+
+  /** Longer than the rest after a pause of 50 ms, so that no call includes that rest. */
+  private static final long BETWEEN_MILLIS = 500;
+
+  private static final String PAUSE = "flotilla_cut_pause_seconds";
+
+  private final Lab lab;
+  private final Cluster cluster;
+  private final FlotillaClient cutter;
+
+  private CutsPart(Lab lab) throws Exception {
+    this.lab = lab;
+    this.cluster = lab.cluster();
+    this.cutter = lab.site().own(FlotillaClient.connect(cluster.config));
+  }
+
+  static void measure(Lab lab, Section section) throws Exception {
+    CutsPart part = new CutsPart(lab);
+    lab.driver.warm(part.cluster.store, List.of(Load.PUT_MANY, TRANSFERS));
+    Driver.fill(lab.sized(100), 1, cut -> part.cutter.cut());
+    Table table =
+        new Table(
+            "load",
+            "attempts",
+            "successes",
+            "mean pause, ms",
+            "p99 of pauses at most, ms",
+            "calls a second",
+            "slowest call, ms");
+    part.underLoad(Load.PUT_MANY, table);
+    part.underLoad(TRANSFERS, table);
+    section.add(table);
+    if (lab.previous.isPresent()) {
+      RatioParts.compareWithPrevious(lab, section, List.of(Load.PUT_MANY));
+    }
+  }
+
+  private void underLoad(Load load, Table table) throws Exception {
+    Map<String, Double> before = cluster.metrics("flotilla_cut_");
+    List<Double> callMillis = new ArrayList<>();
+    Driver.Event cuts =
+        () -> {
+          for (int cut = 0; cut < lab.sized(CUTS); cut++) {
+            Thread.sleep(BETWEEN_MILLIS);
+            long start = System.nanoTime();
+            cutter.cut().join();
+            callMillis.add(Driver.secondsSince(start) * 1e3);
+          }
+        };
+    Turns turns = lab.driver.during(cuts, cluster.store, load);
+    Map<String, Double> grown = new TreeMap<>(cluster.metrics("flotilla_cut_"));
+    grown.replaceAll((series, value) -> value - before.getOrDefault(series, 0.0));
+    long attempts = Math.round(sum(grown, "flotilla_cut_attempts_total"));
+    // Every pause lies within a call, which is often the closer bound.
+    double longestCall = callMillis.stream().mapToDouble(millis -> millis).max().orElseThrow();
+    table.row(
+        load,
+        attempts,
+        attempts - Math.round(sum(grown, "flotilla_cut_failures_total")),
+        1e3 * sum(grown, PAUSE + "_sum") / sum(grown, PAUSE + "_count"),
+        Math.min(longestCall, bucketOfP99Millis(grown)),
+        turns.rate(),
+        turns.longestMillis());
+  }
+
+  /** The upper bound of the histogram's bucket that holds the 99th percentile. */
+  private static double bucketOfP99Millis(Map<String, Double> grown) {
+    double enough = 0.99 * sum(grown, PAUSE + "_count");
+    return grown.entrySet().stream()
+        .filter(series -> series.getKey().startsWith(PAUSE + "_bucket"))
+        .filter(series -> series.getValue() >= enough)
+        .map(series -> series.getKey().replaceAll(".*le=\"|\".*", "").replace("Inf", "Infinity"))
+        .mapToDouble(bound -> 1e3 * Double.parseDouble(bound))
+        .min()
+        .orElseThrow();
+  }
+
+  private static double sum(Map<String, Double> series, String name) {
+    return series.entrySet().stream()
+        .filter(each -> each.getKey().startsWith(name))
+        .mapToDouble(Map.Entry::getValue)
+        .sum();
+  }
+}
