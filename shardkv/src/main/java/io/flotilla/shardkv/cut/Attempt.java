@@ -1,10 +1,9 @@
 package io.flotilla.shardkv.cut;
 
-import java.util.BitSet;
-import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.internal.v1.CutObstacle.Cause;
 import io.flotilla.internal.v1.CutRoundRequest;
@@ -13,6 +12,7 @@ import io.flotilla.internal.v1.CutRoundResponse;
 import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -61,9 +61,7 @@ final class Coordinator {
     this.notBeforeNanos = loop.nanoTime();
   }
 
-  /**
-   * Answers within {@code patienceNanos}. The node must have a map with groups.
-   */
+  /** Answers within {@code patienceNanos}. The node must have a map with groups. */
   void take(TakeCutRequest message, long patienceNanos, Consumer<TakeCutResponse.Builder> then) {
     if (waiting.size() + served.size() >= WAITING_MAX) {
       then.accept(failure(Outcome.OBSTACLE, "too many requests wait for a cut"));

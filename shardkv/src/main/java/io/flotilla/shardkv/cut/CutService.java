@@ -153,7 +153,8 @@ public final class CutService {
     ShardMap map = operations.map().get();
     return IntStream.range(0, map.shardCount())
         .filter(shard -> !map.groups().containsKey(Attempt.groupOf(map, shard)))
-        .mapToObj(shard -> Coordinator.failure(Outcome.NO_COORDINATOR, "no group owns shard " + shard))
+        .mapToObj(
+            shard -> Coordinator.failure(Outcome.NO_COORDINATOR, "no group owns shard " + shard))
         .findFirst();
   }
 
@@ -216,8 +217,7 @@ public final class CutService {
   }
 
   private static TakeCutResponse.Builder noCoordinator(int gid) {
-    return Coordinator.failure(
-        Outcome.NO_COORDINATOR, Obstacle.of(gid, Cause.NO_LEADER).text());
+    return Coordinator.failure(Outcome.NO_COORDINATOR, Obstacle.of(gid, Cause.NO_LEADER).text());
   }
 
   private static void refuseStranger(RpcReply reply) {

@@ -39,6 +39,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   public boolean isLeader = true;
   public boolean isBusy;
   public int proposals;
+  public long term = 1;
 
   /** The results of the next lease checks; after them there is no lease. */
   public final ArrayDeque<Boolean> leases = new ArrayDeque<>();
@@ -152,7 +153,7 @@ public final class SoloGroup implements RaftGroup<KvResult> {
     LogPosition last = new LogPosition(1, index);
     return new GroupStatus(
         isLeader ? GroupStatus.Role.LEADER : GroupStatus.Role.FOLLOWER,
-        1,
+        term,
         isLeader ? 1 : 0,
         index,
         last,

@@ -1,13 +1,8 @@
 package io.flotilla.bench.measure;
 
-import java.util.Map;
-import java.util.TreeMap;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import com.google.common.io.Resources;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.io.Resources;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Protocol;
@@ -17,10 +12,15 @@ import io.flotilla.v1.GroupStatusMessage;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** A playground of three nodes and four groups, whose leaders are spread over the nodes. */
 final class Cluster {

@@ -52,7 +52,10 @@ final class FleetPart {
     section.add("The whole map has {} kB.", report.mapBytes() / 1e3);
     section.add(
         "Of {} attempts at a cut, {} succeeded. The median pause was {} ms, and the longest {} ms.",
-        cuts.attempts(), cuts.successes(), cuts.medianPauseMillis(), cuts.longestPauseMillis());
+        cuts.attempts(),
+        cuts.successes(),
+        cuts.medianPauseMillis(),
+        cuts.longestPauseMillis());
   }
 
   private static String nameOf(FleetEvent event) {

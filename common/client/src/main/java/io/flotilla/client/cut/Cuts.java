@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -38,8 +37,11 @@ public final class Cuts {
 
   private static final long CALL_NANOS_MAX = 12_000_000_000L;
 
-  /** How long nodes may not know the call. A node that is starting might not know it yet either. */
-  private static final long UNKNOWN_NANOS = 2_000_000_000L;
+  /** A cluster that has just been created or upgraded gets this long to reach its level. */
+  private static final long UNSUPPORTED_NANOS = 3_000_000_000L;
+
+  private static final String OLDER_RELEASE =
+      "cuts need feature level 4, and a node runs an older release: upgrade all nodes";
 
   private static final int PENDING_MAX = 1_024;
 
@@ -118,12 +120,10 @@ public final class Cuts {
     private final TakeCutRequest.Builder message;
     private final long deadlineNanos;
 
-    /** Since when nodes of an older release are the only ones that have answered. */
-    private OptionalLong unknownSinceNanos = OptionalLong.empty();
-
     private Optional<String> obstacle = Optional.empty();
     private Code code = Code.UNAVAILABLE;
     private long callNanos = CALL_NANOS;
+    private long unsupportedSinceNanos;
     private int calls;
 
     Request(TakeCutRequest.Builder message, long deadlineNanos) {
@@ -170,7 +170,7 @@ public final class Cuts {
           pending.remove(this);
           result.complete(decode(response));
         }
-        case UNSUPPORTED -> fail(new FlotillaException(Code.UNSUPPORTED, response.getReason()));
+        case UNSUPPORTED -> unsupported(address, response.getReason());
         case PINS_REFUSED -> fail(new FlotillaException(Code.BUSY, response.getReason()));
         default -> {
           if (response.getOutcome() == TakeCutResponse.Outcome.NO_COORDINATOR) {
@@ -186,21 +186,30 @@ public final class Cuts {
     }
 
     private void failed(String address, RpcFailure failure) {
-      boolean isUnknown = failure.code() == RpcFailure.Code.UNIMPLEMENTED && obstacle.isEmpty();
-      if (isUnknown) {
-        unknownSinceNanos = OptionalLong.of(unknownSinceNanos.orElse(loop.nanoTime()));
-      }
+      boolean hasObstacle = obstacle.isPresent() && code != Code.UNSUPPORTED;
       if (failure.isDenial()) {
         fail(FlotillaException.denied(failure));
-      } else if (isUnknown && loop.nanoTime() - unknownSinceNanos.getAsLong() > UNKNOWN_NANOS) {
-        fail(
-            new FlotillaException(
-                Code.UNSUPPORTED, "cuts need feature level 4, and the nodes run an older release"));
+      } else if (failure.code() == RpcFailure.Code.UNIMPLEMENTED && !hasObstacle) {
+        unsupported(address, obstacle.orElse(OLDER_RELEASE));
       } else {
         if (failure.code() == RpcFailure.Code.BUSY && obstacle.isEmpty()) {
           code = Code.BUSY;
         }
         endpoints.failed(failure);
+        leave(address);
+        later();
+      }
+    }
+
+    private void unsupported(String address, String reason) {
+      if (code != Code.UNSUPPORTED) {
+        code = Code.UNSUPPORTED;
+        unsupportedSinceNanos = loop.nanoTime();
+      }
+      obstacle = Optional.of(reason);
+      if (loop.nanoTime() - unsupportedSinceNanos > UNSUPPORTED_NANOS) {
+        fail(new FlotillaException(code, reason));
+      } else {
         leave(address);
         later();
       }

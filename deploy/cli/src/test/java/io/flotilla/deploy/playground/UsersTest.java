@@ -115,6 +115,21 @@ final class UsersTest {
   }
 
   @Test
+  void aCutNeedsARoleOnSomeKeysOrTheBackupRight() {
+    user("add cleo").succeeded();
+    ClientConfig cleo = config().withToken(user("token cleo").succeeded().out());
+    try (FlotillaClient client = FlotillaClient.connect(cleo)) {
+      assertThat(code(client.cut())).isEqualTo(Code.PERMISSION_DENIED);
+      user("grant cleo read cleo/").succeeded();
+      assertThat(client.cut().join().shardCount()).isPositive();
+      user("revoke cleo cleo/").succeeded();
+      assertThat(code(client.cut())).isEqualTo(Code.PERMISSION_DENIED);
+      user("backup-right cleo").succeeded();
+      assertThat(client.cut().join().shardCount()).isPositive();
+    }
+  }
+
+  @Test
   void aPasswordMayHaveAnyBytes() throws IOException {
     byte[] bytes = {'a', ':', (byte) 0xff, '\n', ' ', 0};
     Path file = Files.write(temp.resolve("password"), bytes);

@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.cluster;
 
-import java.util.stream.LongStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.sim.Simulation;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Cuts after nodes have restarted: with another release, or without a controller to ask. */
@@ -33,7 +33,8 @@ final class CutRestartTest {
   void aClusterOfAnOlderReleaseIsRecognized() {
     restartWithout(".Cuts/");
     scene.begin();
-    requireRefusal("cuts need feature level 4, and the nodes run an older release");
+    requireRefusal(
+        "cuts need feature level 4, and a node runs an older release: upgrade all nodes");
   }
 
   @Test
@@ -54,7 +55,7 @@ final class CutRestartTest {
   }
 
   private void requireRefusal(String message) {
-    assertThatThrownBy(() -> scene.await(Scene.LONG_NANOS / 20, scene.operator().cut()))
+    assertThatThrownBy(() -> scene.await(Scene.LONG_NANOS / 15, scene.operator().cut()))
         .cause()
         .hasMessage(message)
         .matches(cause -> ((FlotillaException) cause).code() == FlotillaException.Code.UNSUPPORTED);

@@ -1,0 +1,64 @@
+package io.flotilla.shardkv.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.raft.ProposeResult;
+import io.flotilla.shardkv.group.QueueLoop;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.service.PausableGroup.Pause;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What becomes of proposals during a pause. */
+final class PausableGroupTest {
+  private final SoloGroup log = new SoloGroup(1, new QueueLoop());
+  private final PausableGroup group = log.open().raft();
+  private final List<ProposeResult<KvResult>> results = new ArrayList<>();
+
+  @Test
+  void proposalsWaitOnlyForAHoldAndKeepTheirOrderBeforeTheDecides() {
+    group.pause(Pause.DECIDES);
+    group.postpone(1, () -> propose("decide"));
+    propose("first");
+    group.pause(Pause.ALL);
+    propose("second");
+    propose("third");
+    assertThat(logged()).containsExactly("first");
+    group.resume();
+    propose("later");
+    assertThat(logged()).containsExactly("first", "second", "third", "decide", "later");
+  }
+
+  @Test
+  void tooManyWaitingBytesEndThePauseAndFailNoWrite() {
+    group.pause(Pause.ALL);
+    String large = "x".repeat(1 << 20);
+    for (int count = 0; count < 17; count++) {
+      assertThat(log.proposals).isZero();
+      propose(large);
+    }
+    assertThat(log.proposals).isEqualTo(17);
+    assertThat(results).isEmpty();
+    assertThat(group.pauses(Pause.FREEZES)).isFalse();
+  }
+
+  @Test
+  void aHeldProposalStaysOutOfTheLogOfALaterTerm() {
+    group.pause(Pause.ALL);
+    propose("old");
+    log.term++;
+    group.resume();
+    assertThat(log.proposals).isZero();
+    assertThat(results).singleElement().isInstanceOf(ProposeResult.NotLeader.class);
+  }
+
+  private void propose(String command) {
+    group.propose(ByteString.copyFromUtf8(command), results::add);
+  }
+
+  private List<String> logged() {
+    return log.uncommitted().stream().map(ByteString::toStringUtf8).toList();
+  }
+}
