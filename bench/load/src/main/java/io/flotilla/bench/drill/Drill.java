@@ -19,6 +19,7 @@ public enum Drill {
   WIPE_NODE("a node loses its disk and comes back with an empty one", true),
   REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
   TRANSFERS("money is transferred during kills, moves and partitions", true),
+  BACKUP("backups are taken during transfers, kills and moves, and then restored", true),
   FULL_DISK("the disks fill up, and deleting or a new node makes room", true);
 
   private final String about;
@@ -90,6 +91,7 @@ public enum Drill {
       case WIPE_NODE -> ReplicaChanges.wipeNode(stage);
       case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
       case TRANSFERS -> Transfers.play(stage);
+      case BACKUP -> Backups.play(stage);
       case FULL_DISK -> FullDisk.play(stage);
     }
   }

@@ -46,12 +46,13 @@ final class Transfers {
   }
 
   /** Transfers money until {@code script} ends, and then checks all accounts. */
-  static void during(Stage stage, Script script) throws IOException {
+  static Banks during(Stage stage, Script script) throws IOException {
     Transfers drill = new Transfers(stage);
     try {
       drill.openAccounts();
       drill.run(script);
       drill.judge();
+      return drill.banks;
     } finally {
       drill.client.close();
     }

@@ -21,6 +21,7 @@ final class Lab implements AutoCloseable {
   final boolean isSmoke;
   final Optional<Path> previous;
   final int fleetNodes;
+  final double gigabytes;
   final Driver driver;
   final Release release;
 
@@ -30,7 +31,13 @@ final class Lab implements AutoCloseable {
   private Optional<Cluster> cluster = Optional.empty();
   private volatile boolean isClosed;
 
-  Lab(Path root, int rounds, boolean isSmoke, Optional<Path> previous, int fleetNodes) {
+  Lab(
+      Path root,
+      int rounds,
+      boolean isSmoke,
+      Optional<Path> previous,
+      int fleetNodes,
+      double gigabytes) {
     this.root = root;
     this.work = root.resolve("bench/measure/target");
     this.logs = work.resolve("logs");
@@ -38,6 +45,7 @@ final class Lab implements AutoCloseable {
     this.isSmoke = isSmoke;
     this.previous = previous;
     this.fleetNodes = fleetNodes;
+    this.gigabytes = gigabytes;
     this.driver = new Driver(this.rounds, isSmoke ? 1.0 / SMOKE_DIVISOR : 1);
     this.release = Release.in(root);
     String data = "data-" + ProcessHandle.current().pid();

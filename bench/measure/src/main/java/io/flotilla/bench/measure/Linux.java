@@ -16,6 +16,8 @@ final class Linux {
   private static final Pattern COMPILER =
       Pattern.compile("\\d+ \\(C[12] Compiler[^)]*\\)(?: \\S+){11} (\\d+) (\\d+) ");
 
+  private static final Pattern PEAK = Pattern.compile("VmHWM:\\s*(\\d+) kB");
+
   private Linux() {}
 
   /** The processor time that the just-in-time compilers of these processes have used. */
@@ -32,6 +34,12 @@ final class Linux {
   static long compilerTicks(String stat) {
     Matcher found = COMPILER.matcher(stat);
     return found.lookingAt() ? Long.parseLong(found.group(1)) + Long.parseLong(found.group(2)) : 0;
+  }
+
+  /** The most memory that a process has held so far, or 0 once it has ended. */
+  static double peakMib(long pid) {
+    Matcher peak = PEAK.matcher(read(Path.of("/proc/" + pid + "/status")));
+    return peak.find() ? Long.parseLong(peak.group(1)) / 1024.0 : 0;
   }
 
   static String machine() {

@@ -24,6 +24,7 @@ public final class Measure implements Callable<Integer> {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
   private static final int ROUNDS_MAX = 99;
+  private static final int GIGABYTES_MAX = 1_000;
 
   @Parameters(paramLabel = "PART", description = "Default: all of ${COMPLETION-CANDIDATES}.")
   private List<Part> chosen = List.of();
@@ -39,6 +40,9 @@ public final class Measure implements Callable<Integer> {
 
   @Option(names = "--nodes", paramLabel = "N", description = "Size of the fleet (default 30).")
   private int nodes = 30;
+
+  @Option(names = "--gigabytes", paramLabel = "N", description = "Data to back up (default 5).")
+  private double gigabytes = BackupPart.GIGABYTES_DEFAULT;
 
   @Option(names = "--out", paramLabel = "DIR", description = "Write copies of the pages there.")
   private Optional<Path> out = Optional.empty();
@@ -76,7 +80,7 @@ public final class Measure implements Callable<Integer> {
       return fail(USAGE, wrong);
     }
     List<Part> failed = new ArrayList<>();
-    try (Lab lab = new Lab(root, rounds, isSmoke, previous, nodes)) {
+    try (Lab lab = new Lab(root, rounds, isSmoke, previous, nodes, gigabytes)) {
       Manual manual = new Manual(root, out.orElse(isSmoke ? lab.work.resolve("smoke") : root));
       Runtime.getRuntime().addShutdownHook(new Thread(lab::close));
       for (Part part : parts) {
@@ -94,6 +98,9 @@ public final class Measure implements Callable<Integer> {
   private void check(Set<Part> parts) {
     if (rounds < 1 || rounds > ROUNDS_MAX) {
       throw new IllegalArgumentException("--rounds must be 1 to " + ROUNDS_MAX);
+    }
+    if (!(gigabytes > 0 && gigabytes <= GIGABYTES_MAX)) {
+      throw new IllegalArgumentException("--gigabytes must be above 0, at most " + GIGABYTES_MAX);
     }
     FleetReport.checkSize(nodes);
     previous.ifPresent(Release::in);

@@ -24,6 +24,7 @@ enum Part {
   SIZES,
   FAILOVER,
   SPACE,
+  BACKUP,
   JMH,
   FLEET;
 
@@ -46,6 +47,7 @@ enum Part {
       case SIZES -> SizeParts.data(lab, section);
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);
+      case BACKUP -> BackupPart.measure(lab, section);
       case JMH -> JmhPart.measure(lab, section);
       case FLEET -> FleetPart.measure(lab, section);
     }

@@ -1,291 +1,230 @@
 package io.flotilla.deploy.backup;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Comparators;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.BackupView;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.GroupBackup;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.data.JsonLine;
-import io.flotilla.deploy.view.MapJson;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.view.Reasons;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
- * Copies every shard once, from a group that served it when its state was written out. A shard that
- * neither group of its move serves at that moment is copied in a later round. One thread.
+ * Copies every shard from one view. If that view is lost, it goes through all shards again with a
+ * new one, and writes only what differs from the copies that it has. One thread.
  */
 final class Backup {
-  static final String ABOUT = "backup.json";
+  /** Bounds the time of a backup in a cluster that keeps losing nodes. */
+  private static final int VIEWS_MAX = 20;
 
-  /** The field of {@link #ABOUT} that lists the shards missing from a partial backup. */
-  static final String WITHOUT = "without";
-
-  /** The field of {@link #ABOUT} that lists the groups whose locked writes may be missing. */
-  static final String UNRESOLVED = "unresolved";
-
-  /** The size at which a new file is started. */
-  private static final long FILE_BYTES = 64L << 20;
-
-  private static final int REPORT_ROWS = 256;
+  private static final long PAUSE_MILLIS = 100;
+  private static final Duration PROBE_MIN = Duration.ofSeconds(3);
+  private static final Duration DEADLINE_MAX = Duration.ofHours(1);
 
   private final FlotillaClient client;
-  private final Path directory;
-  private final Watcher watcher;
-  private final Checksums checksums = new Checksums();
-  private final List<Taken> taken = new ArrayList<>();
-  private final List<String> failures = new ArrayList<>();
-  private final TreeMap<Integer, BackupIndex.Shard> indexed = new TreeMap<>();
-  private final Set<Integer> unresolved = new TreeSet<>();
-  private Optional<BackupIndex> base = Optional.empty();
-  private int files;
+  private final BackupWriter writer;
+  private final Shell shell;
+  private final Tally tally;
+  private final Duration timeout;
 
-  /** Receives progress. */
-  interface Watcher {
-    void at(long rows, int shards);
-  }
-
-  /** The data copied from one group at one log position. */
-  private record Taken(
-      int gid, long term, long index, List<Integer> shards, long rows, List<String> files) {}
-
-  Backup(FlotillaClient client, Path directory, Watcher watcher) {
+  Backup(FlotillaClient client, BackupWriter writer, Shell shell, Tally tally, Duration timeout) {
     this.client = client;
-    this.directory = directory;
-    this.watcher = watcher;
+    this.writer = writer;
+    this.shell = shell;
+    this.tally = tally;
+    this.timeout = timeout;
   }
 
-  /** Makes this an incremental backup. Call before the first round. */
-  void buildOn(BaseBackup previous) throws IOException {
-    previous.linkInto(directory, checksums);
-    base = Optional.of(previous.index());
-  }
-
-  /** Rows copied so far. */
-  long rows() {
-    return taken.stream().mapToLong(Taken::rows).sum();
-  }
-
-  /** The failures of the last round. */
-  List<String> failures() {
-    return List.copyOf(failures);
-  }
-
-  /** The groups that were copied without the writes of some locks. */
-  List<Integer> unresolvedGroups() {
-    return List.copyOf(unresolved);
-  }
-
-  private int shards() {
-    return taken.stream().mapToInt(one -> one.shards().size()).sum();
-  }
-
-  /** Copies the available shards of {@code missing} and returns them. */
-  Set<Integer> round(ShardMap map, Set<Integer> missing) throws IOException {
-    failures.clear();
-    TreeSet<Integer> found = new TreeSet<>();
-    for (GroupMembers group : map.groups().values()) {
-      boolean isOwner = missing.stream().anyMatch(shard -> map.shard(shard).owner() == group.gid());
-      if (isOwner) {
-        TreeSet<Integer> wanted = new TreeSet<>(missing);
-        // A group that returns during its recovery still holds shards that it no longer owns.
-        wanted.removeIf(shard -> map.shard(shard).owner() != group.gid());
-        try {
-          found.addAll(take(group, Await.end(client.replicas().openBackup(group)), wanted));
-        } catch (FlotillaException lost) {
-          // The group or the node with its backup is gone. The next round retries.
-          failures.add(Reasons.of(lost));
-        }
+  /** Copies the cluster, at one moment if it can. */
+  Manifest.Coverage copy() throws IOException {
+    for (int views = 1; ; views++) {
+      long beganNanos = System.nanoTime();
+      FlotillaException failure;
+      try {
+        // A view waits for the groups' checkpoints, so each attempt gives them more time.
+        return Manifest.Coverage.at(
+            copyFromView(Comparators.min(timeout.multipliedBy(views), DEADLINE_MAX)));
+      } catch (FlotillaException lost) {
+        failure = lost;
       }
+      String reason = reasonOfOutage(failure);
+      Optional<String> noCut =
+          views == VIEWS_MAX || failure.code() == FlotillaException.Code.UNSUPPORTED
+              ? Optional.of(reason)
+              : obstacleToCuts(timeout.minusNanos(System.nanoTime() - beganNanos));
+      if (noCut.isPresent()) {
+        return copyGroupByGroup(noCut.get());
+      }
+      shell.say("%s; continuing from a later moment", reason);
+      Await.pause(PAUSE_MILLIS * views);
     }
-    return found;
+  }
+
+  /** Tells a lost view from a cluster in which no other can be had. */
+  private Optional<String> obstacleToCuts(Duration left) {
+    try {
+      Await.end(client.withDeadline(Comparators.max(left, PROBE_MIN)).cut());
+      return Optional.empty();
+    } catch (FlotillaException refused) {
+      return Optional.of(reasonOfOutage(refused));
+    }
+  }
+
+  private Cut copyFromView(Duration deadline) throws IOException {
+    BackupView view = Await.end(client.withDeadline(deadline).backupView());
+    try {
+      copy(view);
+      return view.view().cut();
+    } finally {
+      Await.end(view.view().release());
+    }
+  }
+
+  /** The shards without a copy come first, so that a view that is soon lost still gains some. */
+  private void copy(BackupView view) throws IOException {
+    Map<Integer, GroupBackup> sources = new TreeMap<>();
+    for (GroupBackup group : view.groups().values()) {
+      group.rows().keySet().forEach(shard -> sources.put(shard, group));
+    }
+    // A copy from a lost view is of an earlier moment, so no shard is left out.
+    List<Integer> shards = Workers.shuffled(sources.keySet());
+    shards.sort(Comparator.comparing(writer::has));
+    tally.expect(shards.size());
+    Workers.forEach(shards, shard -> copy(shard, Objects.requireNonNull(sources.get(shard))));
+  }
+
+  private void copy(int shard, GroupBackup source) throws IOException {
+    ShardChanges.Pages pages =
+        (after, since) -> client.replicas().changes(source, shard, after, since);
+    try {
+      copy(shard, writer.known(shard), pages);
+    } catch (Damaged damage) {
+      shell.say("%s; copying all of shard %d", Reasons.of(damage), shard);
+      copy(shard, BackupIndex.Shard.EMPTY, pages);
+    }
+    tally.jobDone();
+  }
+
+  private void copy(int shard, BackupIndex.Shard before, ShardChanges.Pages pages)
+      throws IOException {
+    try (SavedRecords saved = writer.read(before)) {
+      writer.extend(
+          shard,
+          before,
+          run ->
+              new ShardChanges(
+                      pages,
+                      saved,
+                      change -> {
+                        run.write(change);
+                        tally.add(1);
+                      })
+                  .copy(before.version()));
+    }
   }
 
   /**
-   * Writes the metadata and checksums, which completes the backup.
-   *
-   * @param without shards that hold records and were not copied
+   * Copies each shard that has no copy yet from its group, at that group's own moment. A shard that
+   * neither group of its move serves is copied in a later round.
    */
-  void seal(String cluster, ShardMap map, Set<Integer> without) throws IOException {
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-      json.useDefaultPrettyPrinter();
-      json.writeStartObject();
-      json.writeStringField("cluster", cluster);
-      writeNumbers(json, WITHOUT, without);
-      writeNumbers(json, UNRESOLVED, unresolved);
-      json.writeArrayFieldStart("taken");
-      for (Taken one : taken) {
-        json.writeStartObject();
-        json.writeNumberField("group", one.gid());
-        json.writeNumberField("term", one.term());
-        json.writeNumberField("index", one.index());
-        json.writeNumberField("rows", one.rows());
-        writeNumbers(json, "shards", one.shards());
-        json.writeFieldName("files");
-        json.writeArray(one.files().toArray(new String[0]), 0, one.files().size());
-        json.writeEndObject();
+  private Manifest.Coverage copyGroupByGroup(String noCut) throws IOException {
+    shell.say("%s; saving each group at its own moment", noCut);
+    Set<Integer> unresolved = new TreeSet<>();
+    Set<Integer> down = new TreeSet<>();
+    ShardMap map = Await.end(client.admin().query(-1));
+    tally.expect(missing(map).size());
+    long gainedNanos = System.nanoTime();
+    while (System.nanoTime() - gainedNanos < timeout.toNanos()) {
+      int before = missing(map).size();
+      if (!round(map, down, unresolved)) {
+        break;
       }
-      json.writeEndArray();
-      json.writeFieldName("map");
-      MapJson.write(json, map);
-      json.writeEndObject();
+      if (missing(map).size() < before) {
+        gainedNanos = System.nanoTime();
+      } else {
+        Await.pause(PAUSE_MILLIS);
+      }
+      map = Await.end(client.admin().query(-1));
     }
-    checksums.write(directory, ABOUT, text.toByteArray());
-    if (base.isPresent()) {
-      new BackupIndex(base.get().increments() + 1, base.get().fullBytes(), indexed)
-          .write(directory, checksums);
-    } else if (!indexed.isEmpty()) {
-      new BackupIndex(0, BackupIndex.bytes(indexed), indexed).write(directory, checksums);
+    if (IntStream.range(0, map.shardCount()).noneMatch(writer::has)) {
+      throw CommandFailure.of(Exit.UNAVAILABLE, "no group could be read; there is no backup");
     }
-    checksums.write(directory);
+    return new Manifest.Coverage(
+        Optional.empty(), Optional.of(noCut), missing(map), List.copyOf(unresolved));
   }
 
-  private static void writeNumbers(JsonGenerator json, String name, Collection<Integer> numbers)
+  /** Returns whether there was a group to ask. */
+  private boolean round(ShardMap map, Set<Integer> down, Set<Integer> unresolved)
       throws IOException {
-    json.writeFieldName(name);
-    json.writeArray(numbers.stream().mapToInt(Integer::intValue).toArray(), 0, numbers.size());
+    List<GroupMembers> owners =
+        missing(map).stream()
+            .map(shard -> map.shard(shard).owner())
+            .distinct()
+            .filter(gid -> !down.contains(gid))
+            .map(gid -> map.groups().get(gid))
+            .toList();
+    for (GroupMembers group : owners) {
+      GroupBackup source;
+      try {
+        source = Await.end(client.replicas().openBackup(group));
+      } catch (FlotillaException refused) {
+        // The client has tried for the whole timeout.
+        shell.say("group %d is not saved: %s", group.gid(), reasonOfOutage(refused));
+        down.add(group.gid());
+        continue;
+      }
+      copy(source, group.gid(), map);
+      if (source.hasUnresolvedWrites()) {
+        unresolved.add(group.gid());
+      }
+    }
+    return !owners.isEmpty();
   }
 
-  /** Copies all shards of {@code wanted} that the group serves. A failure leaves no files. */
-  private Set<Integer> take(GroupMembers group, GroupBackup source, Set<Integer> wanted)
-      throws IOException {
-    wanted.retainAll(source.rows().keySet());
-    Part part = begin();
+  private void copy(GroupBackup source, int gid, ShardMap map) throws IOException {
     try {
-      for (int shard : wanted) {
-        // A later round replaces this entry if the group fails.
-        indexed.put(shard, read(source, shard, part));
-        part.shards++;
-        part.report();
-      }
+      Workers.forEach(
+          // A group that returns during its recovery still holds shards that it no longer owns.
+          missing(map).stream()
+              .filter(shard -> map.shard(shard).owner() == gid && source.rows().containsKey(shard))
+              .toList(),
+          shard -> copy(shard, source));
     } catch (FlotillaException lost) {
-      part.delete();
-      throw lost;
+      shell.say("%s; asking group %d again", reasonOfOutage(lost), gid);
     } finally {
       Await.end(client.replicas().closeBackup(source).exceptionally(gone -> false));
     }
-    add(part, group.gid(), source.term(), source.index(), wanted);
-    if (source.hasUnresolvedWrites() && !wanted.isEmpty()) {
-      unresolved.add(group.gid());
-    }
-    return wanted;
   }
 
-  /** Begins the files of one group. */
-  Part begin() {
-    return new Part();
+  private List<Integer> missing(ShardMap map) {
+    return IntStream.range(0, map.shardCount())
+        .filter(shard -> map.shard(shard).owner() != 0 && !writer.has(shard))
+        .boxed()
+        .toList();
   }
 
-  /** Ends the files of one group, and makes them a part of the backup. */
-  void add(Part part, int gid, long term, long index, Collection<Integer> shards)
-      throws IOException {
-    part.end();
-    taken.add(
-        new Taken(
-            gid,
-            term,
-            index,
-            List.copyOf(shards),
-            part.rows,
-            List.copyOf(part.checksums.keySet())));
-    part.checksums.forEach(checksums::add);
-  }
-
-  private BackupIndex.Shard read(GroupBackup source, int shard, Part part) throws IOException {
-    BackupIndex.Shard before =
-        base.map(index -> index.shards().get(shard)).orElse(BackupIndex.Shard.EMPTY);
-    ShardChanges.Pages pages =
-        (after, since) -> client.replicas().changes(source, shard, after, since);
-    try (SavedRecords saved = new SavedRecords(directory, before)) {
-      long version = new ShardChanges(pages, saved, part::write).copy(before.version());
-      List<BackupIndex.Run> runs = new ArrayList<>(before.runs());
-      runs.addAll(part.takeRuns());
-      return new BackupIndex.Shard(version, runs);
+  /** Missing rights end the backup, because no other attempt would have them. */
+  private static String reasonOfOutage(FlotillaException failure) {
+    if (Exit.of(failure.code()) == Exit.USAGE) {
+      throw failure;
     }
-  }
-
-  private String nextFileName() {
-    String name;
-    do {
-      name = String.format(Locale.ROOT, "records-%05d.jsonl", ++files);
-    } while (checksums.files().containsKey(name));
-    return name;
-  }
-
-  /** The files of one group. */
-  final class Part {
-    private final TreeMap<String, byte[]> checksums = new TreeMap<>();
-    private final List<BackupIndex.Run> runs = new ArrayList<>();
-    private long runStart;
-    private Optional<BackupFile> open = Optional.empty();
-    private String name = "";
-    private long rows;
-    private int shards;
-
-    void write(JsonLine.Change change) throws IOException {
-      if (open.isEmpty()) {
-        name = nextFileName();
-        open = Optional.of(new BackupFile(directory.resolve(name)));
-        runStart = 0;
-      }
-      open.get().write(change);
-      rows++;
-      if (rows % REPORT_ROWS == 0) {
-        report();
-      }
-      if (open.get().bytes() >= FILE_BYTES) {
-        end();
-      }
-    }
-
-    private void report() {
-      watcher.at(rows() + rows, shards() + shards);
-    }
-
-    /** The runs written since the last call. */
-    private List<BackupIndex.Run> takeRuns() {
-      endRun();
-      List<BackupIndex.Run> ended = List.copyOf(runs);
-      runs.clear();
-      return ended;
-    }
-
-    private void endRun() {
-      if (open.isPresent() && open.get().bytes() > runStart) {
-        runs.add(new BackupIndex.Run(name, runStart, open.get().bytes() - runStart));
-        runStart = open.get().bytes();
-      }
-    }
-
-    void end() throws IOException {
-      endRun();
-      if (open.isPresent()) {
-        try (BackupFile file = open.get()) {
-          checksums.put(name, file.finish());
-        }
-        open = Optional.empty();
-      }
-    }
-
-    void delete() throws IOException {
-      end();
-      for (String file : checksums.keySet()) {
-        Files.delete(directory.resolve(file));
-      }
-    }
+    return Reasons.of(failure);
   }
 }

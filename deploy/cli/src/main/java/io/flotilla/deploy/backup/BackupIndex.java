@@ -1,25 +1,18 @@
 package io.flotilla.deploy.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
- * Where the records of each shard are. Backups of release 0.1.0 and of a recovery have no index.
+ * Where the records of each shard are. The oldest backups have no index.
  *
  * @param increments how many incremental backups followed the full one
  * @param fullBytes the size of the full backup's records
  */
 record BackupIndex(int increments, long fullBytes, SortedMap<Integer, Shard> shards) {
   static final String NAME = "index.json";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * One shard.
@@ -31,30 +24,21 @@ record BackupIndex(int increments, long fullBytes, SortedMap<Integer, Shard> sha
     static final Shard EMPTY = new Shard(0, List.of());
   }
 
-  /** A part of a file with records and deletions of one shard, by ascending key. */
+  /** A file, or a part of one, with records and deletions of one shard by ascending key. */
   record Run(String file, long offset, long bytes) {}
 
-  static Optional<BackupIndex> read(Path directory, Checksums checksums) throws IOException {
-    if (!checksums.files().containsKey(NAME)) {
-      return Optional.empty();
-    }
-    BackupIndex index =
-        JSON.readValue(Files.readAllBytes(directory.resolve(NAME)), BackupIndex.class);
-    if (!runs(index.shards).map(Run::file).allMatch(checksums.files()::containsKey)) {
-      throw CommandFailure.of(Exit.NO, "%s: %s names a file without a checksum", directory, NAME);
-    }
-    return Optional.of(index);
+  static BackupIndex parse(byte[] bytes) throws IOException {
+    return new ObjectMapper().readValue(bytes, BackupIndex.class);
   }
 
   static long bytes(SortedMap<Integer, Shard> shards) {
-    return runs(shards).mapToLong(Run::bytes).sum();
+    return shards.values().stream()
+        .flatMap(shard -> shard.runs().stream())
+        .mapToLong(Run::bytes)
+        .sum();
   }
 
-  void write(Path directory, Checksums checksums) throws IOException {
-    checksums.write(directory, NAME, JSON.writeValueAsBytes(this));
-  }
-
-  private static Stream<Run> runs(SortedMap<Integer, Shard> shards) {
-    return shards.values().stream().flatMap(shard -> shard.runs().stream());
+  byte[] encode() throws IOException {
+    return new ObjectMapper().writeValueAsBytes(this);
   }
 }

@@ -1,133 +1,147 @@
 package io.flotilla.deploy.backup;
 
-import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.storage.Damaged;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Backups below one directory, named by number and time. The number orders them, because a clock
- * can go back. A backup has its name only while all its files are there. One that may lack
- * acknowledged writes has a suffix, and never takes the place of a whole one.
+ * can go back. A marked backup has a suffix, and never takes the place of a good one. An instance
+ * adds one backup.
  */
-final class BackupSeries implements AutoCloseable {
-  private static final String UNRESOLVED = "-unresolved";
-  private static final Pattern NAME =
-      Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + UNRESOLVED + ")?");
-  private static final DateTimeFormatter TIME =
+public abstract sealed class BackupSeries implements Closeable permits LinkedSeries, PooledSeries {
+  static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private final Path parent;
-  private final Path partial;
-  private final FileChannel lock;
+  /** No backup has this name. */
+  static final String PARTIAL = ".flotilla-partial";
 
-  /** Locks the series in {@code parent}, which exists. */
-  BackupSeries(Path parent) throws IOException {
+  private static final String MARKED = "-unresolved";
+  private static final Pattern NAME =
+      Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + MARKED + ")?");
+
+  final Place parent;
+  final Instant began = Instant.now();
+
+  BackupSeries(Place parent) {
     this.parent = parent;
-    this.partial = parent.resolve(".flotilla-partial");
-    this.lock =
-        FileChannel.open(
-            parent.resolve(".flotilla-lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    if (!tryLock()) {
-      lock.close();
-      throw CommandFailure.of(Exit.UNAVAILABLE, "%s: another backup is running there", parent);
+  }
+
+  /** Prepares to add a backup below {@code parent}, which exists if it is a directory. */
+  static BackupSeries join(Place parent) throws IOException {
+    Optional<Path> directory = parent.storage().directory();
+    return directory.isPresent()
+        ? new LinkedSeries(parent, directory.get())
+        : new PooledSeries(parent);
+  }
+
+  /** The good backups below {@code parent} that can be opened, newest first. */
+  public static List<SavedBackup> good(Place parent) throws IOException {
+    List<SavedBackup> good = new ArrayList<>();
+    for (String name : complete(parent)) {
+      try {
+        if (isGood(name)) {
+          good.add(SavedBackup.open(parent.child(name)));
+        }
+      } catch (Damaged unusable) {
+        // An older backup can still serve. ctl verify-backup names the damage.
+      }
     }
+    return good;
   }
 
-  /** The newest whole backup. */
-  Optional<Path> newest() throws IOException {
-    return names().stream().filter(BackupSeries::isWhole).findFirst().map(parent::resolve);
+  /** The newest good backup below {@code parent}. */
+  static Optional<Place> newest(Place parent) throws IOException {
+    for (String name : names(parent)) {
+      if (isGood(name) && Checksums.isIn(parent.child(name))) {
+        return Optional.of(parent.child(name));
+      }
+    }
+    return Optional.empty();
   }
 
-  /** The directory for the next backup, without the remains of an interrupted one. */
-  Path begin() throws IOException {
-    deletePartial();
-    return partial;
+  /** The backup at {@code source}, or else the newest good one below it. */
+  static Place choose(Place source) throws IOException {
+    return Checksums.isIn(source) ? source : newest(source).orElse(source);
   }
 
-  /** Names the backup that was written. */
-  Path commit(Instant time, boolean isWhole) throws IOException {
+  /** Begins the next backup. */
+  abstract BackupWriter begin(Optional<SavedBackup> base) throws IOException;
+
+  /** Where to seal it. */
+  abstract Place home(boolean isGood) throws IOException;
+
+  /** Returns the sealed backup, which is now a durable part of the series. */
+  abstract Place commit(boolean isGood) throws IOException;
+
+  /** Deletes a backup. No interruption leaves a part of it that looks complete. */
+  abstract void delete(String name) throws IOException;
+
+  /** Frees what no backup needs any more. */
+  abstract void sweep() throws IOException;
+
+  /**
+   * Keeps the newest {@code count} good backups, and up to as many marked ones that are newer than
+   * all of them. While there is such a marked one, it keeps every good one.
+   */
+  final void prune(int count) throws IOException {
+    List<String> names = complete(parent);
+    List<String> marked = names.stream().takeWhile(name -> !isGood(name)).limit(count).toList();
+    List<String> good =
+        names.stream()
+            .filter(BackupSeries::isGood)
+            .limit(marked.isEmpty() ? count : names.size())
+            .toList();
+    for (String name : names) {
+      if (!marked.contains(name) && !good.contains(name)) {
+        delete(name);
+      }
+    }
+    sweep();
+  }
+
+  final String nextName(boolean isGood) throws IOException {
     int last =
-        names().stream()
+        names(parent).stream()
             .findFirst()
             .map(name -> Integer.parseInt(name.substring(0, name.indexOf('-'))))
             .orElse(0);
-    Path named =
-        parent.resolve(
-            String.format(
-                Locale.ROOT, "%08d-%s%s", last + 1, TIME.format(time), isWhole ? "" : UNRESOLVED));
-    Files.move(partial, named);
-    // The new backup must be durable before an old one is deleted.
-    Checksums.force(parent, StandardOpenOption.READ);
-    return named;
-  }
-
-  /**
-   * Keeps the newest backup and the newest {@code count} whole ones. After a backup that is not
-   * whole, it keeps every whole one.
-   */
-  void prune(int count) throws IOException {
-    List<String> names = names();
-    int left = isWhole(names.get(0)) ? count - 1 : names.size();
-    for (String name : names.subList(1, names.size())) {
-      if (isWhole(name) && left > 0) {
-        left--;
-      } else {
-        Files.move(parent.resolve(name), partial);
-        deletePartial();
-      }
-    }
-  }
-
-  private static boolean isWhole(String name) {
-    return !name.endsWith(UNRESOLVED);
-  }
-
-  @Override
-  public void close() throws IOException {
-    lock.close();
-  }
-
-  private boolean tryLock() throws IOException {
-    try {
-      return lock.tryLock() != null;
-    } catch (OverlappingFileLockException heldByThisProcess) {
-      return false;
-    }
+    return String.format(
+        Locale.ROOT, "%08d-%s%s", last + 1, TIME.format(began), isGood ? "" : MARKED);
   }
 
   /** Newest first. */
-  private List<String> names() throws IOException {
-    try (Stream<Path> entries = Files.list(parent)) {
-      return entries
-          .map(entry -> String.valueOf(entry.getFileName()))
-          .filter(NAME.asMatchPredicate())
-          .sorted(Comparator.reverseOrder())
-          .toList();
-    }
+  static List<String> names(Place parent) throws IOException {
+    return parent.storage().list().stream()
+        .map(Storage.Entry::name)
+        .filter(NAME.asMatchPredicate())
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 
-  private void deletePartial() throws IOException {
-    if (Files.exists(partial, LinkOption.NOFOLLOW_LINKS)) {
-      try (Stream<Path> entries = Files.walk(partial)) {
-        for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(entry);
-        }
+  static List<String> complete(Place parent) throws IOException {
+    List<String> complete = new ArrayList<>();
+    for (String name : names(parent)) {
+      if (Checksums.isIn(parent.child(name))) {
+        complete.add(name);
       }
     }
+    return complete;
+  }
+
+  private static boolean isGood(String name) {
+    return !name.endsWith(MARKED);
   }
 }

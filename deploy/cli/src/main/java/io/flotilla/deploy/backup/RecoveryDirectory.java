@@ -4,23 +4,23 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.shard.ShardMap;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.deploy.command.CommandFailure;
-import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.JsonLine;
+import io.flotilla.deploy.storage.Encoding;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
 import io.flotilla.deploy.view.Reasons;
-import io.flotilla.internal.v1.LostGroup;
 import io.flotilla.internal.v1.MovedRow;
 import io.flotilla.internal.v1.RecoveryPlan;
 import io.flotilla.internal.v1.SavedShard;
 import io.flotilla.shardkv.recovery.Archive;
 import io.flotilla.shardkv.recovery.SaveDirectory;
+import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -30,12 +30,13 @@ import java.util.stream.IntStream;
 
 /** The directory of {@code ctl recover --save}. It is also a backup of the saved shards. */
 public final class RecoveryDirectory implements SaveDirectory {
-  private final FlotillaClient client;
+  /** The files of an export that was interrupted. */
+  private static final String UNFINISHED = "{records-*.jsonl,backup.json,index.json,users.pb}";
+
   private final Path directory;
   private final Shell shell;
 
-  public RecoveryDirectory(FlotillaClient client, Path directory, Shell shell) {
-    this.client = client;
+  public RecoveryDirectory(Path directory, Shell shell) {
     this.directory = directory;
     this.shell = shell;
   }
@@ -72,44 +73,46 @@ public final class RecoveryDirectory implements SaveDirectory {
     if (Files.exists(directory.resolve(Checksums.NAME))) {
       return;
     }
-    try (DirectoryStream<Path> unfinished =
-        Files.newDirectoryStream(directory, "records-*.jsonl")) {
+    try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(directory, UNFINISHED)) {
       for (Path file : unfinished) {
         Files.delete(file);
       }
     }
-    Progress progress = new Progress(shell, "records");
-    double all = Math.max(1, plan.getShardsCount());
-    Backup backup =
-        new Backup(client, directory, (rows, shards) -> progress.at(rows, shards / all));
-    for (LostGroup group : plan.getGroupsList()) {
-      Backup.Part part = backup.begin();
-      List<Integer> shards = new ArrayList<>();
+    Place place = new Place(Storage.in(directory), Encoding.PLAIN);
+    Tally tally = new Tally(shell, "records");
+    tally.expect(plan.getShardsCount());
+    try (BackupWriter writer = new BackupWriter(place, BackupWriter.PREFIX, Optional.empty())) {
       for (SavedShard shard : plan.getShardsList()) {
-        if (shard.getGid() != 0 && map.shard(shard.getShard()).owner() == group.getGid()) {
-          export(archive, shard, part);
-          shards.add(shard.getShard());
+        if (shard.getGid() != 0) {
+          writer.extend(
+              shard.getShard(), BackupIndex.Shard.EMPTY, run -> export(archive, shard, run, tally));
         }
+        tally.jobDone();
       }
-      backup.add(part, group.getGid(), group.getTerm(), group.getIndex(), shards);
+      Manifest.Coverage coverage =
+          new Manifest.Coverage(
+              Optional.empty(), Optional.empty(), List.copyOf(without(plan, map)), List.of());
+      writer.seal(place, plan.getCluster(), map, coverage, UserList.getDefaultInstance());
     }
-    backup.seal(plan.getCluster(), map, without(plan, map));
-    progress.end("saved", backup.rows());
+    tally.end("saved", tally.count());
   }
 
-  private static void export(Archive archive, SavedShard shard, Backup.Part part)
+  /** Returns the shard's version. */
+  private static long export(Archive archive, SavedShard shard, Restore.RowSink run, Tally tally)
       throws IOException {
     long offset = shard.getStart();
     while (offset < shard.getEnd()) {
       Archive.Page page = archive.read(offset);
       for (MovedRow row : page.rows()) {
         if (row.getKind() == MovedRow.Kind.DATA) {
-          part.write(
+          run.write(
               new JsonLine.Change(row.getKey(), Optional.of(row.getValue()), row.getExpiresAtMs()));
+          tally.add(1);
         }
       }
       offset = page.next();
     }
+    return shard.getCounts().getCounter();
   }
 
   /** The shards of the cluster that are not in the directory, or not completely. */

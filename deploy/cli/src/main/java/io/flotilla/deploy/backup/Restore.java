@@ -1,90 +1,135 @@
 package io.flotilla.deploy.backup;
 
-import com.google.common.io.CountingInputStream;
-import io.flotilla.base.text.TextLines;
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.Progress;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.data.Importer;
-import io.flotilla.deploy.data.JsonLinesReader;
-import io.flotilla.deploy.data.RecordReader;
+import io.flotilla.deploy.data.JsonLine;
+import io.flotilla.deploy.storage.Damaged;
+import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes the records of a verified backup into a cluster. One thread. */
-final class Restore {
+/** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
+public final class Restore {
   private final FlotillaClient client;
-  private final Path directory;
   private final Shell shell;
-  private long restored;
-  private long expired;
+  private final Options options;
+  private final AtomicLong expired = new AtomicLong();
 
-  /** The records of the backup replace those in the cluster. */
-  Restore(FlotillaClient client, Path directory, Shell shell) {
+  /**
+   * What to restore.
+   *
+   * @param prefix if present, only these keys are restored, into a cluster that keeps serving
+   * @param force whether to accept a marked backup, and a cluster that holds data
+   */
+  public record Options(Optional<ByteString> prefix, boolean force, boolean withUsers) {}
+
+  /** Takes puts and deletions, and keeps the order of those of one key. */
+  public interface RowSink {
+    void write(JsonLine.Change change) throws IOException;
+  }
+
+  /** Changes that follow the records of a backup. */
+  public interface Sequel {
+    /** No changes. */
+    Sequel NONE = sink -> {};
+
+    void write(RowSink sink) throws IOException;
+
+    /** Tells two restores of one backup apart. */
+    default String name() {
+      return "";
+    }
+
+    /** The highest version of the old cluster that the changes know of. */
+    default long highestVersion() {
+      return 0;
+    }
+
+    /** Reads all files before the cluster is changed. */
+    default void check() throws IOException {}
+  }
+
+  public Restore(FlotillaClient client, Shell shell, Options options) {
     this.client = client;
-    this.directory = directory;
     this.shell = shell;
+    this.options = options;
   }
 
-  void run(Checksums checksums) throws IOException {
-    Optional<BackupIndex> index = BackupIndex.read(directory, checksums);
-    if (index.isPresent() && index.get().increments() > 0) {
-      mergeShards(index.get());
-    } else {
-      importFiles(checksums);
+  /** Restores {@code backup}, followed by {@code sequel}. */
+  public void run(SavedBackup backup, Sequel sequel) throws IOException {
+    Optional<String> flaw = backup.flaw();
+    if (flaw.isPresent() && !options.force()) {
+      throw CommandFailure.of(Exit.NO, "%s: %s; --force restores what it has", backup, flaw.get());
     }
-    Importer.reportExpired(expired, shell);
+    Destination destination =
+        options.prefix().isPresent()
+            ? new PrefixDestination(client, shell, options, backup)
+            : new ClusterDestination(client, shell, options, backup, sequel);
+    check(backup, sequel);
+    shell.say("restoring %s%s", backup, backup.cut().map(cut -> " of " + cut.time()).orElse(""));
+    flaw.ifPresent(what -> shell.warn(backup + ": " + what));
+    destination.begin();
+    try {
+      destination.end(load(backup, sequel, destination));
+    } catch (FlotillaException | IOException failure) {
+      throw CommandFailure.of(
+          failure instanceof FlotillaException known
+              ? Exit.afterAnEffect(Exit.of(known.code()))
+              : Exit.UNKNOWN,
+          "%s; %s",
+          // The client's words are about one call, and would be read as being about the restore.
+          Reasons.of(failure).replace("; nothing was changed", ""),
+          destination.unfinished());
+    }
   }
 
-  private void put(String source, RecordReader records, LongConsumer progress) throws IOException {
-    Importer importer = new Importer(client, source, restored);
-    restored += importer.run(records, progress);
-    expired += importer.expired();
+  private void check(SavedBackup backup, Sequel sequel) throws IOException {
+    Tally bytes = new Tally(shell, "bytes");
+    try {
+      backup.check(bytes);
+      sequel.check();
+    } catch (Damaged damage) {
+      throw CommandFailure.of(Exit.NO, "%s; nothing was restored", Reasons.of(damage));
+    }
+    bytes.end("checked", bytes.count());
   }
 
-  /** Writes only the newest record of each key, so the cluster never holds an outdated one. */
-  private void mergeShards(BackupIndex index) throws IOException {
-    Progress progress = new Progress(shell, "records");
-    for (Map.Entry<Integer, BackupIndex.Shard> shard : index.shards().entrySet()) {
-      double part = shard.getKey() / (index.shards().lastKey() + 1.0);
-      try (SavedRecords saved = new SavedRecords(directory, shard.getValue())) {
-        put(
-            directory + ", shard " + shard.getKey(),
-            saved,
-            done -> progress.at(restored + done, part));
-      }
-    }
-    progress.end("restored", restored);
+  /** Returns how many records and changes were written. */
+  private long load(SavedBackup backup, Sequel sequel, Destination destination) throws IOException {
+    Tally records = new Tally(shell, "records");
+    List<List<BackupIndex.Run>> parts = Workers.shuffled(backup.parts());
+    records.expect(parts.size());
+    Workers.forEach(
+        parts,
+        part -> {
+          write(sink -> backup.read(part, sink), destination, records);
+          records.jobDone();
+        });
+    write(sequel, destination, records);
+    records.end("restored", records.count());
+    Importer.reportExpired(expired.get(), shell);
+    return records.count();
   }
 
-  private void importFiles(Checksums checksums) throws IOException {
-    List<Path> files =
-        checksums.files().keySet().stream()
-            .filter(file -> file.endsWith(".jsonl"))
-            .map(directory::resolve)
-            .toList();
-    long total = 1;
-    for (Path file : files) {
-      total += Files.size(file);
-    }
-    double all = total;
-    Progress progress = new Progress(shell, "records");
-    long bytes = 0;
-    for (Path file : files) {
-      long bytesBefore = bytes;
-      try (CountingInputStream in = new CountingInputStream(Files.newInputStream(file))) {
-        put(
-            file.toString(),
-            new JsonLinesReader(TextLines.of(in)),
-            done -> progress.at(restored + done, (bytesBefore + in.getCount()) / all));
-      }
-      bytes += Files.size(file);
-    }
-    progress.end("restored", restored);
+  private void write(Sequel source, Destination destination, Tally records) throws IOException {
+    ByteString prefix = options.prefix().orElse(ByteString.EMPTY);
+    Batches batches = new Batches(destination, records);
+    source.write(
+        change -> {
+          if (change.key().startsWith(prefix)) {
+            if (change.expiresAt() != 0 && change.expiresAt() <= System.currentTimeMillis()) {
+              expired.incrementAndGet();
+            }
+            batches.add(change);
+          }
+        });
+    batches.finish();
   }
 }

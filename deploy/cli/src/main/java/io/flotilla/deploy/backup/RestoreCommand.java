@@ -1,106 +1,68 @@
 package io.flotilla.deploy.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.ClientCommand;
-import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
-import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.storage.KeyOption;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restores a backup into a new cluster. */
+/** Restores a backup into a new cluster, or one prefix of it into a running cluster. */
 @Command(
     name = "restore",
     description =
-        "Put all records of the backup in DIR into a new cluster, which may have other"
-            + " nodes, groups and shards. Checks every file before it writes anything; refused"
-            + " if the cluster holds data. Values are restored, but versions and sessions are"
-            + " not: a client of the old cluster starts a new session and cannot learn whether"
-            + " its last calls took effect.")
+        "Load the backup in SOURCE, or the newest good one below it, into a new cluster, which may"
+            + " have other nodes, groups and shards. It brings back keys, deadlines and users, and"
+            + " new versions are above those of the old cluster. Every file is checked first. The"
+            + " cluster refuses other writers until the restore is complete; repeat an interrupted"
+            + " one.")
 public final class RestoreCommand extends ClientCommand {
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description =
+          "Make only the keys that start with P as they are in the backup, in a running cluster."
+              + " Those that the backup does not have are deleted.")
+  private Optional<String> prefix = Optional.empty();
+
   @Option(
       names = "--force",
       description =
-          "Restore even if the cluster holds data, as after an interrupted restore:"
-              + " records of the backup overwrite existing keys, and other keys stay. Also"
-              + " accept a partial backup, such as the directory of ctl recover, or one with unresolved transactions.")
+          "Accept a marked or partial backup, such as the directory of ctl recover. Also accept a"
+              + " cluster that holds data: records of the backup overwrite existing keys, and"
+              + " other keys stay.")
   private boolean force;
 
-  @Parameters(paramLabel = "DIR")
-  private Path directory = Path.of("");
+  @Option(names = "--no-users", description = "Leave out the users of the backup.")
+  private boolean isWithoutUsers;
+
+  @Mixin private KeyOption key = new KeyOption();
+
+  @Parameters(paramLabel = "SOURCE", description = "A directory or s3://BUCKET/PATH.")
+  private String source = "";
 
   public RestoreCommand(Shell shell) {
     super(shell);
   }
 
   @Override
-  protected int run(FlotillaClient client) throws IOException {
-    Checksums checksums = Checksums.read(directory);
-    Optional<String> gap = gap();
-    if (!force) {
-      if (gap.isPresent()) {
-        throw CommandFailure.of(
-            Exit.NO, "%s: %s; --force restores what it has", directory, gap.get());
-      }
-      requireEmpty(client);
-    }
-    check(checksums);
-    gap.ifPresent(what -> shell().warn(directory + ": " + what));
-    new Restore(client, directory, shell()).run(checksums);
-    return Exit.DONE;
-  }
-
-  /** What the backup lacks. The directory of ctl recover, for one, holds only some shards. */
-  private Optional<String> gap() {
-    JsonNode about;
+  protected int run(FlotillaClient client) {
+    Restore.Options options =
+        new Restore.Options(
+            prefix.map(text -> ByteString.copyFrom(ByteText.bytes(text))), force, !isWithoutUsers);
     try {
-      about = new ObjectMapper().readTree(Files.readAllBytes(directory.resolve(Backup.ABOUT)));
-    } catch (IOException damaged) {
-      return Optional.empty(); // The checksum check reports it.
+      SavedBackup backup = SavedBackup.open(BackupSeries.choose(key.place(source, shell())));
+      new Restore(client, shell(), options).run(backup, Restore.Sequel.NONE);
+    } catch (IOException failure) {
+      throw StoredFile.failure(failure);
     }
-    JsonNode without = about.path(Backup.WITHOUT);
-    if (!without.isEmpty()) {
-      return Optional.of("is a partial backup: shards " + without + " are not in it");
-    }
-    JsonNode unresolved = about.path(Backup.UNRESOLVED);
-    return unresolved.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "may lack acknowledged writes, because groups "
-                + unresolved
-                + " had unresolved transactions");
-  }
-
-  private void requireEmpty(FlotillaClient client) {
-    if (!await(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
-      throw CommandFailure.of(
-          Exit.NO, "the cluster holds data; a backup is restored into a new one (see --force)");
-    }
-  }
-
-  private void check(Checksums checksums) throws IOException {
-    long total = 0;
-    for (String file : checksums.files().keySet()) {
-      Path path = directory.resolve(file);
-      total += Files.exists(path) ? Files.size(path) : 0;
-    }
-    double all = Math.max(1, total);
-    AtomicLong read = new AtomicLong();
-    Progress progress = new Progress(shell(), "bytes");
-    checksums.check(
-        directory,
-        more -> progress.at(read.addAndGet(more), Math.min(1, read.get() / all)),
-        "nothing was restored");
-    progress.end("checked", read.get());
+    return Exit.DONE;
   }
 }

@@ -2,60 +2,74 @@ package io.flotilla.deploy.backup;
 
 import com.google.common.io.Closer;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.deploy.data.ImportRecord;
+import io.flotilla.deploy.data.BadRecord;
 import io.flotilla.deploy.data.JsonLine;
-import io.flotilla.deploy.data.RecordReader;
+import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 
 /** The records of one shard in a backup, by ascending key. Holds one line of each run in memory. */
-final class SavedRecords implements RecordReader, Closeable {
-
+final class SavedRecords implements ShardChanges.Records, Closeable {
   private final Closer readers = Closer.create();
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>(
           Comparator.comparing((Head head) -> head.change().key(), KeyOrder.UNSIGNED)
-              .thenComparingInt(Head::age));
-  private long count;
+              .thenComparingInt(head -> head.run().age()));
 
-  private record Head(JsonLine.Change change, int age, RunReader reader) {}
+  /** Opens runs. */
+  interface Files {
+    InputStream open(BackupIndex.Run run) throws IOException;
+  }
 
-  SavedRecords(Path directory, BackupIndex.Shard shard) throws IOException {
-    int age = shard.runs().size();
+  private record OpenRun(StoredFile file, int age, BufferedReader lines) {}
+
+  private record Head(JsonLine.Change change, OpenRun run) {}
+
+  /**
+   * @param runs oldest first
+   */
+  SavedRecords(List<BackupIndex.Run> runs, Function<BackupIndex.Run, StoredFile> names, Files files)
+      throws IOException {
+    int age = runs.size();
     try {
-      for (BackupIndex.Run run : shard.runs()) {
-        advance(readers.register(new RunReader(directory, run)), age--);
+      for (BackupIndex.Run run : runs) {
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(files.open(run), StandardCharsets.UTF_8));
+        advance(new OpenRun(names.apply(run), age--, readers.register(lines)));
       }
-    } catch (IOException failure) {
+    } catch (IOException | RuntimeException failure) {
       readers.close();
       throw failure;
     }
   }
 
   @Override
-  public Optional<ImportRecord> next() throws IOException {
+  public Optional<JsonLine.Change> next() throws IOException {
     while (!heads.isEmpty()) {
       JsonLine.Change newest = heads.element().change();
       while (!heads.isEmpty() && heads.element().change().key().equals(newest.key())) {
-        Head head = heads.remove();
-        advance(head.reader(), head.age());
+        advance(heads.remove().run());
       }
       if (newest.value().isPresent()) {
-        count++;
-        return Optional.of(
-            new ImportRecord(newest.key(), newest.value().get(), newest.expiresAt()));
+        return Optional.of(newest);
       }
     }
     return Optional.empty();
   }
 
-  @Override
-  public long line() {
-    return count;
+  /** Passes on all remaining records. */
+  void drainTo(Restore.RowSink sink) throws IOException {
+    for (var record = next(); record.isPresent(); record = next()) {
+      sink.write(record.get());
+    }
   }
 
   @Override
@@ -63,7 +77,14 @@ final class SavedRecords implements RecordReader, Closeable {
     readers.close();
   }
 
-  private void advance(RunReader reader, int age) throws IOException {
-    reader.next().ifPresent(change -> heads.add(new Head(change, age, reader)));
+  private void advance(OpenRun run) throws IOException {
+    String line = run.lines().readLine();
+    try {
+      if (line != null) {
+        heads.add(new Head(JsonLine.readChange(line), run));
+      }
+    } catch (BadRecord bad) {
+      throw run.file().damaged(String.valueOf(bad.getMessage()));
+    }
   }
 }

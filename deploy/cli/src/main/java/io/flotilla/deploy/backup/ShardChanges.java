@@ -4,9 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.ChangePage;
 import io.flotilla.deploy.command.Await;
-import io.flotilla.deploy.data.ImportRecord;
 import io.flotilla.deploy.data.JsonLine;
-import io.flotilla.deploy.data.RecordReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,21 +18,21 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ShardChanges {
   private final Pages pages;
-  private final RecordReader base;
-  private final Sink sink;
-  private Optional<ImportRecord> saved;
+  private final Records base;
+  private final Restore.RowSink sink;
+  private Optional<JsonLine.Change> saved;
 
   /** The shard in the cluster. */
   interface Pages {
     CompletableFuture<ChangePage> read(ByteString after, long sinceVersion);
   }
 
-  /** Receives the differences by ascending key. */
-  interface Sink {
-    void write(JsonLine.Change change) throws IOException;
+  /** The shard in the base, by ascending key. */
+  interface Records {
+    Optional<JsonLine.Change> next() throws IOException;
   }
 
-  ShardChanges(Pages pages, RecordReader base, Sink sink) throws IOException {
+  ShardChanges(Pages pages, Records base, Restore.RowSink sink) throws IOException {
     this.pages = pages;
     this.base = base;
     this.sink = sink;
@@ -65,7 +63,10 @@ final class ShardChanges {
     for (int i = 0; i < rows.size(); i++) {
       ChangePage.Row row = rows.get(i);
       if (savedRecord(row.key())
-          .filter(old -> row.hasValue(old.value()) && row.expiresAtMillis() == old.expiresAt())
+          .filter(
+              old ->
+                  row.hasValue(old.value().orElseThrow())
+                      && row.expiresAtMillis() == old.expiresAt())
           .isEmpty()) {
         if (row.value().isEmpty()) {
           rows = Await.end(pages.read(after, 0)).rows();
@@ -78,11 +79,11 @@ final class ShardChanges {
   }
 
   /** Advances the base to {@code key}. The keys that it passes were deleted. */
-  private Optional<ImportRecord> savedRecord(ByteString key) throws IOException {
+  private Optional<JsonLine.Change> savedRecord(ByteString key) throws IOException {
     while (saved.isPresent() && KeyOrder.compare(saved.get().key(), key) < 0) {
       deleteSaved();
     }
-    Optional<ImportRecord> found = saved.filter(record -> record.key().equals(key));
+    Optional<JsonLine.Change> found = saved.filter(record -> record.key().equals(key));
     if (found.isPresent()) {
       saved = base.next();
     }

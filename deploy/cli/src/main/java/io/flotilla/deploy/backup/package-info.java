@@ -1,20 +1,24 @@
 /**
- * Backups: directories of records with checksums. Each directory can be restored alone, because an
- * incremental backup holds hard links to the files of its base.
+ * Backups: files of records with checksums, which hold the cluster at one cut.
  *
  * <pre>
- * BackupCommand, Backup    copy every shard once
- * ├ BackupSeries           numbered backups below one directory
- * ├ BackupNotice           reports a whole backup to a node, for its metrics
- * ├ BaseBackup             the previous backup, checked and linked
- * ├ ShardChanges           compares a shard with the base
- * ├ PrivateFiles           keeps other users out
- * └ BackupFile, Checksums  one file; the list that completes a backup
- * BackupIndex              the sorted runs of each shard in the files
- * ├ RunReader              reads one run
- * └ SavedRecords           merges a shard's runs; the newest record wins
- * RestoreCommand, Restore  load a backup into a new cluster
- * RecoveryDirectory        the directory of ctl recover --save
+ * BackupCommand, BackupJob         choose the place and the base of a backup
+ * ├ BackupSeries                   numbered backups below one directory
+ * │ └ LinkedSeries, PooledSeries   share files by hard links; in an object store
+ * ├ Backup, ShardChanges           copy every shard from a view; compare one with its last copy
+ * ├ BackupWriter                   writes the files
+ * └ BackupNotice                   reports a good backup to a node, for its metrics
+ * SavedBackup                      reads a backup of any release
+ * ├ Manifest, BackupIndex          what it holds; the sorted runs of each shard
+ * ├ Checksums, StoredFile          the list that completes it; where a listed file is
+ * └ SavedRecords                   merges a shard's runs; the newest record wins
+ * RestoreCommand, Restore          check a backup and load it
+ * ├ Destination, Batches           where the records go; how they are sent
+ * └ ClusterDestination, PrefixDestination
+ * VerifyBackupCommand              reads a backup without a cluster
+ * RecoveryDirectory                the directory of ctl recover --save
+ * SavedUsers                       copies the users out of a cluster and into another
+ * Workers, Tally, PrivateFiles     several shards at once; their progress; rights of a directory
  * </pre>
  */
 package io.flotilla.deploy.backup;

@@ -2,6 +2,7 @@ package io.flotilla.deploy.ctl;
 
 import io.flotilla.deploy.backup.BackupCommand;
 import io.flotilla.deploy.backup.RestoreCommand;
+import io.flotilla.deploy.backup.VerifyBackupCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
@@ -44,6 +45,7 @@ public final class CtlCommand extends FlotillaCommand {
             new CompactCommand(shell),
             new BundleCommand(shell),
             new BackupCommand(shell),
+            new VerifyBackupCommand(shell),
             new RestoreCommand(shell),
             new RecoverCommand(shell),
             new RecoverControllerCommand(shell));

@@ -73,7 +73,7 @@ final class RecoverCommand extends ListingCommand {
 
   @Override
   protected int run(FlotillaClient client) throws IOException {
-    RecoveryOrder order = order(client);
+    RecoveryOrder order = order();
     Thread command = Thread.currentThread();
     try (NetworkLoop loop =
             new NetworkLoop("flotilla-recovery", failure -> abort(command, failure));
@@ -96,7 +96,7 @@ final class RecoverCommand extends ListingCommand {
     command.interrupt();
   }
 
-  private RecoveryOrder order(FlotillaClient client) {
+  private RecoveryOrder order() {
     List<Integer> gids =
         force.equals(List.of(ALL)) ? List.of() : force.stream().map(RecoverCommand::gid).toList();
     if (!force.isEmpty() && save.isEmpty() && !nothingLeft) {
@@ -104,7 +104,7 @@ final class RecoverCommand extends ListingCommand {
     }
     return new RecoveryOrder(
         gids,
-        save.map(directory -> new RecoveryDirectory(client, directory, shell())),
+        save.map(directory -> new RecoveryDirectory(directory, shell())),
         nothingLeft,
         STALL_TIMEOUTS * timeout().toNanos());
   }

@@ -32,7 +32,6 @@ public final class Importer {
 
   private final FlotillaClient client;
   private final String file;
-  private final long earlier;
   private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
   private final Map<ByteString, CompletableFuture<?>> keys = new TreeMap<>(KeyOrder.UNSIGNED);
   private long bytesInFlight;
@@ -41,12 +40,6 @@ public final class Importer {
 
   /** Puts every record, overwriting existing keys. */
   public Importer(FlotillaClient client, String file) {
-    this(client, file, 0);
-  }
-
-  /** The same for one of several files, after {@code earlier} records of the others. */
-  public Importer(FlotillaClient client, String file, long earlier) {
-    this.earlier = earlier;
     this.client = client;
     this.file = file;
   }
@@ -140,7 +133,7 @@ public final class Importer {
     inFlight.clear();
     int unknown = Collections.frequency(others, Exit.UNKNOWN);
     int later = Collections.frequency(others, Exit.DONE);
-    int known = earlier + imported.get() + later > 0 ? Exit.afterAnEffect(exit) : exit;
+    int known = imported.get() + later > 0 ? Exit.afterAnEffect(exit) : exit;
     return CommandFailure.of(
         unknown > 0 ? Exit.UNKNOWN : known,
         "%s:%d: %s: %s; all %d records before it were imported, and %d after it%s",
@@ -149,7 +142,7 @@ public final class Importer {
         exit == Exit.UNKNOWN ? "not confirmed" : "not imported",
         // The client's words are about one record, and would be read as being about the file.
         Reasons.of(failure).replace("; nothing was changed", ""),
-        earlier + imported.get(),
+        imported.get(),
         later,
         unknown > 0 ? "; " + unknown + " more may be" : "");
   }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -43,6 +44,12 @@ final class DirectoryStorage implements Storage {
   @Override
   public Storage child(String name) {
     return new DirectoryStorage(directory.resolve(name));
+  }
+
+  @Override
+  public Storage parent() {
+    Path absolute = directory.toAbsolutePath().normalize();
+    return new DirectoryStorage(Objects.requireNonNullElse(absolute.getParent(), absolute));
   }
 
   @Override

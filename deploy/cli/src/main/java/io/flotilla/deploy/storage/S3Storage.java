@@ -52,6 +52,12 @@ final class S3Storage implements Storage {
   }
 
   @Override
+  public Storage parent() {
+    return new S3Storage(
+        bucket, prefix.substring(0, prefix.lastIndexOf('/', prefix.length() - 2) + 1));
+  }
+
+  @Override
   public Upload create(String name) {
     return new S3Upload(bucket, prefix + name);
   }

@@ -31,6 +31,9 @@ public interface Storage {
   /** The directory {@code name} in this one. */
   Storage child(String name);
 
+  /** The directory that holds this one. The top is its own parent. */
+  Storage parent();
+
   /** Begins a file. */
   Upload create(String name) throws IOException;
 

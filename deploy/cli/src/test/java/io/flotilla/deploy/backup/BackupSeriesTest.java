@@ -1,74 +1,160 @@
 package io.flotilla.deploy.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.deploy.storage.Encoding;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.util.List;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which backups stay below a directory, and who can read them. */
+/** Which backups and files stay in a series, and who can read them. */
+@Tag("process")
 final class BackupSeriesTest {
+  @TempDir static Path cluster;
+  private static SingleNode node;
+  private static FlotillaClient client;
+  private static BackupJob job;
+
   @TempDir Path temp;
 
+  @BeforeAll
+  static void start() throws IOException {
+    node = new SingleNode(cluster);
+    client = FlotillaClient.connect(node.endpoint());
+    job = new BackupJob(client, Shell.real(), Duration.ofMinutes(1));
+    client.put("large", "v".repeat(1_000)).join();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    node.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void markedBackupsNeitherCountNorPileUp(boolean isBucket) throws IOException {
+    Place parent = isBucket ? bucket() : new Place(Storage.in(temp), Encoding.PLAIN);
+    String first = addEmpty(parent, true, 2);
+    String second = addEmpty(parent, true, 2);
+    addEmpty(parent, false, 2);
+    String marked = addEmpty(parent, false, 1);
+    assertThat(BackupSeries.names(parent)).containsExactly(marked, second, first);
+    assertThat(BackupSeries.newest(parent).orElseThrow().toString()).endsWith(second);
+
+    String third = addEmpty(parent, true, 2);
+    assertThat(BackupSeries.names(parent)).containsExactly(third, second);
+  }
+
   @Test
-  void unresolvedBackupsNeitherCountNorPileUp() throws IOException {
-    try (BackupSeries series = new BackupSeries(temp)) {
-      Path first = add(series, true, 2);
-      Path second = add(series, true, 2);
-      add(series, false, 2);
-      Path unresolved = add(series, false, 1);
-      assertThat(kept()).containsExactly(first, second, unresolved);
-      assertThat(series.newest()).contains(second);
-      Path third = add(series, true, 2);
-      assertThat(kept()).containsExactly(second, third);
-    }
+  void poolKeepsExactlyTheFilesThatABackupLists() throws IOException {
+    job.addTo(bucket(), Optional.of(1));
+    client.put("small", "1").join();
+    SavedBackup increment = job.addTo(bucket(), Optional.of(1));
+    assertThat(BackupSeries.names(bucket())).hasSize(1);
+    assertThat(increment.index().orElseThrow().increments()).isOne();
+    assertPoolHoldsOnly(increment);
+
+    String copy = temp.resolve("copy").toString();
+    node.run("ctl", "backup", copy, "--since", increment.toString()).succeeded();
+    Files.writeString(temp.resolve("records/records-of-a-killed-backup.jsonl"), "");
+    Files.writeString(temp.resolve("records/running-20200101T000000Z-00000000"), "");
+    Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
+    assertPoolHoldsOnly(job.addTo(compressed, Optional.of(1)));
+    CommandResult.run("ctl", "verify-backup", copy).succeeded();
+  }
+
+  @Test
+  void runningBackupKeepsItsBaseFromAnotherThatPrunes() throws IOException {
+    job.addTo(bucket(), Optional.of(1));
+    Place compressed = new Place(bucket().storage(), Encoding.PLAIN.compressed());
+    Place overtaken =
+        FakeBucket.at(
+            temp,
+            name -> {
+              if (name.startsWith(BackupWriter.PREFIX)) {
+                job.addTo(compressed, Optional.of(1));
+              }
+            });
+    client.put("overtaken", "1").join();
+
+    SavedBackup saved = job.addTo(overtaken, Optional.of(1));
+
+    assertPoolHoldsOnly(saved);
+  }
+
+  @Test
+  void backupThatCannotWriteLeavesNoFileAndDeletesNone() throws IOException {
+    SavedBackup good = job.addTo(bucket(), Optional.of(1));
+    client.put("unsaved", "1").join();
+    Place full =
+        FakeBucket.at(
+            temp,
+            name -> {
+              if (name.equals(Manifest.NAME)) {
+                throw new IOException("No space left on device");
+              }
+            });
+
+    assertThatThrownBy(() -> job.addTo(full, Optional.of(1))).hasMessageContaining("No space");
+
+    assertThat(BackupSeries.good(bucket())).map(String::valueOf).containsExactly(good.toString());
+    assertPoolHoldsOnly(good);
   }
 
   @Test
   void onlyTheOwnerCanReadABackup() throws IOException {
     Path full = temp.resolve("full");
-    Path increment = Files.createDirectory(temp.resolve("increment"));
-    try (SingleNode node = new SingleNode(temp.resolve("node"))) {
-      node.run("put", "a", "1").succeeded();
-      node.run("ctl", "backup", full.toString()).succeeded();
-      assertThat(rights(full)).isEqualTo("rwx------");
-      assertPrivate(full);
-      Files.setPosixFilePermissions(
-          full.resolve("records-00001.jsonl"), PosixFilePermissions.fromString("rw-r--r--"));
-      node.run("ctl", "backup", increment.toString(), "--since", full.toString()).succeeded();
-      assertPrivate(increment);
-    }
-  }
+    node.run("ctl", "backup", full.toString()).succeeded();
 
-  private static void assertPrivate(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
+    assertThat(rights(full)).isEqualTo("rwx------");
+    try (Stream<Path> entries = Files.list(full)) {
       assertThat(entries)
           .isNotEmpty()
           .allSatisfy(file -> assertThat(rights(file)).isEqualTo("rw-------"));
     }
   }
 
+  private void assertPoolHoldsOnly(SavedBackup backup) {
+    CommandResult.run("ctl", "verify-backup", backup.toString()).succeeded();
+    assertThat(backup.checksums().files().keySet())
+        .filteredOn(StoredFile::isPooled)
+        .map(file -> file.substring(StoredFile.IN_POOL.length()))
+        .containsExactlyInAnyOrder(temp.resolve(StoredFile.POOL).toFile().list());
+  }
+
+  private Place bucket() {
+    return FakeBucket.at(temp, name -> {});
+  }
+
   private static String rights(Path path) throws IOException {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  private static Path add(BackupSeries series, boolean isWhole, int keep) throws IOException {
-    Files.createDirectory(series.begin());
-    Path saved = series.commit(Instant.EPOCH, isWhole);
-    series.prune(keep);
-    return saved;
-  }
-
-  private List<Path> kept() throws IOException {
-    try (Stream<Path> entries = Files.list(temp)) {
-      return entries.filter(Files::isDirectory).sorted().toList();
+  private static String addEmpty(Place parent, boolean isGood, int keep) throws IOException {
+    try (BackupSeries series = BackupSeries.join(parent)) {
+      series.home(isGood).write(Checksums.NAME, new byte[0]);
+      Place saved = series.commit(isGood);
+      series.prune(keep);
+      return Path.of(saved.toString()).getFileName().toString();
     }
   }
 }

@@ -9,6 +9,9 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.GroupBackup;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.deploy.storage.Encoding;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,11 +76,15 @@ final class IncrementalBackupTest {
   void unusableBaseLeadsToAFullBackup() throws IOException {
     Files.writeString(records(next("saved 500")), "damaged");
     Files.createFile(Files.createDirectory(temp.resolve("series/.flotilla-partial")).resolve("x"));
+    Path mended = next("is damaged", "copying all of shard");
+    assertThat(node.run("ctl", "verify-backup", mended.toString()).succeeded().out())
+        .contains("records  500");
+    Files.writeString(mended.resolve("index.json"), "damaged");
     next("is damaged", "taking a full backup", "saved 500 records");
     node.run("put", "k1", "v".repeat(100_000)).succeeded();
     next("saved 1 changes");
     next("larger than its full backup", "saved 500 records");
-    for (int i = 0; i < BaseBackup.INCREMENTS_MAX; i++) {
+    for (int i = 0; i < BackupJob.INCREMENTS_MAX; i++) {
       next("saved 0 changes");
     }
     next("30 increments", "saved 500 records");
@@ -122,10 +129,20 @@ final class IncrementalBackupTest {
     Path base = next("saved 500");
     assertThat(node.run("ctl", "backup", target, "--since", base.toString()).succeeded().err())
         .contains("saved 0 changes");
-    try (BackupSeries running = new BackupSeries(Path.of(series()))) {
+    Place parent = new Place(Storage.in(Path.of(series())), Encoding.PLAIN);
+    BackupSeries running = BackupSeries.join(parent);
+    try (running) {
       assertThat(node.run("ctl", "backup", "--into", series()).exit()).isEqualTo(3);
-      assertThat(running.newest()).contains(base);
+      assertThat(BackupSeries.good(parent)).map(String::valueOf).containsExactly(base.toString());
     }
+  }
+
+  @Test
+  void changedDeadlineOfAnUnchangedValueIsSaved() {
+    next("saved 500 records");
+    node.run("put", "k1", "v".repeat(100), "--ttl", "1h").succeeded();
+
+    next("saved 1 changes");
   }
 
   private static ChangePage firstShard(FlotillaClient client, long since) {

@@ -23,20 +23,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ctl backup} while a lock outlasts its wait. */
+/**
+ * {@code ctl backup} below feature level 4, where there is no cut and a lock may outlast the wait.
+ */
 @Tag("process")
 final class LockedBackupTest {
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
   private static final ByteString KEY = ByteString.copyFromUtf8("locked");
 
   @Test
-  void itIsRecordedAndReplacesNoWholeBackup(@TempDir Path temp) throws IOException {
-    try (SingleNode node = new SingleNode(temp.resolve("cluster"));
+  void itIsMarkedAndRestoredOnlyByForce(@TempDir Path temp) throws IOException {
+    try (SingleNode node =
+            new SingleNode(temp.resolve("cluster"), false, "upgrade:\n  feature-level: 3\n");
         FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
       Transaction write = Transaction.always().then(Transaction.put(KEY, KEY));
       client.transact(write).join();
       String series = temp.resolve("series").toString();
-      Path whole = Path.of(node.run("ctl", "backup", "--into", series).succeeded().out().strip());
+      CommandResult plain = node.run("ctl", "backup", "--into", series);
+      assertThat(plain.exit()).isOne();
+      assertThat(plain.err()).contains("saved 1 records", "is not one moment", "level 4");
       ShardMap map = client.admin().query(-1).join();
       prepare(node, map, write);
 
@@ -45,14 +50,14 @@ final class LockedBackupTest {
       assertThat(backup.exit()).isOne();
       assertThat(backup.out()).isEmpty();
       String groups = "groups [" + map.shard(map.shardOf(KEY)).owner() + "]";
-      assertThat(backup.err()).contains(groups + " have unresolved");
-      assertThat(whole.resolve(Checksums.NAME)).exists();
+      assertThat(backup.err()).contains(groups + " had unresolved");
       String saved = backup.err().replaceFirst("(?s).*flotilla: (.*-unresolved): .*", "$1");
       CommandResult refused = node.run("ctl", "restore", saved);
       assertThat(refused.exit()).isOne();
       assertThat(refused.err()).hasLineCount(1).contains(groups + " had unresolved", "--force");
       assertThat(node.run("ctl", "restore", saved, "--force", "--timeout=1s").err())
-          .contains("warning: " + saved + ": may lack acknowledged writes");
+          .contains("warning: " + saved + ": may lack acknowledged writes")
+          .contains("warning: the cluster is below feature level 4");
     }
   }
 

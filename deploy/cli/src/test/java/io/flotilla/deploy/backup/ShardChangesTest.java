@@ -6,10 +6,11 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.ChangePage;
+import io.flotilla.deploy.storage.Encoding;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +30,8 @@ final class ShardChangesTest {
   @Test
   void everyIncrementRestoresExactlyAndHoldsOnlyDifferences() throws IOException {
     SplittableRandom random = new SplittableRandom(1);
-    List<BackupIndex.Run> runs = new ArrayList<>();
+    BackupWriter writer =
+        new BackupWriter(new Place(Storage.in(temp), Encoding.PLAIN), "", Optional.empty());
     Map<ByteString, ByteString> before = Map.of();
     for (int round = 0; round < 60; round++) {
       TreeMap<ByteString, ByteString> shard = new TreeMap<>(KeyOrder.UNSIGNED);
@@ -38,23 +40,25 @@ final class ShardChangesTest {
             ByteString.copyFrom(new byte[] {(byte) (random.nextInt(16) * 16)}),
             ByteString.copyFromUtf8("\r\n".repeat(random.nextInt(2))));
       }
-      String name = round + ".jsonl";
-      try (BackupFile file = new BackupFile(temp.resolve(name));
-          SavedRecords base = open(runs)) {
-        new ShardChanges((after, since) -> page(shard, after, since, random), base, file::write)
-            .copy(SINCE);
-        file.finish();
-        runs.add(new BackupIndex.Run(name, 0, file.bytes()));
+      long lines = writer.lines();
+      try (SavedRecords base = writer.read(writer.known(0))) {
+        ShardChanges.Pages pages = (after, since) -> page(shard, after, since, random);
+        writer.extend(0, writer.known(0), run -> new ShardChanges(pages, base, run).copy(SINCE));
       }
-      assertThat(restore(runs)).as("round " + round).isEqualTo(shard);
+      assertThat(restore(writer)).as("round " + round).isEqualTo(shard);
       var difference = Maps.difference(before, shard);
-      assertThat(Files.readAllLines(temp.resolve(name)))
-          .hasSize(
+      assertThat(writer.lines() - lines)
+          .isEqualTo(
               shard.size()
                   - difference.entriesInCommon().size()
                   + difference.entriesOnlyOnLeft().size());
       before = shard;
     }
+
+    writer.mergeRuns();
+    assertThat(restore(writer)).isEqualTo(before);
+    assertThat(writer.lines()).isEqualTo(before.size());
+    assertThat(temp.toFile().list()).hasSize(1);
   }
 
   /** Leaves out values at random, as a node would whose versions were reused. */
@@ -78,16 +82,10 @@ final class ShardChangesTest {
     return CompletableFuture.completedFuture(new ChangePage(rows, rest.size() >= PAGE_ROWS, SINCE));
   }
 
-  private SavedRecords open(List<BackupIndex.Run> runs) throws IOException {
-    return new SavedRecords(temp, new BackupIndex.Shard(SINCE, runs));
-  }
-
-  private Map<ByteString, ByteString> restore(List<BackupIndex.Run> runs) throws IOException {
+  private static Map<ByteString, ByteString> restore(BackupWriter writer) throws IOException {
     Map<ByteString, ByteString> rows = new TreeMap<>(KeyOrder.UNSIGNED);
-    try (SavedRecords saved = open(runs)) {
-      for (var next = saved.next(); next.isPresent(); next = saved.next()) {
-        rows.put(next.get().key(), next.get().value());
-      }
+    try (SavedRecords saved = writer.read(writer.known(0))) {
+      saved.drainTo(record -> rows.put(record.key(), record.value().orElseThrow()));
     }
     return rows;
   }

@@ -119,7 +119,7 @@ final class AllCommandsTest {
 
   @Test
   void everyPathRefusesWhatIsNotALocalPath() {
-    run("ctl backup s3://bucket/x").refused("DIR", "not a URL");
+    run("ctl backup gs://bucket/x").refused("not a URL");
     CommandLine parser = new CommandTree(Shell.real()).parser();
     List<String> checked = new ArrayList<>();
     for (CommandSpec command : below(parser).toList()) {

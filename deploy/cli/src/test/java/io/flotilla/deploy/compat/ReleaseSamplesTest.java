@@ -93,6 +93,8 @@ final class ReleaseSamplesTest {
     try (SingleNode node = new SingleNode(temp.resolve("new"))) {
       node.run("ctl", "restore", path("backup")).succeeded();
       assertHoldsTheRecords(node);
+      assertThat(node.run("ctl", "verify-backup", path("backup")).succeeded().out())
+          .contains("records  " + node.run("count").out().strip() + "\n");
     }
   }
 

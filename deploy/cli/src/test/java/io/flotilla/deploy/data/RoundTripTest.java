@@ -121,8 +121,8 @@ final class RoundTripTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, 3", "1, 0, 4", "0, 1, 4"})
-  void aFailedImportPromisesNoEffectOnlyIfNoRecordWasStored(int stored, int earlier, int exit) {
+  @CsvSource({"0, 3", "1, 4"})
+  void aFailedImportPromisesNoEffectOnlyIfNoRecordWasStored(int stored, int exit) {
     FlotillaClient doomed = FlotillaClient.connect(node.endpoint());
     RecordReader records =
         new RecordReader() {
@@ -147,8 +147,8 @@ final class RoundTripTest {
           }
         };
 
-    assertThatThrownBy(() -> new Importer(doomed, "file", earlier).run(records, done -> {}))
-        .hasMessageContainingAll("not imported", "all " + (stored + earlier) + " records before")
+    assertThatThrownBy(() -> new Importer(doomed, "file").run(records, done -> {}))
+        .hasMessageContainingAll("not imported", "all " + stored + " records before")
         .isInstanceOfSatisfying(
             CommandFailure.class, failure -> assertThat(failure.exit()).isEqualTo(exit));
   }

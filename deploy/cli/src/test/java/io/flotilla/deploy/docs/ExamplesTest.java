@@ -135,9 +135,9 @@ final class ExamplesTest {
 
   @Test
   void backupIsRestoredIntoAnotherCluster() throws IOException {
-    List<Page> page = List.of(Page.of("docs/run/recovery.md"));
+    List<Page> page = List.of(Page.of("docs/run/backups.md"));
     run(List.of("put", "saved", "yes"), "").succeeded();
-    runAll(page, "ctl backup /.*");
+    runAll(page, "ctl (verify-)?backup /.*");
     try (SingleNode empty = new SingleNode(temp.resolve("empty"))) {
       empty.run(adapted(shown(page, "ctl restore /.*").get(0), empty.endpoint())).succeeded();
       assertThat(empty.run("get", "saved").out()).isEqualTo("yes");

@@ -25,7 +25,7 @@ public final class SingleNode implements AutoCloseable {
   }
 
   /** A node with further sections in its configuration. */
-  SingleNode(Path directory, boolean isSecure, String settings) throws IOException {
+  public SingleNode(Path directory, boolean isSecure, String settings) throws IOException {
     Layout layout =
         new Layout(1, 2, 1, 4, directory.toAbsolutePath(), Ports.base(1), isSecure, settings);
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);

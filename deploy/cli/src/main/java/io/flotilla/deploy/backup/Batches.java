@@ -1,0 +1,59 @@
+package io.flotilla.deploy.backup;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.data.JsonLine;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gathers the next batch of a restore while the cluster stores the last one. Only one batch is
+ * under way, because a retry could reorder two changes of a key. One thread.
+ */
+final class Batches {
+  private static final int ROWS_MAX = 512;
+  private static final int BYTES_MAX = 512 << 10;
+
+  private final Destination destination;
+  private final Tally stored;
+  private Map<ByteString, JsonLine.Change> next = new LinkedHashMap<>();
+  private long nextBytes;
+  private CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
+  private int sentRows;
+
+  Batches(Destination destination, Tally stored) {
+    this.destination = destination;
+    this.stored = stored;
+  }
+
+  void add(JsonLine.Change change) {
+    next.put(change.key(), change);
+    nextBytes += change.key().size() + change.value().map(ByteString::size).orElse(0);
+    if (next.size() >= ROWS_MAX || nextBytes >= BYTES_MAX) {
+      send();
+    }
+  }
+
+  /** Returns when all changes are stored. */
+  void finish() {
+    if (!next.isEmpty()) {
+      send();
+    }
+    awaitSent();
+  }
+
+  private void send() {
+    awaitSent();
+    sent = destination.write(next.values());
+    sentRows = next.size();
+    next = new LinkedHashMap<>();
+    nextBytes = 0;
+  }
+
+  private void awaitSent() {
+    Await.end(sent);
+    stored.add(sentRows);
+    sentRows = 0;
+  }
+}

@@ -1,0 +1,194 @@
+package io.flotilla.deploy.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.playground.SingleNode;
+import io.flotilla.deploy.storage.Encoding;
+import io.flotilla.deploy.storage.Place;
+import io.flotilla.deploy.storage.Storage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a restore brings back, and what it refuses. */
+@Tag("process")
+final class RestoreTest {
+  @TempDir Path temp;
+  private SingleNode old;
+  private String backup;
+
+  @BeforeEach
+  void start() throws IOException {
+    old = new SingleNode(temp.resolve("old"));
+    for (String key : new String[] {"a/1", "a/2", "b/1"}) {
+      old.run("put", key, "secret").succeeded();
+    }
+    backup = temp.resolve("backup").toString();
+    old.run("ctl", "backup", backup).succeeded();
+  }
+
+  @AfterEach
+  void stop() {
+    old.close();
+  }
+
+  @Test
+  void versionsAreAboveThoseOfTheOldClusterAndOfAnEarlierRestore() throws IOException {
+    long highest = versionOfNewWrite(old);
+    for (String name : new String[] {"first", "second"}) {
+      try (SingleNode target = new SingleNode(temp.resolve(name));
+          FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
+        target.run("ctl", "restore", backup).succeeded();
+
+        assertThat(version(client)).isGreaterThan(highest);
+        highest = versionOfNewWrite(target);
+      }
+    }
+  }
+
+  @Test
+  void interruptedRestoreKeepsWritersOutUntilItIsRepeated() throws IOException {
+    String other = temp.resolve("other").toString();
+    old.run("ctl", "backup", other).succeeded();
+    SavedBackup saved = SavedBackup.open(new Place(Storage.in(Path.of(backup)), Encoding.PLAIN));
+    try (SingleNode target = new SingleNode(temp.resolve("target"));
+        FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
+      Restore restore =
+          new Restore(client, Shell.real(), new Restore.Options(Optional.empty(), false, true));
+      Restore.Sequel failing =
+          sink -> {
+            throw new IOException("the bucket is gone");
+          };
+      assertThatThrownBy(() -> restore.run(saved, failing))
+          .hasMessageContainingAll("the bucket is gone", "refuses writes");
+
+      assertThat(target.run("put", "k", "v").err()).contains("restore");
+      assertThat(target.run("ctl", "status").out()).contains("restor");
+      assertThat(target.run("ctl", "restore", other).err()).contains("a part of another restore");
+
+      target.run("ctl", "restore", backup).succeeded();
+      assertThat(target.run("export").out()).isEqualTo(old.run("export").out());
+      target.run("put", "k", "v").succeeded();
+    }
+  }
+
+  @Test
+  void prefixBecomesWhatItWasAndOtherKeysStay() {
+    old.run("delete", "a/1").succeeded();
+    for (String key : new String[] {"a/2", "a/3", "b/1", "c/1"}) {
+      old.run("put", key, "new").succeeded();
+    }
+
+    assertThat(old.run("ctl", "restore", backup, "--prefix", "a/").succeeded().err())
+        .contains("restored 2 records", "deleted 1 keys");
+    assertThat(old.run("ctl", "restore", backup, "--prefix", "c/").exit()).isOne();
+    old.run("ctl", "restore", backup, "--prefix", "").refused("all keys");
+
+    assertThat(old.run("scan").out()).isEqualTo("a/1\tsecret\na/2\tsecret\nb/1\tnew\nc/1\tnew\n");
+  }
+
+  @Test
+  void encryptedSeriesNeedsItsKeyAndAllItsFiles() throws IOException {
+    String key = "--encryption-key=" + Files.writeString(temp.resolve("key"), "ab".repeat(32));
+    String wrong = "--encryption-key=" + Files.writeString(temp.resolve("wrong"), "cd".repeat(32));
+    String series = temp.resolve("series").toString();
+    old.run("ctl", "backup", "--into", series, "--compress", key).succeeded();
+    old.run("delete", "a/1").succeeded();
+    Path last =
+        Path.of(old.run("ctl", "backup", "--into", series, "--compress", key).out().strip());
+    old.run("ctl", "backup", "--into", series, "--keep=1", wrong).refused("wrong key");
+    old.run("ctl", "backup", "--into", series, "--keep=1").refused("is encrypted");
+    assertThat(CommandResult.run("ctl", "verify-backup", series, key).succeeded().out())
+        .contains("backup   " + last, "moment   20", "records  2", "size     18 bytes");
+
+    try (SingleNode target = new SingleNode(temp.resolve("target"))) {
+      target.run("ctl", "restore", series).refused("is encrypted");
+      target.run("ctl", "restore", series, wrong).refused("wrong key");
+      Path away = Files.move(last.resolve("records-00001.jsonl"), temp.resolve("away"));
+      for (String command : new String[] {"restore", "verify-backup"}) {
+        CommandResult refused = target.run("ctl", command, series, key);
+        assertThat(refused.exit()).isOne();
+        assertThat(refused.err()).hasLineCount(1).contains("records-00001.jsonl is missing");
+      }
+      assertThat(target.run("export").out()).isEmpty();
+
+      Files.move(away, last.resolve("records-00001.jsonl"));
+      target.run("ctl", "restore", series, key).succeeded();
+      assertThat(target.run("export").out()).isEqualTo(old.run("export").out());
+    }
+  }
+
+  @Test
+  void usersKeepTheirLoginsAndTheNewAdminItsOwn() throws IOException {
+    String saved = temp.resolve("saved").toString();
+    String ada;
+    try (SingleNode source = new SingleNode(temp.resolve("source"), true)) {
+      for (String line :
+          new String[] {
+            "put a/1 v",
+            "ctl user add ada",
+            "ctl user grant ada read a/",
+            "ctl user token admin",
+            "ctl user add job",
+            "ctl user backup-right job"
+          }) {
+        secure(source, "source", "", line).succeeded();
+      }
+      ada = secure(source, "source", "", "ctl user token ada").out().strip();
+      String job = secure(source, "source", "", "ctl user token job").out().strip();
+      secure(source, "source", job, "ctl backup " + saved).succeeded();
+    }
+
+    try (SingleNode target = new SingleNode(temp.resolve("target"), true)) {
+      assertThat(secure(target, "target", "", "ctl restore " + saved).succeeded().err())
+          .contains("restored 2 users", "keeps its own", "[admin]");
+      assertThat(secure(target, "target", ada, "get a/1").out()).isEqualTo("v");
+      secure(target, "target", ada, "put a/1 w").refused("role write");
+    }
+    assertThat(old.run("ctl", "restore", saved, "--force").succeeded().err())
+        .contains("3 users are not restored, because users need TLS");
+  }
+
+  /** Logs in with {@code token}, or as the admin if it is empty. */
+  private CommandResult secure(SingleNode node, String name, String token, String line) {
+    Path certs = temp.resolve(name).resolve("certs");
+    Stream<String> login =
+        token.isEmpty()
+            ? Stream.of(
+                "--cert=" + certs.resolve("admin.crt"), "--key=" + certs.resolve("admin.key"))
+            : Stream.empty();
+    Map<String, String> env =
+        Map.of(
+            "FLOTILLA_ENDPOINTS", node.endpoint(),
+            "FLOTILLA_CA", certs.resolve("ca.crt").toString(),
+            "FLOTILLA_TOKEN", token);
+    return CommandResult.run(
+        env, new byte[0], Stream.concat(Stream.of(line.split(" ")), login).toArray(String[]::new));
+  }
+
+  private static long versionOfNewWrite(SingleNode node) {
+    try (FlotillaClient client = FlotillaClient.connect(node.endpoint())) {
+      for (int i = 0; i < 10; i++) {
+        client.put("a/1", "later").join();
+      }
+      return version(client);
+    }
+  }
+
+  private static long version(FlotillaClient client) {
+    return client.getVersioned(ByteString.copyFromUtf8("a/1")).join().orElseThrow().version();
+  }
+}

@@ -1,0 +1,126 @@
+package io.flotilla.deploy.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.backup.BackupJob;
+import io.flotilla.deploy.backup.FakeBucket;
+import io.flotilla.deploy.backup.SavedBackup;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups of a cluster in which each group has one node, and one of them dies. */
+@Tag("process")
+final class BackupFaultsTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  @TempDir Path temp;
+  private Layout layout;
+  private Playground playground;
+  private FlotillaClient client;
+  private ShardMap map;
+  private int victim;
+
+  @BeforeEach
+  void start() throws IOException {
+    layout = new Layout(3, 3, 1, 64, temp.resolve("cluster").toAbsolutePath(), Ports.base(3));
+    playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
+    playground.start(line -> {});
+    client = FlotillaClient.connect(ClientConfig.of(layout.endpoints()).withDeadline(PATIENCE));
+    map = client.admin().query(-1).join();
+    victim = map.groups().get(3).nodes().get(0).node();
+    write(0, 500, "old");
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    playground.close();
+  }
+
+  @Test
+  void backupThatLosesItsViewEndsAtALaterMoment() throws IOException {
+    Path target = temp.resolve("backup");
+
+    SavedBackup saved =
+        new BackupJob(client, Shell.real(), PATIENCE)
+            .save(FakeBucket.at(target, this::restartDuringTheCopy), Optional.empty());
+
+    assertThat(saved.flaw()).isEmpty();
+    List<String> lines = new ArrayList<>();
+    try (Stream<Path> files = Files.list(target)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".jsonl")).toList()) {
+        lines.addAll(Files.readAllLines(file));
+      }
+    }
+    assertThat(lines).containsExactlyInAnyOrderElementsOf(run("export").out().lines().toList());
+  }
+
+  @Test
+  void backupWithoutAGroupIsMarkedAndReplacesNoGoodOne() {
+    String series = temp.resolve("series").toString();
+    String good = run("ctl", "backup", "--into", series).succeeded().out().strip();
+    playground.servers().kill(victim);
+    // The controller may need an election, which must not use up the backup's short timeout.
+    client.admin().status().join();
+
+    CommandResult backup = run("ctl", "backup", "--into", series, "--keep=1", "--timeout=3s");
+
+    assertThat(backup.exit()).as(backup.err()).isOne();
+    assertThat(backup.out()).isEmpty();
+    assertThat(backup.err().lines().reduce((first, last) -> last).orElseThrow())
+        .contains("-unresolved: is a partial backup", "group 3");
+    assertThat(run("ctl", "verify-backup", series).succeeded().out()).contains(good + "\n");
+    String marked = backup.err().replaceFirst("(?s).*flotilla: (.*-unresolved): .*", "$1");
+    long reachable = keys(0, 500).filter(key -> map.shard(map.shardOf(key)).owner() != 3).count();
+    CommandResult verified = run("ctl", "verify-backup", marked);
+    assertThat(verified.exit()).isOne();
+    assertThat(verified.out()).contains("records  " + reachable + "\n");
+  }
+
+  /** By the tenth file, some shards are saved and most are not. Then all of them change. */
+  private synchronized void restartDuringTheCopy(String file) throws IOException {
+    if (file.equals("records-00010.jsonl")) {
+      client.deleteAll(keys(0, 250).toList()).join();
+      write(400, 700, "new");
+      playground.servers().kill(victim);
+      playground.servers().start(victim);
+    }
+  }
+
+  private void write(int from, int to, String value) {
+    client
+        .putAll(
+            keys(from, to)
+                .collect(Collectors.toMap(key -> key, key -> ByteString.copyFromUtf8(value))))
+        .join();
+  }
+
+  private static Stream<ByteString> keys(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> ByteString.copyFromUtf8("k" + i));
+  }
+
+  private CommandResult run(String... arguments) {
+    return CommandResult.run(
+        Map.of("FLOTILLA_ENDPOINTS", String.join(",", layout.endpoints())), new byte[0], arguments);
+  }
+}
