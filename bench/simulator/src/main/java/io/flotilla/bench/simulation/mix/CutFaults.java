@@ -25,6 +25,14 @@ final class CutFaults {
   private static final long BETWEEN_NANOS_MAX = 1_300 * MILLI;
 
   private static final int BETWEEN_OF = 15;
+  private static final long SHORT_NANOS_MAX = 5 * MILLI;
+
+  /**
+   * In one of this many attempts, the first looks are far apart, and writers go on between them.
+   */
+  private static final int SPREAD_OF = 4;
+
+  private static final long SPREAD_NANOS_MAX = 300 * MILLI;
 
   private final Run run;
   private final RandomGenerator random;
@@ -56,12 +64,15 @@ final class CutFaults {
       return;
     }
     boolean pauses = request.getRound() == Round.DRAIN || request.getRound() == Round.HOLD;
+    boolean isSpread = Math.floorMod(request.getAttempt(), SPREAD_OF) == 0;
     CutRoundRequest changed =
-        pauses && random.nextInt(shortOf) == 0
-            ? request.toBuilder().setLimitNanos(random.nextLong(2 * MILLI)).build()
+        pauses && (isSpread || random.nextInt(shortOf) == 0)
+            ? request.toBuilder().setLimitNanos(random.nextLong(SHORT_NANOS_MAX)).build()
             : request;
     long delay = random.nextInt(delayedOf) == 0 ? random.nextLong(40 * MILLI) : 0;
-    if (request.getRound() == Round.CONFIRM && random.nextInt(BETWEEN_OF) == 0) {
+    if (request.getRound() == Round.HOLD && isSpread) {
+      delay = random.nextLong(SPREAD_NANOS_MAX);
+    } else if (request.getRound() == Round.CONFIRM && random.nextInt(BETWEEN_OF) == 0) {
       delay = random.nextLong(BETWEEN_NANOS_MAX);
       strike(node, request.getGroups(random.nextInt(request.getGroupsCount())), delay);
     }
