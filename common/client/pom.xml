@@ -345,6 +345,10 @@
                 <sourceFileInclude>io/flotilla/client/coordination/PrefixCache.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/coordination/package-info.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/cut/Cut.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/feed/Feed.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/feed/FeedChange.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/feed/FeedEvent.java</sourceFileInclude>
+                <sourceFileInclude>io/flotilla/client/feed/FeedSpec.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/client/watch/*.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
                 <!-- Javadoc 17 crashes on a link to a type inside a record that it does not document. -->
@@ -406,6 +410,7 @@
                     exports io.flotilla.client.blocking;
                     exports io.flotilla.client.coordination;
                     exports io.flotilla.client.cut;
+                    exports io.flotilla.client.feed;
                     exports io.flotilla.client.watch;
                     exports io.flotilla.v1;
                     // The signatures of those packages name types of these.

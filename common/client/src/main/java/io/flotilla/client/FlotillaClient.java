@@ -8,6 +8,9 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.BufferedFeed;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
@@ -229,6 +232,16 @@ public final class FlotillaClient implements KeyValueStore {
             PinOrder.newBuilder().setIsBackup(true).build(),
             options.deadlineNanos(),
             opened -> new BackupView(new ClientView(core, options, opened), opened.groups())));
+  }
+
+  /**
+   * Starts a feed of changes and cuts. It needs the right to read its keys, or the backup right. It
+   * fails like {@link #cut} unless it gets its first cut within the deadline.
+   */
+  public CompletableFuture<Feed> feed(FeedSpec spec) {
+    long deadlineNanos = options.deadlineNanos();
+    return BufferedFeed.open(
+        core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos);
   }
 
   /** The controller's operations. */

@@ -8,11 +8,13 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.Access.Role;
+import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.internal.v1.PinRequest;
 import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.shardctrler.users.Login;
 import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.v1.FeedRequest;
 import io.flotilla.v1.KvOuterClass;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;
@@ -101,6 +103,11 @@ public final class MethodRights {
     add((access, request) -> access.checkLogin(), PUBLIC + "Kv", "Execute");
     SELF_CHECKING.forEach(method -> rules.put(method, (access, request) -> access.checkLogin()));
     add(MethodRights::watch, PUBLIC + "Watches", "Watch");
+    add(
+        (access, request) ->
+            BackupAccess.checkRead(access, FeedRequest.parseFrom(request).getPrefix()),
+        PUBLIC + "Watches",
+        "Feed");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
     add(MethodRights::node, INTERNAL + "Clock", "Read");
     add(this::cut, INTERNAL + "Cuts", "Take");

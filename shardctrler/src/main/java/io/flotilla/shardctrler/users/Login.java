@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcFailure.Code;
 import io.flotilla.base.tls.CertificateNames;
+import io.flotilla.raft.GroupStatus.Role;
 import io.flotilla.v1.UserChange;
 import io.flotilla.v1.UserRecord;
 import java.util.Locale;
@@ -14,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** A caller's rights, read from the node's current users at every check. Owned by the loop. */
-public final class Login implements Access {
+public final class Login implements Access, BackupAccess {
   private static final int SHOWN_BYTES_MAX = 64;
 
   private final String name;
@@ -107,9 +109,14 @@ public final class Login implements Access {
             "permission denied: user " + userName + " needs a role on some keys"));
   }
 
+  @Override
+  public boolean mayBackUp() {
+    return user().filter(UserRecord::getMayBackUp).isPresent();
+  }
+
   /** Checks the login, and that the user may take a backup of all keys. */
   public Optional<RpcFailure> checkBackup() {
-    if (user().filter(UserRecord::getMayBackUp).isPresent()) {
+    if (mayBackUp()) {
       return checkLogin();
     }
     return check(Role.ADMIN, ByteString.EMPTY)

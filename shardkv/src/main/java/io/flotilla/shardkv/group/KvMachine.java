@@ -13,6 +13,7 @@ import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.StateMachine.Room;
+import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.digest.ChainMarks;
 import io.flotilla.shardkv.digest.ChainPoint;
 import io.flotilla.shardkv.digest.DigestRun;
@@ -23,6 +24,7 @@ import io.flotilla.shardkv.rules.GroupRules;
 import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.PartRules;
@@ -36,6 +38,7 @@ import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.StoreStats;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -432,6 +435,16 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** A note of a served shard's only writer. */
   public Optional<ByteString> note(int shard, int number) throws StoreDamage {
     return guard.ask(() -> rules.reservations().note(shard, number));
+  }
+
+  /** When a row that was just written is due, by itself or with its lease; 0 for never. */
+  public long deadlineOf(int shard, Lifetime lifetime) {
+    try {
+      return guard.ask(() -> LeaseRows.deadline(rows, shard(shard).namespace(shard), lifetime));
+    } catch (StoreDamage found) {
+      // Writing the row has read its lease, so the lease is in memory.
+      throw new IllegalStateException("the lease of a written key cannot be read", found);
+    }
   }
 
   /** Whether a key or lease of any shard may have a deadline. */

@@ -114,7 +114,7 @@ public final class DataNode {
     started.sessions.start();
     started.chains.start();
     started.time.run();
-    started.watches.start(node.seams().server());
+    started.watches.start(node.seams().server(), started.scans);
     started.operations.traffic().start(node.seams().meter());
     return started;
   }

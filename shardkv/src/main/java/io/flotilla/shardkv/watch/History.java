@@ -1,7 +1,5 @@
 package io.flotilla.shardkv.watch;
 
-import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,9 +65,8 @@ final class History {
     return pages.get((int) ((address >>> Integer.SIZE) - firstPage));
   }
 
-  void append(
-      Segment segment, ByteString key, long previous, Optional<Row> after, boolean isExpired) {
-    int size = HistoryPage.sizeOf(key, after);
+  void append(Segment segment, AppliedChange change) {
+    int size = HistoryPage.sizeOf(change);
     if (pages.get(pages.size() - 1).remaining() < size) {
       addPage(Math.max(size, pageBytes));
     }
@@ -78,7 +75,7 @@ final class History {
     if (segment.from() == segment.to() || segment.addressOf(segment.to()) < start) {
       page.segments.add(segment);
     }
-    segment.add(start + page.add(key, previous, after, isExpired));
+    segment.add(start + page.add(change));
   }
 
   private void addPage(int capacity) {

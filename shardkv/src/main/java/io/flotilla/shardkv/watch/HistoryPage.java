@@ -1,27 +1,26 @@
 package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.KeyEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Changes packed into one array. They are copies, so history keeps no network buffer alive and
- * gives the garbage collector nothing to trace.
+ * gives the garbage collector nothing to trace. The history's files hold the same bytes.
  */
 final class HistoryPage {
-  private static final int KEY_LENGTH_AT = Long.BYTES;
-  private static final int VALUE_LENGTH_AT = KEY_LENGTH_AT + Integer.BYTES;
+  private static final int FLAGS_AT = Long.BYTES;
+  private static final int KEY_LENGTH_AT = FLAGS_AT + Short.BYTES;
+  private static final int VALUE_LENGTH_AT = KEY_LENGTH_AT + Short.BYTES;
   private static final int KEY_AT = VALUE_LENGTH_AT + Integer.BYTES;
 
-  /** Negative value lengths. */
-  private static final int DELETED = -1;
-
-  private static final int EXPIRED = -2;
+  private static final int DELETED = 1;
+  private static final int EXPIRED = 2;
+  private static final int HAS_DEADLINE = 4;
+  private static final int JOINED = 8;
 
   /** The segments that have changes here. */
   final List<Segment> segments = new ArrayList<>();
@@ -30,12 +29,20 @@ final class HistoryPage {
   private final ByteBuffer buffer;
 
   HistoryPage(int capacity) {
-    this.bytes = new byte[capacity];
+    this(new byte[capacity]);
+  }
+
+  /** For reading the changes in {@code bytes}. */
+  HistoryPage(byte[] bytes) {
+    this.bytes = bytes;
     this.buffer = ByteBuffer.wrap(bytes);
   }
 
-  static int sizeOf(ByteString key, Optional<Row> after) {
-    return KEY_AT + key.size() + (after.isPresent() ? after.get().value().size() : 0);
+  static int sizeOf(AppliedChange change) {
+    return KEY_AT
+        + change.key().size()
+        + change.value().orElse(ByteString.EMPTY).size()
+        + (change.deadline() == 0 ? 0 : Long.BYTES);
   }
 
   int capacity() {
@@ -52,18 +59,35 @@ final class HistoryPage {
   }
 
   /** Appends a change and returns its offset. */
-  int add(ByteString key, long previous, Optional<Row> after, boolean isExpired) {
+  int add(AppliedChange change) {
     int offset = buffer.position();
-    int removal = isExpired ? EXPIRED : DELETED;
+    ByteString value = change.value().orElse(ByteString.EMPTY);
+    int flags =
+        (change.value().isEmpty() ? DELETED : 0)
+            | (change.isExpired() ? EXPIRED : 0)
+            | (change.deadline() == 0 ? 0 : HAS_DEADLINE)
+            | (change.isJoined() ? JOINED : 0);
     buffer
-        .putLong(previous)
-        .putInt(key.size())
-        .putInt(after.isPresent() ? after.get().value().size() : removal);
-    key.copyTo(buffer);
-    if (after.isPresent()) {
-      after.get().value().copyTo(buffer);
+        .putLong(change.previous())
+        .putShort((short) flags)
+        .putShort((short) change.key().size())
+        .putInt(value.size());
+    change.key().copyTo(buffer);
+    value.copyTo(buffer);
+    if (change.deadline() != 0) {
+      buffer.putLong(change.deadline());
     }
     return offset;
+  }
+
+  /** The offset behind a change. */
+  int endOf(int offset) {
+    return valueEnd(offset) + (has(offset, HAS_DEADLINE) ? Long.BYTES : 0);
+  }
+
+  /** The packed bytes of a change, until the page is cleared. */
+  ByteBuffer packed(int offset) {
+    return ByteBuffer.wrap(bytes, offset, endOf(offset) - offset);
   }
 
   /** The key's version before the change; 0 if it was absent. */
@@ -71,22 +95,39 @@ final class HistoryPage {
     return buffer.getLong(offset);
   }
 
+  /** See {@link AppliedChange#isJoined}. */
+  boolean isJoined(int offset) {
+    return has(offset, JOINED);
+  }
+
   boolean matches(int offset, byte[] key, boolean isPrefix) {
-    int length = buffer.getInt(offset + KEY_LENGTH_AT);
+    int length = buffer.getShort(offset + KEY_LENGTH_AT);
     int start = offset + KEY_AT;
     return (isPrefix ? length >= key.length : length == key.length)
         && Arrays.equals(bytes, start, start + key.length, key, 0, key.length);
   }
 
   KeyEvent event(int offset, long version) {
-    int keyLength = buffer.getInt(offset + KEY_LENGTH_AT);
-    int valueLength = buffer.getInt(offset + VALUE_LENGTH_AT);
+    int keyLength = buffer.getShort(offset + KEY_LENGTH_AT);
+    int valueAt = offset + KEY_AT + keyLength;
     return KeyEvent.newBuilder()
         .setKey(ByteString.copyFrom(bytes, offset + KEY_AT, keyLength))
-        .setValue(ByteString.copyFrom(bytes, offset + KEY_AT + keyLength, Math.max(0, valueLength)))
+        .setValue(ByteString.copyFrom(bytes, valueAt, valueEnd(offset) - valueAt))
         .setVersion(version)
-        .setDeleted(valueLength < 0)
-        .setExpired(valueLength == EXPIRED)
+        .setDeleted(has(offset, DELETED))
+        .setExpired(has(offset, EXPIRED))
+        .setExpiresAtMs(has(offset, HAS_DEADLINE) ? buffer.getLong(valueEnd(offset)) : 0)
         .build();
+  }
+
+  private int valueEnd(int offset) {
+    return offset
+        + KEY_AT
+        + buffer.getShort(offset + KEY_LENGTH_AT)
+        + buffer.getInt(offset + VALUE_LENGTH_AT);
+  }
+
+  private boolean has(int offset, int flag) {
+    return (buffer.getShort(offset + FLAGS_AT) & flag) != 0;
   }
 }

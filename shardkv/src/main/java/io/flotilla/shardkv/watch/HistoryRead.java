@@ -7,9 +7,12 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.stream.LongStream;
 
-/** Reads a poll's changes, oldest first across its shards, and advances its positions. */
+/**
+ * Reads a poll's changes, oldest first across its shards, and advances its positions. It never
+ * stops inside the changes that one log entry has made in one shard.
+ */
 final class HistoryRead {
-  /** A response ends with the change that exceeds this. */
+  /** A response ends with the log entry that exceeds this. */
   private static final int RESPONSE_BYTES = 128 << 10;
 
   /** About a millisecond of work. */
@@ -45,6 +48,7 @@ final class HistoryRead {
       }
       poll.raise(0, Math.min(version, head.to()));
     }
+    finishEntry(0);
   }
 
   /** Compares each change after the positions with the poll's key or prefix. */
@@ -53,13 +57,29 @@ final class HistoryRead {
     for (int index = 0; index < poll.positions.length; index++) {
       next(index).ifPresent(queue::add);
     }
-    for (int step = 0; step < STEPS_MAX && bytes < RESPONSE_BYTES && !queue.isEmpty(); step++) {
+    long evaluationsMax = stats.evaluations + STEPS_MAX;
+    while (stats.evaluations < evaluationsMax && bytes < RESPONSE_BYTES && !queue.isEmpty()) {
       Next next = queue.remove();
-      long version = ++poll.positions[next.index()];
-      if (matches(next.address())) {
-        add(next.address(), version);
-      }
-      next(next.index()).ifPresent(queue::add);
+      take(next);
+      finishEntry(next.index()).ifPresent(queue::add);
+    }
+  }
+
+  /** Reads the rest of the log entry at a shard's position, and returns the change after it. */
+  private Optional<Next> finishEntry(int index) {
+    Optional<Next> next = next(index);
+    while (next.isPresent()
+        && history.page(next.get().address()).isJoined((int) next.get().address())) {
+      take(next.get());
+      next = next(index);
+    }
+    return next;
+  }
+
+  private void take(Next next) {
+    long version = ++poll.positions[next.index()];
+    if (matches(next.address())) {
+      add(next.address(), version);
     }
   }
 

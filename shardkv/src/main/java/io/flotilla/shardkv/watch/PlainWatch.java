@@ -27,13 +27,13 @@ import java.util.Optional;
  * no room. Owned by the loop.
  */
 final class PlainWatch implements RpcStream.Listener, WatchSink {
-  private static final long DEADLINE_NANOS = 10_000_000_000L;
+  static final long DEADLINE_NANOS = 10_000_000_000L;
 
   /** The least time between responses that only advance the token. */
   private static final long PROGRESS_NANOS = 250_000_000L;
 
   /** The longest silence of a healthy stream. It lets the caller detect a frozen node. */
-  private static final long SILENCE_NANOS_MAX = 5_000_000_000L;
+  static final long SILENCE_NANOS_MAX = 5_000_000_000L;
 
   private final EventLoop loop;
   private final RpcStream stream;
@@ -42,6 +42,7 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<WatchToken> unsent = Optional.empty();
   private Optional<Timeout> silence = Optional.empty();
+  private List<KeyEvent> events = List.of();
   private ByteString key = ByteString.EMPTY;
   private String sentToken = "";
   private long sentNanos;
@@ -89,7 +90,14 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
   }
 
   @Override
-  public void advanced(List<KeyChange> changes, WatchToken token) {
+  public void read(List<KeyEvent> next) {
+    events = next;
+  }
+
+  @Override
+  public void advanced(List<KeyChange> unused, WatchToken token) {
+    List<KeyEvent> changes = events;
+    events = List.of();
     if (isRefused(denial())) {
       return;
     }
@@ -172,7 +180,7 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
             loop.schedule(leftNanos > 0 ? leftNanos : SILENCE_NANOS_MAX, this::breakSilence));
   }
 
-  private void send(List<KeyChange> changes, WatchToken token) {
+  private void send(List<KeyEvent> changes, WatchToken token) {
     unsent = Optional.empty();
     String text = token.toString();
     if (!text.equals(sentToken)) {
@@ -181,19 +189,10 @@ final class PlainWatch implements RpcStream.Listener, WatchSink {
     }
   }
 
-  private void respond(List<KeyChange> changes) {
+  private void respond(List<KeyEvent> changes) {
     sentNanos = loop.nanoTime();
-    WatchKeysResponse.Builder response = WatchKeysResponse.newBuilder().setToken(sentToken);
-    for (KeyChange change : changes) {
-      response.addChanges(
-          KeyEvent.newBuilder()
-              .setKey(change.key())
-              .setValue(change.value().orElse(ByteString.EMPTY))
-              .setVersion(change.version())
-              .setDeleted(change.value().isEmpty())
-              .setExpired(change.isExpired()));
-    }
-    WatchKeysResponse built = response.build();
+    WatchKeysResponse built =
+        WatchKeysResponse.newBuilder().setToken(sentToken).addAllChanges(changes).build();
     if (WatchService.fits(built, stream)) {
       stream.send(built.toByteString());
     } else {

@@ -2,7 +2,7 @@ package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.BackupAccess;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
@@ -108,7 +108,7 @@ final class PollConnection implements RpcStream.Listener {
   }
 
   private Optional<RpcFailure> denial(Poll poll) {
-    return stream.access().check(Access.Role.READ, poll.request.getKey());
+    return BackupAccess.checkRead(stream.access(), poll.request.getKey());
   }
 
   private void remove(long id) {

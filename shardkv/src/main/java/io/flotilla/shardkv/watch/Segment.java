@@ -8,6 +8,7 @@ final class Segment {
   final int shard;
   private final AscendingLongs addresses = new AscendingLongs();
   private long from;
+  private long lastEntry = -1;
   private boolean isOpen = true;
 
   Segment(int shard, long from) {
@@ -31,6 +32,13 @@ final class Segment {
   /** Where the {@link History} keeps a change. */
   long addressOf(long version) {
     return addresses.get((int) (version - from - 1));
+  }
+
+  /** Notes the log entry of the next change. Returns whether the last change was of it too. */
+  boolean joins(long entry) {
+    boolean isSame = entry == lastEntry;
+    lastEntry = entry;
+    return isSame;
   }
 
   void add(long address) {

@@ -8,20 +8,20 @@ import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.watch.PollLinks;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * The watches of a data node: its history, its two gRPC methods and their clock. Owned by the loop.
- */
+/** The watches of a data node: its history, its gRPC methods and their clock. Owned by the loop. */
 public final class WatchService {
   private static final long TICK_NANOS = 1_000_000_000L;
 
@@ -64,8 +64,11 @@ public final class WatchService {
     this.probe = new LeaderProbe(maps.cluster(), watchers.links());
   }
 
-  /** Binds the methods and starts the clock. */
-  public void start(RpcServer server) {
+  /** Binds the methods and starts the clock. {@code client} takes the cuts of plain feeds. */
+  public void start(RpcServer server, FlotillaClient client) {
+    FlotillaClient cuts = client.withDeadline(Duration.ofNanos(PlainWatch.DEADLINE_NANOS));
+    server.bindStream(
+        "flotilla.v1.Watches/Feed", stream -> new PlainFeed(stream, watchers, cuts::cut, stats));
     server.bindStream(
         "flotilla.v1.Watches/Watch", stream -> new PlainWatch(loop, stream, watchers, stats));
     server.bindStream(

@@ -5,6 +5,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.Arrays;
 import java.util.List;
@@ -111,7 +112,14 @@ final class WatchedReplica {
       // SAFETY wake-before-append: waking moves a poll past all recorded changes
       topics.changed(key, version, topic -> List.copyOf(topic.waiting).forEach(this::wake));
     }
-    history.append(head, key, previous, after, isExpired);
+    Lifetime lifetime = Lifetime.of(after);
+    long deadline =
+        lifetime.lease() == 0 ? lifetime.expiresAt() : group.machine().deadlineOf(shard, lifetime);
+    // While an entry is applied, the applied index stays at an earlier one and so identifies it.
+    boolean isJoined = head.joins(group.machine().applied().index());
+    history.append(
+        head,
+        new AppliedChange(key, previous, after.map(Row::value), deadline, isExpired, isJoined));
   }
 
   private void alignAll() {

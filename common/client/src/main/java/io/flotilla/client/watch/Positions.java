@@ -7,6 +7,7 @@ import io.flotilla.v1.PollResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /** How far a watch has delivered each of its consecutive shards. Owned by the loop. */
@@ -15,6 +16,9 @@ final class Positions {
   private final int firstShard;
   private final long[] positions;
   private WatchToken token;
+
+  /** The last version to deliver, for each shard. */
+  private Optional<IntToLongFunction> limits = Optional.empty();
 
   Positions(String cluster, int shardCount, int firstShard, long[] positions) {
     this.shardCount = shardCount;
@@ -29,6 +33,41 @@ final class Positions {
 
   WatchToken token() {
     return token;
+  }
+
+  void limit(Optional<IntToLongFunction> newLimits) {
+    limits = newLimits;
+  }
+
+  boolean isLimited() {
+    return limits.isPresent();
+  }
+
+  boolean isAtLimit(int shard) {
+    return limits.isPresent() && of(shard) >= limits.get().applyAsLong(shard);
+  }
+
+  boolean areAllAtLimits() {
+    return IntStream.range(firstShard, firstShard + positions.length).allMatch(this::isAtLimit);
+  }
+
+  /** The response to a poll of {@code shards}, without what lies beyond the limits. */
+  PollResponse clip(List<Integer> shards, PollResponse response) {
+    if (limits.isEmpty()) {
+      return response;
+    }
+    IntToLongFunction limit = limits.get();
+    PollResponse.Builder clipped = response.toBuilder().clearChanges();
+    for (KeyEvent event : response.getChangesList()) {
+      // SAFETY feed-stops-at-its-cut: a later change may be half of a transaction
+      if (event.getVersion() <= limit.applyAsLong(KeySlot.shard(event.getKey(), shardCount))) {
+        clipped.addChanges(event);
+      }
+    }
+    for (int i = 0; i < response.getPositionsCount(); i++) {
+      clipped.setPositions(i, Math.min(response.getPositions(i), limit.applyAsLong(shards.get(i))));
+    }
+    return clipped.build();
   }
 
   /** Whether the response to a poll of {@code shards} moves any of them. */

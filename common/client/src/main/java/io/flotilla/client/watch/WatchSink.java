@@ -1,6 +1,7 @@
 package io.flotilla.client.watch;
 
 import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.KeyEvent;
 import java.util.List;
 
 /** Receives the results of a {@link Watcher}, on the loop. Not for applications. */
@@ -10,6 +11,9 @@ public interface WatchSink {
 
   /** Whether it takes changes now. After false, it must call {@link Watcher#resume}. */
   boolean hasRoom();
+
+  /** Shows the messages of the changes that the next call of {@link #advanced} brings. */
+  default void read(List<KeyEvent> events) {}
 
   /** Takes the changes up to {@code token}. There may be none. */
   void advanced(List<KeyChange> changes, WatchToken token);

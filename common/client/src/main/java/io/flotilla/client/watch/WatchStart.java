@@ -27,6 +27,7 @@ final class WatchStart {
   private final Timeout deadline;
   private final TreeMap<Integer, Long> heads = new TreeMap<>();
   private List<Integer> shards = List.of();
+  private boolean isDurable = true;
   private Optional<long[]> given = Optional.empty();
   private PollResponse lastFailure =
       PollLinks.failure(RpcFailure.Code.UNAVAILABLE, "a watched shard has no leader");
@@ -90,6 +91,7 @@ final class WatchStart {
 
   private void answered(List<Integer> asked, PollResponse response, int attempts) {
     if (response.getIsLeader()) {
+      isDurable &= response.getIsDurable();
       for (int i = 0; i < asked.size(); i++) {
         heads.put(asked.get(i), response.getPositions(i));
       }
@@ -124,7 +126,9 @@ final class WatchStart {
     }
     int shardCount = client.routes().map().orElseThrow().shardCount();
     watcher.begin(
-        shards, new Positions(client.routes().maps().cluster(), shardCount, shards.get(0), start));
+        shards,
+        new Positions(client.routes().maps().cluster(), shardCount, shards.get(0), start),
+        isDurable);
   }
 
   private void timedOut() {

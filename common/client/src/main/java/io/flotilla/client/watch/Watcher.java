@@ -13,14 +13,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 
 /**
  * Runs one watch. Each shard is in exactly one place: in the poll of its owner, in a search, in a
- * pause before a retry, or held until the sink has room. So only one response can advance it.
+ * pause before a retry, or held until the sink has room or a stop is lifted. So only one response
+ * can advance it.
  *
  * <p>Owned by the loop. Not for applications.
  */
 public final class Watcher {
+  /** A paced watch pauses after a response that is smaller than this. */
+  private static final int SMALL_RESPONSE_BYTES = 64 << 10;
+
   private final Watchers client;
   private final WatchSpec spec;
   private final long deadlineNanos;
@@ -30,6 +35,8 @@ public final class Watcher {
   private Optional<Positions> positions = Optional.empty();
   private Optional<WatchStart> starting = Optional.empty();
   private long reservedBytes;
+  private long paceNanos;
+  private boolean isDurable;
   private boolean isOver;
 
   private record Sent(List<Integer> shards, Runnable cancel) {}
@@ -76,6 +83,39 @@ public final class Watcher {
     follow(shards);
   }
 
+  /** Pauses for {@code nanos} after each small response, so that the next one brings more. */
+  public void pace(long nanos) {
+    paceNanos = nanos;
+  }
+
+  /** Delivers each shard only up to its limit, until {@link #goOn}. The watch must have started. */
+  public void stopAt(IntToLongFunction limits) {
+    positions().limit(Optional.of(limits));
+    // A waiting poll would report the changes of other keys only after seconds.
+    for (Sent sent : polls.values()) {
+      sent.cancel().run();
+      held.addAll(sent.shards());
+    }
+    polls.clear();
+    resume();
+  }
+
+  /** Whether every shard is at its limit. */
+  public boolean hasStopped() {
+    return positions().areAllAtLimits();
+  }
+
+  /** Lifts the limits. */
+  public void goOn() {
+    positions().limit(Optional.empty());
+    resume();
+  }
+
+  /** Whether all leaders kept their history on disk when the watch started. */
+  public boolean isDurable() {
+    return isDurable;
+  }
+
   /** Ends the watch without telling the sink. */
   public void close() {
     isOver = true;
@@ -108,7 +148,8 @@ public final class Watcher {
     }
   }
 
-  void begin(List<Integer> shards, Positions start) {
+  void begin(List<Integer> shards, Positions start, boolean isOnDisk) {
+    isDurable = isOnDisk;
     starting = Optional.empty();
     positions = Optional.of(start);
     sink.started(start.token());
@@ -128,7 +169,9 @@ public final class Watcher {
     if (!sink.hasRoom()) {
       held.addAll(shards);
     } else if (!isOver) {
-      client.routes().byOwner(shards).forEach((gid, owned) -> pollOwner(gid, owned, failures));
+      List<Integer> open = new ArrayList<>();
+      shards.forEach(shard -> (positions().isAtLimit(shard) ? held : open).add(shard));
+      client.routes().byOwner(open).forEach((gid, owned) -> pollOwner(gid, owned, failures));
     }
   }
 
@@ -140,7 +183,8 @@ public final class Watcher {
     }
     Collections.sort(shards);
     // A leader's prompt answer ends a series of failures.
-    PollRequest.Mode mode = failures.count() == 0 ? PollRequest.Mode.WAIT : PollRequest.Mode.READ;
+    boolean mayWait = failures.count() == 0 && !positions().isLimited();
+    PollRequest.Mode mode = mayWait ? PollRequest.Mode.WAIT : PollRequest.Mode.READ;
     Runnable cancel =
         askLeader(
             poll(mode, gid, shards),
@@ -152,16 +196,22 @@ public final class Watcher {
   }
 
   private void answered(List<Integer> shards, PollResponse response, Failures failures) {
+    // The changes below a limit exist, so a leader without them is new or deposed.
+    boolean lags =
+        positions().isLimited()
+            && response.getMissingCount() == 0
+            && !positions().isAdvancedBy(shards, response);
     if (!deliver(shards, response)) {
       follow(shards);
-    } else if (!response.getIsLeader()) {
+    } else if (!response.getIsLeader() || lags) {
       retry(shards, failures);
     } else {
       Set<Integer> absent = new TreeSet<>();
       response.getAbsentList().forEach(each -> absent.add(each.getShard()));
       Set<Integer> missing = new TreeSet<>(response.getMissingList());
       missing.removeAll(absent);
-      follow(
+      followAfter(
+          response,
           shards.stream()
               .filter(shard -> !absent.contains(shard) && !missing.contains(shard))
               .toList());
@@ -174,12 +224,25 @@ public final class Watcher {
     }
   }
 
+  private void followAfter(PollResponse response, List<Integer> shards) {
+    if (paceNanos > 0
+        && !positions().isLimited()
+        && response.getChangesCount() > 0
+        && response.getSerializedSize() < SMALL_RESPONSE_BYTES) {
+      client.loop().schedule(paceNanos, () -> follow(shards));
+    } else {
+      follow(shards);
+    }
+  }
+
   /** Gives a response to the sink. Without room it is dropped, and must be polled again. */
   boolean deliver(List<Integer> shards, PollResponse response) {
     if (!sink.hasRoom()) {
       return false;
     }
-    List<KeyChange> changes = positions().advance(shards, response);
+    PollResponse taken = positions().clip(shards, response);
+    List<KeyChange> changes = positions().advance(shards, taken);
+    sink.read(taken.getChangesList());
     sink.advanced(changes, positions().token());
     return true;
   }

@@ -70,7 +70,8 @@ public final class Watchers {
     return links;
   }
 
-  EventLoop loop() {
+  /** The loop that owns the watches. */
+  public EventLoop loop() {
     return seams.loop();
   }
 

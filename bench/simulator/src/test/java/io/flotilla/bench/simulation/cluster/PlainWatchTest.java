@@ -9,6 +9,8 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.client.watch.WatchToken;
+import io.flotilla.v1.FeedRequest;
+import io.flotilla.v1.FeedResponse;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;
 import io.flotilla.v1.PollResponse;
@@ -161,6 +163,23 @@ final class PlainWatchTest extends WatchScene {
     prefixes.forEach(RpcStream::close);
 
     assertThat(openUntilBusy(ofKey)).hasSizeGreaterThan(3 * prefixes.size());
+  }
+
+  @Test
+  void anyNodeServesAFeedThatResumesFromItsCuts() {
+    scene.cluster().awaitLatestLevel();
+    FeedRequest.Builder feed = FeedRequest.newBuilder().setIntervalMs(100);
+    FeedResponse first = open(1, "Feed", feed.build(), FeedResponse.parser()).frames.get(0);
+    put(KEY, "one");
+
+    feed.setToken(first.getCut().getToken());
+    List<FeedResponse> resumed = open(2, "Feed", feed.build(), FeedResponse.parser()).frames;
+    assertThat(resumed.get(0).getChangesList())
+        .singleElement()
+        .matches(change -> change.getValue().toStringUtf8().equals("one"));
+    assertThat(resumed.subList(1, resumed.size())).isNotEmpty().allMatch(FeedResponse::hasCut);
+    assertThat(open(2, "Feed", feed.setToken("w1x").build(), FeedResponse.parser()).end)
+        .isCompletedWithValue(RpcFailure.Code.INVALID_ARGUMENT);
   }
 
   private List<RpcStream> openUntilBusy(WatchKeysRequest first) {

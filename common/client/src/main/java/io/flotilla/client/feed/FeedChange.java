@@ -1,0 +1,45 @@
+package io.flotilla.client.feed;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.KeyEvent;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One change of a key in a {@link Feed}.
+ *
+ * @param key the key
+ * @param value its whole new value; empty if it was deleted
+ * @param version its new version; a deletion has one too
+ * @param deadline when the key or its lease was due at the time of the change; empty for never
+ * @param isExpired whether it was deleted because its time to live or lease ended
+ */
+public record FeedChange(
+    ByteString key,
+    Optional<ByteString> value,
+    long version,
+    Optional<Instant> deadline,
+    boolean isExpired) {
+  /** The change that a message describes. */
+  public static FeedChange of(KeyEvent event) {
+    long millis = event.getExpiresAtMs();
+    return new FeedChange(
+        event.getKey(),
+        event.getDeleted() ? Optional.empty() : Optional.of(event.getValue()),
+        event.getVersion(),
+        millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis)),
+        event.getExpired());
+  }
+
+  /** This change as a message, for storing or sending it. */
+  public KeyEvent toMessage() {
+    return KeyEvent.newBuilder()
+        .setKey(key)
+        .setValue(value.orElse(ByteString.EMPTY))
+        .setVersion(version)
+        .setDeleted(value.isEmpty())
+        .setExpired(isExpired)
+        .setExpiresAtMs(deadline.map(Instant::toEpochMilli).orElse(0L))
+        .build();
+  }
+}

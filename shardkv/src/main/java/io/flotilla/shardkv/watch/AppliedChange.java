@@ -1,0 +1,20 @@
+package io.flotilla.shardkv.watch;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+
+/**
+ * A change of a key, as the history records it.
+ *
+ * @param previous the key's version before the change; 0 if it was absent
+ * @param value the new value; empty if the key was removed
+ * @param deadline when the key or its lease is due; 0 for never
+ * @param isJoined whether the shard's previous change is of the same log entry
+ */
+record AppliedChange(
+    ByteString key,
+    long previous,
+    Optional<ByteString> value,
+    long deadline,
+    boolean isExpired,
+    boolean isJoined) {}
