@@ -11,6 +11,7 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingLimit;
 import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.routing.Endpoints;
 import io.flotilla.client.routing.ShardRouter;
@@ -382,6 +383,19 @@ final class ClientCore {
       result.completeExceptionally(busy);
     }
     return bulk.isWrite() ? track(options, result) : options.deliver(result);
+  }
+
+  CompletableFuture<Long> deleteRange(
+      CallOptions options,
+      KeyValueStore parts,
+      Function<RangeDelete, CompletableFuture<Long>> start) {
+    try { // Only checks for room. From now on the steps count.
+      enter(options, 0);
+      pending.release(0);
+    } catch (FlotillaException busy) {
+      return track(options, CompletableFuture.failedFuture(busy));
+    }
+    return track(options, start.apply(new RangeDelete(parts, seams.loop().newFuture())));
   }
 
   /** Returns the caller's future for a write that consists of several calls. */

@@ -12,6 +12,7 @@ import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
@@ -199,6 +200,18 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
     return bulk(Bulk.delete(keys));
+  }
+
+  @Override
+  public CompletableFuture<Long> deleteRange(Range range) {
+    return core.deleteRange(
+        options, new FlotillaClient(core, options.forParts()), call -> call.start(range));
+  }
+
+  @Override
+  public CompletableFuture<Long> deleteEverything() {
+    return core.deleteRange(
+        options, new FlotillaClient(core, options.forParts()), RangeDelete::startEverything);
   }
 
   private <T> CompletableFuture<T> bulk(Bulk<?, T> bulk) {

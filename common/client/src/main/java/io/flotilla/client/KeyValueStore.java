@@ -8,6 +8,7 @@ import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -304,6 +305,24 @@ public interface KeyValueStore extends AutoCloseable {
   /** Removes keys in the way of {@link #putAll}. The result is the number that existed. */
   default CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
     return Bulk.delete(keys).run(this);
+  }
+
+  /**
+   * Removes the keys of {@code range}, and returns their number. The servers do that in steps, each
+   * of which has its own deadline. Up to 1,000 keys within one {@code {tag}} go atomically. In a
+   * larger range, a key that is written during the call may stay. A key that is written after the
+   * call has ended always stays, however it has ended.
+   *
+   * <p>After UNKNOWN_OUTCOME some keys may be gone, and the same call removes the rest. A range
+   * with a limit, or with neither a prefix nor a bound, fails with INVALID_ARGUMENT.
+   */
+  default CompletableFuture<Long> deleteRange(Range range) {
+    return new RangeDelete(this, new CompletableFuture<>()).start(range);
+  }
+
+  /** Removes every key of the store, in the way of {@link #deleteRange}. */
+  default CompletableFuture<Long> deleteEverything() {
+    return new RangeDelete(this, new CompletableFuture<>()).startEverything();
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An atomic change of several keys. Immutable: each method returns a new transaction.
@@ -83,6 +85,20 @@ public record Transaction(TransactRequest request) {
     return Compare.newBuilder().setKey(key).setValue(value).build();
   }
 
+  /**
+   * Holds if no key has been created, changed or removed in the part of {@code range} that {@code
+   * page} covers. The page is the result of a scan of that range, which must be within one {@code
+   * {tag}}.
+   */
+  public static Compare unchanged(Range range, ScanPage page) {
+    return RangeRequests.unchanged(range.request(), page);
+  }
+
+  /** Holds if {@code range} has no key. It must be within one {@code {tag}}. */
+  public static Compare empty(Range range) {
+    return unchanged(range, new ScanPage(List.of(), Optional.empty()));
+  }
+
   /** Sets {@code key} to {@code value}. */
   public static Write put(ByteString key, ByteString value) {
     return Write.newBuilder().setKey(key).setPut(value).build();
@@ -104,6 +120,14 @@ public record Transaction(TransactRequest request) {
   /** Appends {@code value} to the current value. An absent key counts as empty. */
   public static Write append(ByteString key, ByteString value) {
     return Write.newBuilder().setKey(key).setAppend(value).build();
+  }
+
+  /**
+   * Adds {@code delta} to a 64-bit integer in decimal text. An absent key counts as 0. Another
+   * value, or a sum out of range, fails the whole transaction with INVALID_ARGUMENT.
+   */
+  public static Write increment(ByteString key, long delta) {
+    return Write.newBuilder().setKey(key).setIncrement(delta).build();
   }
 
   /** Removes {@code key} if it exists. */

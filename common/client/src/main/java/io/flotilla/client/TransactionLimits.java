@@ -2,8 +2,10 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.OpId;
+import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
@@ -16,8 +18,17 @@ public final class TransactionLimits {
   /** Distinct keys of a transaction; also the length of each of its four lists. */
   public static final int KEYS_MAX = 128;
 
-  /** Bytes of all keys and values in a transaction, in both branches. */
+  /**
+   * Bytes of the keys and written values of a transaction, in both branches. The values that it
+   * compares, and those that it reads, may each have as many again.
+   */
   public static final int BYTES_MAX = KeyLimits.VALUE_BYTES_MAX;
+
+  /** Bytes of keys that do not count, so that a value of the greatest size can be rewritten. */
+  public static final int FREE_KEY_BYTES = 32 << 10;
+
+  /** The keys in all ranges that a transaction compares. */
+  public static final int RANGE_KEYS_MAX = KeyLimits.SCAN_ROWS_MAX;
 
   /** The longest time for which an undecided transaction may ask to keep a lock. */
   public static final int HOLD_MILLIS_MAX = 8_000;
@@ -57,35 +68,88 @@ public final class TransactionLimits {
             "a transaction has at most " + KEYS_MAX + " compares, reads, and writes in a branch");
       }
     }
-    long bytes = 0;
     Optional<String> problem = isKnown(request) ? Optional.empty() : unknown("an option");
     problem = problem.or(() -> idProblem(request));
-    for (ByteString key : keys) {
-      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
-        return Optional.of(
-            "a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes, this one has " + key.size());
-      }
-      bytes += key.size();
-    }
     for (Compare compare : request.getComparesList()) {
       problem = problem.or(() -> compareProblem(compare));
-      bytes += compare.getValue().size();
+    }
+    for (ByteString key : keys) {
+      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+        return problem.or(
+            () ->
+                Optional.of(
+                    "a key has 1 to "
+                        + KeyLimits.KEY_BYTES_MAX
+                        + " bytes, this one has "
+                        + key.size()));
+      }
     }
     for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
       for (Write write : branch) {
         problem = problem.or(() -> writeProblem(write));
-        bytes +=
-            write.getPut().size()
-                + write.getAppend().size()
-                + write.getExpiry().getLease().getKey().size();
       }
     }
-    return bytes <= BYTES_MAX
-        ? problem
-        : Optional.of("a transaction has at most " + BYTES_MAX + " bytes, this one has " + bytes);
+    return problem.or(Size.of(request)::problem);
   }
 
-  /** The keys that {@code request} compares, writes or reads, with repetitions. */
+  /** The bytes of all keys and values in {@code request}. */
+  public static long bytes(TransactRequest request) {
+    Size size = Size.of(request);
+    return size.keys() + size.written() + size.compared();
+  }
+
+  /** The bytes of a transaction by their kind, and the number of keys in its ranges. */
+  private record Size(long keys, long written, long compared, long rangeKeys) {
+    static Size of(TransactRequest request) {
+      long keys = 0;
+      long written = 0;
+      long compared = 0;
+      long rangeKeys = 0;
+      for (ByteString key : request.getReadsList()) {
+        keys += key.size();
+      }
+      for (Compare compare : request.getComparesList()) {
+        RangeState range = compare.getRange();
+        // A lock stores a range's prefix, and two bounds that may be made of it.
+        keys +=
+            (compare.hasRange() ? 3L : 1L) * compare.getKey().size()
+                + range.getFrom().size()
+                + range.getTo().size();
+        compared += compare.getValue().size();
+        rangeKeys += Integer.toUnsignedLong(range.getCount());
+      }
+      for (List<Write> branch : List.of(request.getThenList(), request.getOtherwiseList())) {
+        for (Write write : branch) {
+          keys += write.getKey().size() + write.getExpiry().getLease().getKey().size();
+          written += write.getPut().size() + write.getAppend().size();
+        }
+      }
+      return new Size(keys, written, compared, rangeKeys);
+    }
+
+    Optional<String> problem() {
+      long counted = written + Math.max(0, keys - FREE_KEY_BYTES);
+      if (counted > BYTES_MAX) {
+        return Optional.of(
+            "a transaction has at most " + BYTES_MAX + " bytes, this one has " + counted);
+      }
+      if (compared > BYTES_MAX) {
+        return Optional.of("a transaction compares at most " + BYTES_MAX + " bytes of values");
+      }
+      return rangeKeys > RANGE_KEYS_MAX
+          ? Optional.of(
+              "the ranges of a transaction have at most "
+                  + RANGE_KEYS_MAX
+                  + " keys, these have "
+                  + rangeKeys)
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * The keys that {@code request} compares, writes or reads, with repetitions. A range counts as
+   * its prefix.
+   */
   public static List<ByteString> keys(TransactRequest request) {
     List<ByteString> keys = new ArrayList<>(request.getReadsList());
     request.getComparesList().forEach(compare -> keys.add(compare.getKey()));
@@ -113,8 +177,13 @@ public final class TransactionLimits {
   }
 
   private static Optional<String> compareProblem(Compare compare) {
-    if (compare.getIsCase() == Compare.IsCase.IS_NOT_SET || !isKnown(compare)) {
+    if (compare.getIsCase() == Compare.IsCase.IS_NOT_SET
+        || !isKnown(compare)
+        || !isKnown(compare.getRange())) {
       return unknown("a compare");
+    }
+    if (compare.hasRange()) {
+      return RangeRequests.problemOf(compare.getKey(), compare.getRange());
     }
     return compare.getVersion() < 0
         ? Optional.of("a version is 0 to " + Long.MAX_VALUE)

@@ -42,6 +42,15 @@ public final class TransactionScope {
     return keys.version(key);
   }
 
+  /**
+   * Reads a page of a range within one {@code {tag}}, as this run's earlier writes left it. Those
+   * keys have version 0. The run commits only if no key was created, changed or removed in the part
+   * of the range that the page covers.
+   */
+  public CompletableFuture<ScanPage> scan(Range range) {
+    return keys.scan(range);
+  }
+
   /** Sets {@code key} to {@code value}. */
   public void put(ByteString key, ByteString value) {
     keys.write(Transaction.put(key, value));
@@ -69,6 +78,19 @@ public final class TransactionScope {
   /** Appends {@code value} without reading the key, so it causes no conflict. */
   public void append(ByteString key, ByteString value) {
     keys.write(Transaction.append(key, value));
+  }
+
+  /**
+   * Adds to a number without reading the key, so it causes no conflict. See {@link
+   * Transaction#increment}.
+   */
+  public void increment(ByteString key, long delta) {
+    keys.write(Transaction.increment(key, delta));
+  }
+
+  /** Increments a key that is text. */
+  public void increment(String key, long delta) {
+    increment(ByteString.copyFromUtf8(key), delta);
   }
 
   /** Removes {@code key} if it exists. */

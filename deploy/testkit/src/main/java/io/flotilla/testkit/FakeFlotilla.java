@@ -150,7 +150,7 @@ public final class FakeFlotilla implements KeyValueStore {
         () -> {},
         () -> {
           priority.before(operation);
-          return new FakeOperations(rows, expiry).execute(operation.build());
+          return new FakeOperations(rows, expiry).execute(key, operation.build());
         },
         result);
   }

@@ -2,12 +2,15 @@ package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.AppendResponse;
 import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.DeleteIfVersionRequest;
 import io.flotilla.v1.DeleteIfVersionResponse;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
@@ -19,6 +22,9 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Executes the operations on one key. {@code KeyValueStore} has checked their arguments. */
 final class FakeOperations {
@@ -30,12 +36,15 @@ final class FakeOperations {
     this.expiry = expiry;
   }
 
-  Outcome execute(Operation call) {
-    return execute(call, Outcome.newBuilder()).build();
+  /**
+   * @param key the key that has routed the call
+   */
+  Outcome execute(ByteString key, Operation call) {
+    return execute(key, call, Outcome.newBuilder()).build();
   }
 
   /** The switch has no default, so a new operation does not compile until the fake has it. */
-  private Outcome.Builder execute(Operation call, Outcome.Builder outcome) {
+  private Outcome.Builder execute(ByteString key, Operation call, Outcome.Builder outcome) {
     return switch (call.getRequestCase()) {
       case GET -> outcome.setGet(get(call.getGet()));
       case PUT ->
@@ -59,6 +68,9 @@ final class FakeOperations {
       case PUT_WITH -> outcome.setPutWith(expiry.put(call.getPutWith()));
       case TOUCH -> outcome.setTouch(expiry.touch(call.getTouch()));
       case LEASE -> outcome.setLease(expiry.lease(call.getLease()));
+      case DELETE_RANGE ->
+          outcome.setDeleteRange(
+              deleteRange(KeySlot.shard(key, FakeRows.SHARDS), call.getDeleteRange()));
       case SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, REQUEST_NOT_SET ->
           throw new FlotillaException(
               FlotillaException.Code.UNSUPPORTED, "the fake has no raw " + call.getRequestCase());
@@ -103,21 +115,35 @@ final class FakeOperations {
         .setVersion(rows.get(key).getVersion());
   }
 
+  /** No step of the fake can come late, so one step does a whole shard, without a ceiling. */
+  private DeleteRangeResponse.Builder deleteRange(int shard, DeleteRangeRequest range) {
+    List<KeyValue> found =
+        rows.within(range.getPrefix(), range.getFrom(), range.getTo()).stream()
+            .filter(row -> KeySlot.shard(row.getKey(), FakeRows.SHARDS) == shard)
+            .toList();
+    found.forEach(row -> rows.delete(row.getKey()));
+    return DeleteRangeResponse.newBuilder().setDeleted(found.size()).setShardCount(FakeRows.SHARDS);
+  }
+
   private long increment(IncrementRequest request) {
     KeyValue.Builder row = rows.get(request.getKey()).toBuilder();
-    long old = 0;
-    if (rows.has(request.getKey())) {
-      old =
-          DecimalValue.parse(row.getValue())
-              .orElseThrow(
-                  () -> Refusals.invalid("the key's value is not a decimal 64-bit integer"));
-    } else if (request.getTtlMs() != 0) {
+    if (!rows.has(request.getKey()) && request.getTtlMs() != 0) {
       row.setExpiresAtMs(expiry.nowMillis() + request.getTtlMs());
     }
-    long sum = old + request.getDelta();
-    Refusals.require(
-        (sum < old) == (request.getDelta() < 0), "the sum does not fit a signed 64-bit integer");
+    long sum =
+        sum(Optional.of(row.getValue()).filter(any -> rows.has(row.getKey())), request.getDelta());
     rows.put(row.setValue(DecimalValue.of(sum)));
+    return sum;
+  }
+
+  static long sum(Optional<ByteString> value, long delta) {
+    long old =
+        value
+            .map(DecimalValue::parse)
+            .orElse(OptionalLong.of(0))
+            .orElseThrow(() -> Refusals.invalid("the key's value is not a decimal 64-bit integer"));
+    long sum = old + delta;
+    Refusals.require((sum < old) == (delta < 0), "the sum does not fit a signed 64-bit integer");
     return sum;
   }
 }

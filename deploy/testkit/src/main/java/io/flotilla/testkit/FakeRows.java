@@ -42,6 +42,15 @@ final class FakeRows {
     return Collections.unmodifiableNavigableMap(rows);
   }
 
+  /** The rows with a prefix, from {@code from} on, and below {@code to} unless that is empty. */
+  List<KeyValue> within(ByteString prefix, ByteString from, ByteString to) {
+    return rows.tailMap(prefix).values().stream()
+        .takeWhile(row -> row.getKey().startsWith(prefix))
+        .filter(row -> KeyOrder.compare(row.getKey(), from) >= 0)
+        .filter(row -> to.isEmpty() || KeyOrder.compare(row.getKey(), to) < 0)
+        .toList();
+  }
+
   /** Stores a value that does not expire, and returns its version. */
   long put(ByteString key, ByteString value) {
     return put(KeyValue.newBuilder().setKey(key).setValue(value));

@@ -1,10 +1,12 @@
 package io.flotilla.testkit;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
 import java.util.Comparator;
@@ -60,15 +62,22 @@ final class FakeTransactions {
       case VERSION -> row.getVersion() == compare.getVersion();
       case PRESENT -> rows.has(row.getKey()) == compare.getPresent();
       case VALUE -> rows.has(row.getKey()) && row.getValue().equals(compare.getValue());
+      case RANGE -> holds(compare.getKey(), compare.getRange());
       case IS_NOT_SET -> false;
     };
+  }
+
+  private boolean holds(ByteString prefix, RangeState range) {
+    List<KeyValue> found = rows.within(prefix, range.getFrom(), range.getTo());
+    return found.size() == range.getCount()
+        && found.stream().allMatch(row -> row.getVersion() <= range.getNewest());
   }
 
   private void requirePossible(List<Write> writes) {
     Map<ByteString, KeyValue> planned = new HashMap<>();
     for (Write write : writes) {
       KeyValue before = planned.getOrDefault(write.getKey(), rows.get(write.getKey()));
-      KeyValue after = after(before, write);
+      KeyValue after = write.hasIncrement() ? before : after(Optional.of(before), write);
       FakeRows.requireValueSize(after.getValue().size());
       expiry.requireLease(write.getExpiry());
       expiry.requireRoom(
@@ -77,6 +86,8 @@ final class FakeTransactions {
           writes.stream().filter(each -> each.getExpiry().equals(write.getExpiry())).count());
       planned.put(write.getKey(), after);
     }
+    // Only this finds the values that increments add to.
+    netEffects(writes);
   }
 
   /** One change for each key, in the order of their last writes. Empty for a delete. */
@@ -84,18 +95,22 @@ final class FakeTransactions {
     Map<ByteString, Optional<KeyValue>> effects = new LinkedHashMap<>();
     for (Write write : writes) {
       ByteString key = write.getKey();
-      KeyValue before =
+      Optional<KeyValue> before =
           effects
-              .getOrDefault(key, Optional.of(rows.get(key)))
-              .filter(row -> !expiry.isDue(row.getExpiresAtMs()))
-              .orElse(KeyValue.newBuilder().setKey(key).build());
+              .getOrDefault(key, Optional.of(rows.get(key)).filter(row -> rows.has(key)))
+              .filter(row -> !expiry.isDue(row.getExpiresAtMs()));
       effects.remove(key);
       effects.put(key, write.hasDelete() ? Optional.empty() : Optional.of(after(before, write)));
     }
     return effects;
   }
 
-  private KeyValue after(KeyValue before, Write write) {
+  private KeyValue after(Optional<KeyValue> found, Write write) {
+    KeyValue before = found.orElse(KeyValue.newBuilder().setKey(write.getKey()).build());
+    if (write.hasIncrement()) {
+      long sum = FakeOperations.sum(found.map(KeyValue::getValue), write.getIncrement());
+      return before.toBuilder().setValue(DecimalValue.of(sum)).build();
+    }
     return write.hasAppend()
         ? before.toBuilder().setValue(before.getValue().concat(write.getAppend())).build()
         : expiry.row(write.getKey(), write.getPut(), write.getExpiry());

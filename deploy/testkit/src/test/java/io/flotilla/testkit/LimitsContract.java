@@ -108,7 +108,27 @@ interface LimitsContract {
 
     assertThat(store().transact(Transaction.always().read(key)).join().rows()).hasSize(1);
     assertInvalid(store().transact(Transaction.always().read(key, key)));
-    assertInvalid(store().transact(Transaction.always().then(Transaction.put(key, LARGEST))));
+  }
+
+  @Test
+  default void theLargestValueIsRewrittenInATransactionButTwoAreNot() {
+    ByteString key = copyFromUtf8("{rewritten}" + "k".repeat(KeyLimits.KEY_BYTES_MAX - 11));
+    ByteString other = LARGEST.substring(1).concat(A);
+    store().put(key, LARGEST).join();
+
+    store().atomically(tx -> tx.get(key).thenAccept(old -> tx.put(key, other))).join();
+    Transaction swap =
+        Transaction.when(Transaction.value(key, other)).then(Transaction.put(key, LARGEST));
+    // A key that is read makes its shard store the part in a lock, whichever groups there are.
+    for (String tag : List.of("{a}", "{b}", "{c}")) {
+      swap = swap.then(Transaction.delete(copyFromUtf8(tag + "rewritten")));
+    }
+
+    assertThat(store().transact(swap.read(key)).join().succeeded()).isTrue();
+    assertThat(store().get(key).join().orElseThrow().equals(LARGEST)).isTrue();
+    assertInvalid(store().transact(swap.then(Transaction.put(A, A))));
+    assertInvalid(
+        store().transact(Transaction.when(Transaction.value(key, other), Transaction.value(A, A))));
   }
 
   @Test

@@ -57,7 +57,7 @@ final class RandomCalls {
     try (Watch watch = store.watch(WatchSpec.prefix(copyFromUtf8(prefix))).join()) {
       grant(keys.get(0)).join();
       for (int i = 0; i < CALLS; i++) {
-        int kind = random.nextInt(26);
+        int kind = random.nextInt(28);
         ByteString key = pick(keys);
         story.add(i + ": call " + kind + " of " + key.toStringUtf8() + ": " + end(call(kind, key)));
       }
@@ -93,6 +93,8 @@ final class RandomCalls {
               .getResponse(key, ReadLevel.LINEARIZABLE)
               .thenApply(
                   got -> List.of(got.getFound(), got.getLease() > 0, got.getExpiresAtMs() > 0));
+      case 22 -> store.deleteRange(range());
+      case 23 -> scanOwnWrites();
       default -> transact();
     };
   }
@@ -111,8 +113,29 @@ final class RandomCalls {
             page -> List.of(rows(page.getRowsList()), page.getRanged(), page.getCoveredCount()));
   }
 
+  private CompletableFuture<?> scanOwnWrites() {
+    Range range = range(prefix + "{a}");
+    ByteString deleted = pick(keys);
+    ByteString appended = pick(keys);
+    return store.atomically(
+        tx -> {
+          tx.delete(deleted);
+          tx.append(appended, copyFromUtf8("1"));
+          return tx.scan(range)
+              .thenApply(
+                  page ->
+                      page.rows().stream()
+                          .map(row -> row.key().concat(row.value().value()).toStringUtf8())
+                          .toList());
+        });
+  }
+
   private Range range() {
-    Range range = Range.prefix(prefix);
+    return range(prefix);
+  }
+
+  private Range range(String start) {
+    Range range = Range.prefix(start);
     for (int option = 0; option < 6; option++) {
       if (random.nextInt(3) == 0) {
         range =
@@ -135,6 +158,10 @@ final class RandomCalls {
     List<Write> then = some(3, this::write);
     if (random.nextInt(3) == 0) {
       then.add(Transaction.put(lease.key(), value(), PutOptions.lease(lease)));
+    } else if (random.nextBoolean()) {
+      then.add(
+          random.nextInt(then.size() + 1),
+          Transaction.increment(pick(keys), random.nextInt(-2, 3)));
     }
     return store
         .transact(
@@ -149,8 +176,9 @@ final class RandomCalls {
 
   private Compare compare() {
     ByteString key = pick(keys);
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
       case 0 -> Transaction.present(key);
+      case 3 -> Transaction.empty(Range.prefix(prefix + "{a}").from(key));
       case 1 -> Transaction.absent(key);
       case 2 -> Transaction.value(key, value());
       default -> Transaction.version(key, version(key));

@@ -32,7 +32,11 @@ import org.junit.jupiter.api.Test;
 
 /** What the cluster and the fake both promise. Each test uses its own keys. */
 abstract class StoreContract
-    implements CoordinationContract, WatchContract, AtomicallyContract, LimitsContract {
+    implements RangesContract,
+        CoordinationContract,
+        WatchContract,
+        AtomicallyContract,
+        LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");
   static final Duration HOUR = Duration.ofHours(1);

@@ -18,7 +18,8 @@ import java.util.Optional;
 /**
  * Encodes commands for the log. Each starts with a version byte and a tag byte. {@link ChangeCodec}
  * encodes changes of one key, {@link ExpiryCodec} the commands that carry a time, and {@link
- * TransactionWriter} those of transactions. All other commands continue with a protobuf message.
+ * TransactionWriter} those of transactions and range deletes. All other commands continue with a
+ * protobuf message.
  *
  * <p>Decoding accepts any bytes and never throws. Stateless; any thread.
  */
@@ -34,6 +35,7 @@ public final class KvCommandCodec {
   private static final byte DECIDE = 41;
   private static final byte SETTLE = 42;
   private static final byte DECIDE_ONCE = 43;
+  private static final byte DELETE_RANGE = 45;
   private static final byte RESERVED = 50;
 
   /** Version and tag. */
@@ -54,6 +56,8 @@ public final class KvCommandCodec {
           decide.request().isPresent() ? DECIDE_ONCE : DECIDE, TransactionWriter.encode(decide));
     } else if (command instanceof KvCommand.Prepare prepare) {
       return tagged(PREPARE, TransactionWriter.encode(prepare));
+    } else if (command instanceof KvCommand.DeleteRange step) {
+      return tagged(DELETE_RANGE, TransactionWriter.encode(step));
     } else if (command instanceof KvCommand.Settle settle) {
       return tagged(SETTLE, TransactionWriter.encode(settle));
     } else if (command instanceof KvCommand.Reserved step) {
@@ -100,6 +104,7 @@ public final class KvCommandCodec {
     boolean isOfTransaction = tag >= PREPARE && tag <= DECIDE_ONCE;
     return bytes.byteAt(0) == VERSION
         && (ChangeCodec.hasTag(tag)
+            || tag == DELETE_RANGE
             || isOfTransaction
             || tag == RESERVED
             || isOfGroup
@@ -126,6 +131,7 @@ public final class KvCommandCodec {
         case PREPARE -> TransactionReader.prepare(body).map(KvCommand.class::cast);
         case DECIDE, DECIDE_ONCE ->
             TransactionReader.decide(body, tag == DECIDE_ONCE).map(KvCommand.class::cast);
+        case DELETE_RANGE -> TransactionReader.deleteRange(body).map(KvCommand.class::cast);
         case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
         case RESERVED -> ReservedCodec.command(Operation.parseFrom(body));
         case DIGEST -> {
@@ -153,6 +159,7 @@ public final class KvCommandCodec {
         || bytes.byteAt(1) < CONTROL
         || ChangeCodec.hasTag(bytes.byteAt(1))
         || bytes.byteAt(1) == RESERVED
+        || bytes.byteAt(1) == DELETE_RANGE
         || bytes.byteAt(1) == PREPARE
         || bytes.byteAt(1) == DECIDE
         || bytes.byteAt(1) == DECIDE_ONCE) {

@@ -412,8 +412,15 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
   public void fetch(Part part, Runnable then) {
-    if (!store.fetch(Prefetch.rowsOf(part, states), then)) {
-      then.run();
+    Runnable fetchKeys =
+        () -> {
+          if (isClosed || !store.fetch(Prefetch.rowsOf(part, states), then)) {
+            then.run();
+          }
+        };
+    Optional<KvStore.AheadReader> ranges = RowWalks.of(part, states);
+    if (ranges.isEmpty() || !store.readAhead(ranges.get(), fetchKeys)) {
+      fetchKeys.run();
     }
   }
 

@@ -76,6 +76,9 @@ final class Prefetch {
           .ifPresent(key -> rows.add(new RowKey(home, RowKind.SESSION, key)));
     } else if (command instanceof KvCommand.Reserved reserved) {
       need(reserved);
+    } else if (command instanceof KvCommand.DeleteRange step) {
+      Namespace namespace = states.get(step.shard()).namespace(step.shard());
+      rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);

@@ -15,6 +15,8 @@ import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.PageRow;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -73,6 +75,12 @@ public final class ShardReads {
     ShardState state = states.get().get(shard);
     return id.block() < state.tally().expireBefore()
         || guard.ask(() -> SessionRows.isOver(rows, state.namespace(shard), id));
+  }
+
+  /** The first keys of a range in a shard that is served here. */
+  public List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
+    Namespace namespace = states.get().get(shard).namespace(shard);
+    return guard.ask(() -> store.scan(namespace, RowKind.DATA, range.from()).heads(range, max));
   }
 
   /** When a lease ends unless it is kept alive; in the past if it is gone. */

@@ -49,6 +49,12 @@ public record Answer(Kind kind, long version) {
     OTHER_LEASE(18),
     /** The lease has as many keys as it may. */
     LEASE_FULL(19),
+    /** A step of a range delete has reached the range's end. The number is its count of keys. */
+    RANGE_ENDED(20),
+    /** The same, but keys remain for a further step. */
+    RANGE_GOES_ON(21),
+    /** A step found a key above its ceiling, and removed nothing. The number is a new ceiling. */
+    RANGE_CHANGED(22),
     /** The shard belongs to a standby. */
     STANDBY(30),
     /** The shard is being restored. */
@@ -82,6 +88,11 @@ public record Answer(Kind kind, long version) {
       }
       return kinds;
     }
+  }
+
+  /** Whether the number is a version, and not a sum or a count. */
+  boolean hasVersion() {
+    return kind != Kind.INCREMENTED && kind != Kind.RANGE_ENDED && kind != Kind.RANGE_GOES_ON;
   }
 
   static Answer of(Kind kind) {

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
@@ -46,6 +47,8 @@ final class BranchRules {
       Planned after = new Planned(write.value().size(), write.lease());
       if (write.change() instanceof Change.Append) {
         after = new Planned(before.valueBytes() + after.valueBytes(), before.lease());
+      } else if (write.isIncrement()) {
+        after = new Planned(DecimalValue.BYTES_MAX, before.lease());
       }
       Optional<Kind> obstacle =
           after.valueBytes() > KeyLimits.VALUE_BYTES_MAX
@@ -56,13 +59,32 @@ final class BranchRules {
       }
       planned.put(write.key().bytes(), after);
     }
+    // SAFETY increments-are-checked-first: after the decision, one could no longer be refused
+    if (hasIncrement(writes)) {
+      return NetWrites.of(started(writes), this::row).obstacle();
+    }
     return Optional.empty();
+  }
+
+  private static boolean hasIncrement(List<Part.Write> writes) {
+    return writes.stream().anyMatch(Part.Write::isIncrement);
+  }
+
+  private Optional<Row> row(Part.Key key) throws StoreDamage {
+    return keys.get(key.shard(), key.bytes());
   }
 
   /** Removes the due keys of a part; false if the command lacks the time for that. */
   boolean clear(Part part) throws StoreDamage {
     for (Part.Claim claim : part.claims()) {
       if (!reaping.clear(claim.key().shard(), claim.key().bytes())) {
+        return false;
+      }
+    }
+    for (Part.Span span : part.spans()) {
+      int shard = span.prefix().shard();
+      if (states.time(shard).hasDeadlines()
+          && !reaping.clear(shard, keys.first(shard, span.range(), span.rowsMax()))) {
         return false;
       }
     }
@@ -90,8 +112,8 @@ final class BranchRules {
 
   void apply(List<Part.Write> writes) throws StoreDamage {
     // SAFETY one-change-a-key: watchers would get values that no read can return
-    if (reaping.isDated()) {
-      for (Part.Write write : NetWrites.of(writes)) {
+    if (reaping.isDated() || hasIncrement(writes)) {
+      for (Part.Write write : NetWrites.of(writes, this::row).writes()) {
         applyNet(write);
       }
       return;
@@ -133,6 +155,7 @@ final class BranchRules {
   private static boolean isPlain(List<Part.Write> writes) {
     for (Part.Write write : writes) {
       if (write.change() instanceof Change.Append
+          || write.isIncrement()
           || write.lease() != 0
           || write.value().size() > KeyLimits.VALUE_BYTES_MAX) {
         return false;
@@ -142,7 +165,7 @@ final class BranchRules {
   }
 
   private Planned stored(Part.Key key) throws StoreDamage {
-    Optional<Row> row = keys.get(key.shard(), key.bytes());
+    Optional<Row> row = row(key);
     return new Planned(row.map(found -> found.value().size()).orElse(0), Lifetime.of(row).lease());
   }
 

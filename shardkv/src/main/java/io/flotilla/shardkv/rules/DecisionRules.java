@@ -28,6 +28,8 @@ final class DecisionRules {
           Answer.Kind.TOOK_THEN,
           Answer.Kind.TOOK_OTHERWISE,
           Answer.Kind.VALUE_LIMIT,
+          Answer.Kind.NOT_A_NUMBER,
+          Answer.Kind.OVERFLOW,
           Answer.Kind.NO_LEASE,
           Answer.Kind.OTHER_LEASE,
           Answer.Kind.LEASE_FULL,
@@ -124,7 +126,7 @@ final class DecisionRules {
     }
     Branch branch = Branch.OTHERWISE;
     // SAFETY then-needs-all-compares: those of the participants, and those here
-    if (decide.votes() == Branch.THEN && parts.holds(part.compares())) {
+    if (decide.votes() == Branch.THEN && parts.holds(part)) {
       branch = Branch.THEN;
     }
     Optional<Answer.Kind> obstacle =

@@ -21,6 +21,7 @@ public final class GroupRules {
   private final LockRules locks;
   private final DecisionRules decisions;
   private final ReapRules reaping;
+  private final RangeRules ranges;
   private final ReservationRows reservations;
   private final ReservationRules reserving;
 
@@ -42,6 +43,7 @@ public final class GroupRules {
     this.parts =
         new PartRules(
             states, keys, new BranchRules(states, rows, keys, reaping), transactions, reservations);
+    this.ranges = new RangeRules(states, keys, reaping, transactions, reservations, client);
     this.locks = new LockRules(states, transactions, parts);
     this.decisions = new DecisionRules(states, transactions, parts, locks, client);
     this.expiry = new SessionExpiryRules(states, rows);
@@ -81,6 +83,8 @@ public final class GroupRules {
   private KvResult dispatch(KvCommand command) throws StoreDamage {
     if (command instanceof KvCommand.Mutate operation) {
       return client.apply(operation);
+    } else if (command instanceof KvCommand.DeleteRange step) {
+      return ranges.apply(step);
     } else if (command instanceof KvCommand.Decide decide) {
       return decisions.decide(decide);
     } else if (command instanceof KvCommand.Prepare prepare) {

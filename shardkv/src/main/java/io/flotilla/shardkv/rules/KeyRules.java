@@ -1,12 +1,15 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,6 +38,12 @@ final class KeyRules {
   Optional<Row> get(int shard, ByteString key) throws StoreDamage {
     return rows.get(states.get(shard).namespace(shard), RowKind.DATA, key)
         .filter(row -> !row.isTombstone());
+  }
+
+  /** The first {@code max} keys of a range. */
+  List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
+    return rows.scan(states.get(shard).namespace(shard), RowKind.DATA, range.from())
+        .heads(range, max);
   }
 
   /**
@@ -81,20 +90,25 @@ final class KeyRules {
 
   /** Removes a key whose current row is {@code before}. */
   void remove(int shard, ByteString key, Row before) throws StoreDamage {
-    drop(shard, key, before, false);
+    drop(shard, key, before.head(), false);
+  }
+
+  /** Removes a key that {@link #first} has just found. */
+  void remove(int shard, KeyHead found) throws StoreDamage {
+    drop(shard, found.key(), found.head(), false);
   }
 
   /** Removes a key whose lifetime has ended. */
   void expire(int shard, ByteString key, Row before) throws StoreDamage {
-    drop(shard, key, before, true);
+    drop(shard, key, before.head(), true);
   }
 
-  private void drop(int shard, ByteString key, Row before, boolean isExpired) throws StoreDamage {
+  private void drop(int shard, ByteString key, RowHead before, boolean isExpired)
+      throws StoreDamage {
     ShardState state = states.get(shard);
-    ShardState.Tally tally =
-        state.tally().changed(-1, -((long) key.size() + before.value().size()));
+    ShardState.Tally tally = state.tally().changed(-1, -((long) key.size() + before.valueBytes()));
     rows.remove(state.namespace(shard), RowKind.DATA, key);
-    unlink(state.namespace(shard), before.head());
+    unlink(state.namespace(shard), before);
     commit(shard, key, state.with(tally));
     listener.changed(shard, key, tally.counter(), before.counter(), Optional.empty(), isExpired);
   }

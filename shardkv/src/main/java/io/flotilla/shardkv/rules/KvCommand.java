@@ -8,6 +8,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.RequestId;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
@@ -15,10 +16,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command in the log of a data group. Immutable. {@link Mutate}, {@link Prepare} and {@link
- * Decide} come from clients; {@link Freeze}, {@link Trim} and {@link Piece} from the leader of a
- * move's source; {@link Digest} from an operator; {@link Settle}, {@link Reap} and {@link ReapKey}
- * from leaders; all others from the controller.
+ * A command in the log of a data group. Immutable. {@link Mutate}, {@link DeleteRange}, {@link
+ * Prepare} and {@link Decide} come from clients; {@link Freeze}, {@link Trim} and {@link Piece}
+ * from the leader of a move's source; {@link Digest} from an operator; {@link Settle}, {@link Reap}
+ * and {@link ReapKey} from leaders; all others from the controller.
  */
 public sealed interface KvCommand {
   /** The command without the time that it may be {@link Dated} with. */
@@ -42,6 +43,21 @@ public sealed interface KvCommand {
 
   /** Changes one key of a shard, once. */
   record Mutate(int shard, OpId id, ByteString key, Change change) implements KvCommand {}
+
+  /**
+   * Removes the first keys of a range in one shard, once. From feature level 4.
+   *
+   * @param rowsMax how many keys it looks at
+   * @param ceiling keys with a higher version stay
+   * @param ifUnchanged whether such a key keeps all others too
+   */
+  record DeleteRange(
+      int shard, OpId id, KeyRange range, int rowsMax, long ceiling, boolean ifUnchanged)
+      implements KvCommand {
+    public Part.Claim claim() {
+      return new Part.Claim(new Part.Key(shard, range.from()), true, Optional.of(range));
+    }
+  }
 
   /**
    * Prepares to import shards.

@@ -7,12 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of applying a command. A client operation that is not {@link Answered} or {@link
- * Prepared} had no effect on any row.
+ * The result of applying a command. A client operation that is not {@link Answered}, {@link
+ * Stepped} or {@link Prepared} had no effect on any row.
  */
 public sealed interface KvResult {
   /** The operation took effect, now or when it was first applied; this is its recorded answer. */
   record Answered(Answer answer) implements KvResult {}
+
+  /**
+   * The answer to a step of a range delete, and where the next step starts. That is not recorded.
+   */
+  record Stepped(Answer answer, ByteString next) implements KvResult {}
 
   /** The shard is not served here. */
   record WrongOwner(ShardState.Forward forward) implements KvResult {}

@@ -27,11 +27,17 @@ public final class Limits {
   /** A reap reads the values that it removes. This many bytes count as one more row. */
   public static final int REAP_BYTES_PER_ROW = 8 << 10;
 
+  /** The keys that one step of a range delete can look at. */
+  public static final int RANGE_ROWS_MAX = KeyLimits.ATOMIC_DELETE_KEYS_MAX;
+
   /** Bytes of one page of a scan; a single row may be larger. */
   public static final int SCAN_BYTES_MAX = 1 << 20;
 
   /** Bytes of the locks in one shard. A move sends them while the shard is frozen. */
   public static final int LOCK_BYTES_MAX = 4 << 20;
+
+  /** Bytes of the row of one lock. The store and the pieces of a move take no more. */
+  public static final int LOCK_ROW_BYTES_MAX = KeyLimits.VALUE_BYTES_MAX + (64 << 10);
 
   /** What a small lock counts for, so that a shard has at most 1,024. */
   public static final int LOCK_BYTES_MIN = LOCK_BYTES_MAX / 1024;

@@ -1,30 +1,71 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
-/** Folds the writes of a branch into one write for each key. Pure. */
-final class NetWrites {
-  private NetWrites() {}
+/**
+ * The writes of a branch, folded into one write for each key. Increments become puts. Pure.
+ *
+ * @param writes in the order of each key's last write; none if there is an obstacle
+ * @param obstacle why an increment cannot add
+ */
+record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) {
+  /** Reads a key as it was before the branch. */
+  interface Rows {
+    Optional<Row> get(Part.Key key) throws StoreDamage;
+  }
 
-  /** The net writes, in the order of each key's last write. */
-  static Collection<Part.Write> of(List<Part.Write> writes) {
-    if (writes.size() < 2) {
-      return writes;
-    }
+  static NetWrites of(List<Part.Write> writes, Rows rows) throws StoreDamage {
     LinkedHashMap<Part.Key, Part.Write> net = new LinkedHashMap<>();
     for (Part.Write write : writes) {
-      Part.Write before = net.remove(write.key());
-      net.put(
-          write.key(),
-          before != null && write.change() instanceof Change.Append
-              ? new Part.Write(write.key(), appended(before, write.value()))
-              : write);
+      Optional<Part.Write> before = Optional.ofNullable(net.remove(write.key()));
+      Change change = write.change();
+      if (change instanceof Change.Increment increment) {
+        Part.Write base = whole(write.key(), before, rows);
+        OptionalLong old =
+            base.change() instanceof Change.Delete
+                ? OptionalLong.of(0)
+                : DecimalValue.parse(base.value());
+        if (old.isEmpty()) {
+          return new NetWrites(List.of(), Optional.of(Answer.Kind.NOT_A_NUMBER));
+        }
+        long sum = old.getAsLong() + increment.delta();
+        if ((sum < old.getAsLong()) != (increment.delta() < 0)) {
+          return new NetWrites(List.of(), Optional.of(Answer.Kind.OVERFLOW));
+        }
+        change = replaced(base, DecimalValue.of(sum));
+      } else if (before.isPresent() && change instanceof Change.Append) {
+        change = appended(before.get(), write.value());
+      }
+      net.put(write.key(), new Part.Write(write.key(), change));
     }
-    return net.values();
+    return new NetWrites(net.values(), Optional.empty());
+  }
+
+  /** A put of the value and lifetime that the key has after {@code before}, or a delete. */
+  private static Part.Write whole(Part.Key key, Optional<Part.Write> before, Rows rows)
+      throws StoreDamage {
+    if (before.isPresent() && !(before.get().change() instanceof Change.Append)) {
+      return isPast(before.get()) ? new Part.Write(key, new Change.Delete()) : before.get();
+    }
+    Part.Write stored =
+        new Part.Write(key, rows.get(key).map(NetWrites::putOf).orElse(new Change.Delete()));
+    return before
+        .map(append -> new Part.Write(key, appended(stored, append.value())))
+        .orElse(stored);
+  }
+
+  private static Change putOf(Row row) {
+    Term term = new Term(0, row.lifetime().expiresAt(), row.lifetime().lease(), ByteString.EMPTY);
+    return new Change.PutWith(Now.UNKNOWN, term, row.value());
   }
 
   /** Whether the write's deadline had passed when it was made, so that it only removes its key. */
@@ -39,11 +80,15 @@ final class NetWrites {
       return new Change.Put(suffix);
     }
     ByteString whole = before.value().concat(suffix);
-    if (before.change() instanceof Change.Timed timed) {
-      return new Change.PutWith(timed.now(), timed.term(), whole);
-    }
     return before.change() instanceof Change.Append
         ? new Change.Append(whole)
-        : new Change.Put(whole);
+        : replaced(before, whole);
+  }
+
+  /** A put of {@code value} with the lifetime of {@code before}. */
+  private static Change replaced(Part.Write before, ByteString value) {
+    return before.change() instanceof Change.Timed timed
+        ? new Change.PutWith(timed.now(), timed.term(), value)
+        : new Change.Put(value);
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.rules;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Vote;
+import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ public final class PartRules {
       Optional<Row> row = get(claim.key());
       long mark = row.map(Row::counter).orElse(0L);
       // SAFETY absent-keys-mark-the-shard: the key may have come and gone between two looks
-      if (row.isEmpty()) {
+      if (row.isEmpty() || claim.range().isPresent()) {
         mark = ~states.get(claim.key().shard()).tally().counter();
       }
       marks.add(mark);
@@ -79,7 +80,8 @@ public final class PartRules {
         part.compares(),
         branches.started(part.then()),
         branches.started(part.otherwise()),
-        part.reads());
+        part.reads(),
+        part.spans());
   }
 
   Vote vote(Part part) throws StoreDamage {
@@ -87,7 +89,23 @@ public final class PartRules {
     for (Part.Key key : part.reads()) {
       rows.add(get(key));
     }
-    return new Vote(holds(part.compares()), rows);
+    return new Vote(holds(part), rows);
+  }
+
+  /** Whether all conditions hold, on keys and on ranges. */
+  boolean holds(Part part) throws StoreDamage {
+    for (Part.Span span : part.spans()) {
+      List<KeyHead> found = keys.first(span.prefix().shard(), span.range(), span.count() + 1);
+      // SAFETY ranges-keep-their-count: a key may have been removed since the scan
+      if (found.size() != span.count()) {
+        return false;
+      }
+      // SAFETY ranges-have-no-newer-key: one may have been changed, or have replaced another
+      if (found.stream().anyMatch(each -> each.head().counter() > span.newest())) {
+        return false;
+      }
+    }
+    return holds(part.compares());
   }
 
   boolean holds(List<Part.Compare> compares) throws StoreDamage {

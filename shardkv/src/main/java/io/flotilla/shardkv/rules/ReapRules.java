@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -65,6 +66,23 @@ final class ReapRules {
     }
     advance(shard, date.get().now().earliest());
     reapKey(shard, key);
+    return true;
+  }
+
+  /** The same for the keys of a range. It reads only the rows that are due. */
+  boolean clear(int shard, List<KeyHead> found) throws StoreDamage {
+    for (KeyHead each : found) {
+      Lifetime lifetime = each.head().lifetime();
+      if (date.isPresent() && lifetime.isLimited()) {
+        if (!date.get().now().isKnown()) {
+          return false;
+        }
+        advance(shard, date.get().now().earliest());
+        if (isDue(shard, lifetime)) {
+          reapKey(shard, each.key());
+        }
+      }
+    }
     return true;
   }
 

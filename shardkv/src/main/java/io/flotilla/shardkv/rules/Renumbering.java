@@ -34,8 +34,6 @@ public record Renumbering(long committed, long changes, long base) {
   }
 
   Answer of(Answer answer) {
-    return answer.kind() == Answer.Kind.INCREMENTED
-        ? answer
-        : new Answer(answer.kind(), of(answer.version()));
+    return answer.hasVersion() ? new Answer(answer.kind(), of(answer.version())) : answer;
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.LockIndex;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.TransactionReader;
 import io.flotilla.shardkv.rules.txn.TransactionWriter;
@@ -158,8 +159,15 @@ public final class TransactionRows {
   }
 
   void add(Lock lock) {
-    locks.add(lock);
     Row row = Row.of(TransactionWriter.encode(lock.prepare()), lock.ticket());
+    Part part = lock.prepare().part();
+    // SAFETY lock-rows-fit-the-store: a compared and a written value can be too much for one row
+    if (row.value().size() > Limits.LOCK_ROW_BYTES_MAX
+        && !part.equals(part.withoutComparedValues())) {
+      add(new Lock(lock.prepare().with(part.withoutComparedValues()), lock.ticket()));
+      return;
+    }
+    locks.add(lock);
     charge(lock, row);
     put(lock.id().shard(), key(LOCK, lock.id().transaction()), row);
   }

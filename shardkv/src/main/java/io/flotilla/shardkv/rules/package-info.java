@@ -12,6 +12,7 @@
  * │ ├ SessionRows, SessionRow, Answer  the recorded answers of sessions
  * │ └ ChangeRules                      applies a change to its key or lease
  * │   └ Change, Term, Now              each write with its rule; its lifetime and time
+ * ├ RangeRules                         one step of a range delete
  * ├ KeyRules, KeyListener              read, write and remove keys; observe that
  * ├ LockRules, DecisionRules           a transaction at a participant, and at home
  * │ ├ BranchRules, NetWrites           check, fold and apply its writes

@@ -20,6 +20,9 @@ final class AwaitedKeys {
     if (command instanceof KvCommand.Mutate mutate) {
       return List.of(write(mutate.shard(), mutate.key()));
     }
+    if (command instanceof KvCommand.DeleteRange step) {
+      return List.of(step.claim());
+    }
     if (command instanceof KvCommand.Prepare prepare && locks.get(prepare.lock()).isEmpty()) {
       return ofPrepare(prepare);
     }

@@ -2,6 +2,9 @@ package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.LinkedHashMap;
@@ -22,6 +25,19 @@ final class Deadlines {
   /** Adds the lifetime that a key of a served shard has now. */
   void addKey(int shard, ByteString key) throws StoreDamage {
     add(shard, key, Lifetime.of(machine.reads().get(shard, key)));
+  }
+
+  /** Adds the lifetimes in the ranges of a part, as far as their shards are served here. */
+  void addRanges(Part part) throws StoreDamage {
+    for (Part.Span span : part.spans()) {
+      int shard = span.prefix().shard();
+      ShardState state = machine.shard(shard);
+      if (state.phase().serves() && state.tally().time().hasDeadlines()) {
+        for (KeyHead each : machine.reads().first(shard, span.range(), span.rowsMax())) {
+          add(shard, each.key(), each.head().lifetime());
+        }
+      }
+    }
   }
 
   /** Returns the deadline; 0 if the lifetime has none. */

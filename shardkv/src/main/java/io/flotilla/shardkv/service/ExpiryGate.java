@@ -30,11 +30,11 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanResponse;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /**
  * Keeps a leader's calls from seeing a key that is due by the clocks. The key is first removed
@@ -193,6 +193,7 @@ final class ExpiryGate {
         deadlines.add(shard, write.key().bytes(), new Lifetime(0, write.lease()));
       }
     }
+    deadlines.addRanges(prepare.part());
     return deadlines.anyHeldBack(now.earliest());
   }
 
@@ -311,13 +312,14 @@ final class ExpiryGate {
         deadlines.addKey(shard, key);
       }
     }
+    deadlines.addRanges(TransactionIntake.part(operation.request(), Now.UNKNOWN));
     return deadlines.isEmpty() || isCurrent(group, operation, deadlines);
   }
 
   private static Collection<ByteString> keysOf(Operation request) {
     return TransactionIntake.covers(request)
         ? TransactionLimits.keys(TransactionIntake.request(request))
-        : List.of(Intake.keyOf(request));
+        : Stream.of(Intake.keyOf(request)).filter(key -> !key.isEmpty()).toList();
   }
 
   private Optional<Reaper> reaper(int gid) {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.service;
 
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.shardkv.service.message.OperationTable;
+import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.Operation;
 
 /** Keeps calls out of the log until every replica can apply them. Pure. */
@@ -13,9 +14,8 @@ final class LevelGate {
     return switch (OperationTable.familyOf(operation)) {
       case GET, SCAN, RESERVATION -> FeatureLevel.FIRST;
       case WRITE -> OperationTable.writeOf(operation).level();
-      case PREPARE, LOOK -> FeatureLevel.THIRD;
-      case DECIDE ->
-          operation.getDecide().getPart().hasOp() ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+      case PREPARE, LOOK, DECIDE -> TransactionIntake.levelOf(TransactionIntake.request(operation));
+      case DELETE_RANGE -> FeatureLevel.FOURTH;
       case RESERVED_STEP -> FeatureLevel.FOURTH;
       case UNKNOWN -> throw new AssertionError("an unknown operation was admitted");
     };

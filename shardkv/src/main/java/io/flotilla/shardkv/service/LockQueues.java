@@ -3,9 +3,11 @@ package io.flotilla.shardkv.service;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
+import io.flotilla.shardkv.rules.Answer;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.Now;
@@ -124,7 +126,9 @@ public final class LockQueues {
         && TransactionLimits.keys(request.getDecide().getPart()).stream()
             .anyMatch(
                 key ->
-                    priorities.holder(key) != 0 && priorities.holder(key) != request.getPriority());
+                    (priorities.holder(key) != 0 && priorities.holder(key) != request.getPriority())
+                        || priorities.isKept(
+                            AwaitedKeys.write(KeySlot.shard(key, request.getShardCount()), key)));
   }
 
   /**
@@ -166,6 +170,18 @@ public final class LockQueues {
     }
   }
 
+  /**
+   * A step of a range delete was applied. If it has lost to a writer, other writers wait until a
+   * later step has won. A step without a ceiling only asks for one.
+   */
+  void stepped(OpenGroup group, KvCommand.DeleteRange step, Answer answer) {
+    if (answer.kind() != Answer.Kind.RANGE_CHANGED) {
+      priorities.release(step.claim(), step.id().session());
+    } else if (step.ceiling() > 0) {
+      priorities.keep(step.claim(), step.id().session(), () -> changed(group, step.shard()));
+    }
+  }
+
   private boolean passRevoke(OpenGroup group, PendingOperation operation) {
     int shard = operation.request().getShard();
     long lease = operation.request().getLease().getRevoke();
@@ -190,12 +206,12 @@ public final class LockQueues {
     LockIndex locks = group.machine().transactions().index();
     for (Part.Claim claim : claims) {
       Place place = place(group, claim.key().shard());
-      long holder = priorities.holder(claim.key().bytes());
+      long holder = claim.range().isPresent() ? 0 : priorities.holder(claim.key().bytes());
       boolean isBehind =
           holder == 0
               ? yields && isAwaited(place, claim)
               : holder != operation.request().getPriority();
-      if (isBehind || isLocked(locks, claim)) {
+      if (isBehind || priorities.isKept(claim) || isLocked(locks, claim)) {
         return Optional.of(place);
       }
     }

@@ -108,7 +108,7 @@ final class SpaceGate {
       case DECIDE -> addsData(request.getDecide().getPart());
       case RESERVED_STEP ->
           request.getReservedStep().hasWrite() || request.getReservedStep().hasPutNote();
-      case GET, SCAN, LOOK, RESERVATION, UNKNOWN -> false;
+      case GET, SCAN, LOOK, DELETE_RANGE, RESERVATION, UNKNOWN -> false;
     };
   }
 

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.RangeSteps;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -115,14 +116,33 @@ final class Writes {
                 unreserve.run();
                 proposed(operation, result);
               });
+    } else if (command instanceof KvCommand.DeleteRange step) {
+      group.raft().propose(entry, result -> stepped(group, operation, step, result));
     } else {
       group.raft().propose(entry, result -> proposed(operation, result));
     }
     operation.joined(group.raft().proposalRound());
   }
 
+  private void stepped(
+      OpenGroup group,
+      PendingOperation operation,
+      KvCommand.DeleteRange step,
+      ProposeResult<KvResult> result) {
+    if (result instanceof ProposeResult.Applied<KvResult> applied
+        && applied.result() instanceof KvResult.Stepped stepped) {
+      locks.stepped(group, step, stepped.answer());
+      operation.complete(RangeSteps.outcome(operation.request(), stepped.answer(), stepped.next()));
+    } else {
+      proposed(operation, result);
+    }
+  }
+
   private KvCommand command(PendingOperation operation, Now now) {
     Operation request = operation.request();
+    if (request.hasDeleteRange()) {
+      return RangeSteps.command(request);
+    }
     if (request.hasDecide()) {
       KvCommand.Decide decide =
           TransactionIntake.decide(request, LockQueues.mayWait(operation), now);

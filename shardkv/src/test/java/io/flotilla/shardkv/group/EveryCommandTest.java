@@ -23,6 +23,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
+import io.flotilla.shardkv.store.row.KeyRange;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,7 @@ final class EveryCommandTest {
                   new KvCommand.Decide(SHARD, ID, PART, List.of(), Branch.THEN, List.of(), true),
                   new KvCommand.Settle(STEPS),
                   new KvCommand.Reserved(SHARD, ID, 1, new ReservedStep.Release(7)),
+                  new KvCommand.DeleteRange(SHARD, ID, KeyRange.ofPrefix(BYTES), 1, 2, true),
                   new KvCommand.Reap(100, 1, List.of(SHARD)),
                   new KvCommand.ReapKey(100, SHARD, BYTES),
                   new KvCommand.Dated(

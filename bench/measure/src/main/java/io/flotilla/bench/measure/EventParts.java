@@ -7,12 +7,14 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
+import io.flotilla.client.ScanPage;
 import io.flotilla.v1.MoveMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -25,6 +27,7 @@ final class EventParts {
 
   private static final int MOVED_VALUES = 128 << 10;
   private static final int EXPIRING_KEYS = 100_000;
+  private static final int DELETED_KEYS = 1_000_000;
   private static final int SCANNERS = 50;
   private static final int SCANNED_VALUES = 100;
 
@@ -115,6 +118,45 @@ final class EventParts {
     }
     section.add(part.table("beside the scans"));
     section.add("The scans read {} pages a second.", pages / part.seconds());
+  }
+
+  static void deletes(Lab lab, Section section) throws Exception {
+    EventParts servers = new EventParts(lab);
+    EventParts loop = new EventParts(lab);
+    FlotillaClient client = lab.site().own(FlotillaClient.connect(servers.cluster.config));
+    Range range = Range.prefix("deleted/");
+    int keys = lab.sized(DELETED_KEYS);
+    // This warms the code up.
+    servers.fill("deleted/", keys / 10, 100, FILL_OUTSTANDING);
+    client.deleteRange(range).join();
+    servers.fill("deleted/", keys, 100, FILL_OUTSTANDING);
+    servers.quiet();
+    servers.event(() -> client.deleteRange(range).join());
+    loop.fill("looped/", keys, 100, FILL_OUTSTANDING);
+    loop.event(() -> deleteInALoop(client, Range.prefix("looped/").keysOnly()));
+    Table table =
+        new Table(
+            "keys",
+            "range delete, s",
+            "client's loop, s",
+            "times as fast",
+            "writer's p99, times that before");
+    table.row(
+        keys,
+        servers.seconds(),
+        loop.seconds(),
+        loop.seconds() / servers.seconds(),
+        servers.during.p99Millis() / servers.before.p99Millis());
+    section.add(table);
+    section.add(servers.table("beside the range delete"));
+  }
+
+  private static void deleteInALoop(FlotillaClient client, Range range) {
+    for (Optional<Range> rest = Optional.of(range); rest.isPresent(); ) {
+      ScanPage page = client.scan(rest.get()).join();
+      client.deleteAll(page.rows().stream().map(ScanPage.Row::key).toList()).join();
+      rest = page.next().map(range::after);
+    }
   }
 
   static void failover(Lab lab, Section section) throws Exception {

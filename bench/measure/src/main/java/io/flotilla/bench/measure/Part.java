@@ -21,6 +21,7 @@ enum Part {
   MOVES,
   EXPIRY,
   SCANS,
+  DELETES,
   SIZES,
   FAILOVER,
   SPACE,
@@ -44,6 +45,7 @@ enum Part {
       case MOVES -> EventParts.moves(lab, section);
       case EXPIRY -> EventParts.expiry(lab, section);
       case SCANS -> EventParts.scans(lab, section);
+      case DELETES -> EventParts.deletes(lab, section);
       case SIZES -> SizeParts.data(lab, section);
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);

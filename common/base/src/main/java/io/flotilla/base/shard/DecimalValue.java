@@ -5,7 +5,8 @@ import java.util.OptionalLong;
 
 /** The value of a counter: a signed 64-bit integer in its shortest decimal text. Pure. */
 public final class DecimalValue {
-  private static final int BYTES_MAX = 20;
+  /** The length of the lowest number. */
+  public static final int BYTES_MAX = 20;
 
   private DecimalValue() {}
 

@@ -14,5 +14,8 @@ public final class KeyLimits {
   /** The most rows in one page of a scan. */
   public static final int SCAN_ROWS_MAX = 10_000;
 
+  /** The most keys within one tag that a range delete removes in one step. */
+  public static final int ATOMIC_DELETE_KEYS_MAX = 1_000;
+
   private KeyLimits() {}
 }

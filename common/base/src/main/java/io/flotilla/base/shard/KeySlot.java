@@ -47,6 +47,16 @@ public final class KeySlot {
         : IntStream.range(0, shardCount).boxed().toList();
   }
 
+  /** A key of {@code slot}, for a call that goes to a shard and has no key of its own. */
+  public static ByteString keyIn(int slot) {
+    // The checksum multiplies two bytes by x^16 modulo the polynomial, and this divides again.
+    int bits = slot;
+    for (int i = 0; i < 16; i++) {
+      bits = ((bits & 1) == 0 ? bits : bits ^ 0x11021) >>> 1;
+    }
+    return ByteString.copyFrom(new byte[] {(byte) (bits >>> 8), (byte) bits});
+  }
+
   /** Whether a cluster may have this many shards. */
   public static boolean isValidShardCount(int shardCount) {
     return shardCount >= 1 && shardCount <= SLOTS && Integer.bitCount(shardCount) == 1;

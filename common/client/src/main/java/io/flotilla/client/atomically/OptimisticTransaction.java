@@ -138,7 +138,10 @@ public final class OptimisticTransaction<T> {
 
     private void commit(List<Write> writes, Runnable done) {
       List<Compare> compares = keys.compares();
-      if (result.isDone() || (writes.isEmpty() && compares.size() <= 1)) {
+      // One get is atomic by itself. A page is not, because it may miss a transaction that holds
+      // locks.
+      boolean isOneGet = compares.size() <= 1 && compares.stream().noneMatch(Compare::hasRange);
+      if (result.isDone() || (writes.isEmpty() && isOneGet)) {
         priorities.end();
         done.run();
         return;

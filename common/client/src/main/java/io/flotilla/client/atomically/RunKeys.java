@@ -2,6 +2,8 @@ package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
@@ -12,7 +14,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -28,8 +32,12 @@ public final class RunKeys {
   private final KeyValueStore store;
   private final Executor deliveries;
   private final RunStages stages;
-  private final Map<ByteString, RunRead> reads = new ConcurrentSkipListMap<>(ORDER);
-  private final Map<ByteString, Write> writes = new ConcurrentSkipListMap<>(ORDER);
+  private final Map<ByteString, RunRead<Optional<VersionedValue>>> reads =
+      new ConcurrentSkipListMap<>(ORDER);
+  private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(ORDER);
+  private final Queue<Page> pages = new ConcurrentLinkedQueue<>();
+
+  private record Page(Range range, CompletableFuture<ScanPage> stored) {}
 
   RunKeys(KeyValueStore store, Executor deliveries, RunStages stages) {
     this.store = store;
@@ -43,7 +51,7 @@ public final class RunKeys {
   }
 
   List<Write> writes() {
-    return List.copyOf(writes.values());
+    return writes.values().stream().flatMap(each -> each.writes().stream()).toList();
   }
 
   /** The versions as read. The function cannot have used a read that has no result. */
@@ -58,6 +66,12 @@ public final class RunKeys {
                 Transaction.version(key, stored.join().map(VersionedValue::version).orElse(0L)));
           }
         });
+    for (Page page : pages) {
+      if (page.stored().isDone() && !page.stored().isCompletedExceptionally()) {
+        // SAFETY scans-become-compares: the writes may depend on a key that is there, or is not
+        compares.add(Transaction.unchanged(page.range(), page.stored().join()));
+      }
+    }
     return compares;
   }
 
@@ -65,9 +79,9 @@ public final class RunKeys {
   public <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
     enter();
     try {
-      Optional<Write> own = Optional.ofNullable(writes.get(key));
+      KeyWrites own = writes.getOrDefault(key, KeyWrites.NONE);
       CompletableFuture<Optional<VersionedValue>> before;
-      if (own.isPresent() && !own.get().hasAppend()) {
+      if (!own.needsStored()) {
         before = stages.newRead(() -> {});
         before.complete(Optional.empty());
       } else {
@@ -75,7 +89,7 @@ public final class RunKeys {
       }
       // A read that fails has no effect unless a stage depends on it, so it counts as handled.
       return before
-          .thenApply(found -> after(found.map(VersionedValue::value), own).map(convert))
+          .thenApply(found -> own.after(found.map(VersionedValue::value)).map(convert))
           .toCompletableFuture();
     } finally {
       stages.leave();
@@ -94,26 +108,29 @@ public final class RunKeys {
     }
   }
 
-  private static Optional<ByteString> after(Optional<ByteString> value, Optional<Write> own) {
-    if (own.isEmpty()) {
-      return value;
+  /** Reads a page of {@code range} as the earlier writes of this run left it. */
+  public CompletableFuture<ScanPage> scan(Range range) {
+    enter();
+    try {
+      RunScan scan = new RunScan(range, writes);
+      RunRead<ScanPage> read = new RunRead<>(scan.ask(store), deliveries, stages);
+      pages.add(new Page(scan.stored(), read.stored));
+      return read.delivered.thenApply(scan::merged).toCompletableFuture();
+    } finally {
+      stages.leave();
     }
-    if (own.get().hasAppend()) {
-      return Optional.of(value.orElse(ByteString.EMPTY).concat(own.get().getAppend()));
-    }
-    return own.filter(Write::hasPut).map(Write::getPut);
   }
 
   private CompletableFuture<Optional<VersionedValue>> stored(ByteString key) {
     return reads.computeIfAbsent(
-            key, any -> new RunRead(store.getVersioned(key), deliveries, stages))
+            key, any -> new RunRead<>(store.getVersioned(key), deliveries, stages))
         .delivered;
   }
 
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
     enter();
-    writes.merge(write.getKey(), write, RunKeys::combined);
+    writes.merge(write.getKey(), KeyWrites.NONE.then(write), (earlier, any) -> earlier.then(write));
     stages.leave();
   }
 
@@ -127,14 +144,5 @@ public final class RunKeys {
           .log(System.Logger.Level.WARNING, "a call is missing from its transaction", late);
       throw late;
     }
-  }
-
-  private static Write combined(Write first, Write second) {
-    if (!second.hasAppend()) {
-      return second;
-    }
-    return first.hasAppend()
-        ? Transaction.append(first.getKey(), first.getAppend().concat(second.getAppend()))
-        : first.toBuilder().setPut(first.getPut().concat(second.getAppend())).build();
   }
 }

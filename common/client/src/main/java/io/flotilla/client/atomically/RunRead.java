@@ -1,27 +1,27 @@
 package io.flotilla.client.atomically;
 
-import io.flotilla.client.VersionedValue;
 import io.flotilla.client.handoff.Futures;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The read of one key in a run. It keeps the run open until its stages have run. Any thread. */
-final class RunRead {
+/**
+ * The read of one key or page in a run. It keeps the run open until its stages have run. Any
+ * thread.
+ */
+final class RunRead<T> {
   /** The store's answer. */
-  final CompletableFuture<Optional<VersionedValue>> stored;
+  final CompletableFuture<T> stored;
 
   /** The same answer, on the function's threads. */
-  final CompletableFuture<Optional<VersionedValue>> delivered;
+  final CompletableFuture<T> delivered;
 
   private final RunStages stages;
   private final CompletableFuture<Runnable> completion = new CompletableFuture<>();
   private final AtomicBoolean isDelivered = new AtomicBoolean();
 
   /** The caller keeps the run open meanwhile. */
-  RunRead(
-      CompletableFuture<Optional<VersionedValue>> stored, Executor deliveries, RunStages stages) {
+  RunRead(CompletableFuture<T> stored, Executor deliveries, RunStages stages) {
     this.stored = stored;
     this.stages = stages;
     this.delivered = stages.newRead(this::deliver);

@@ -5,6 +5,7 @@
  * <pre>
  * OptimisticTransaction   runs the function, and commits if its reads are still current
  * ├ RunKeys, RunRead      the reads and writes of one run; one of its reads
+ * │ └ KeyWrites, RunScan  the writes of one key; a page with those writes
  * ├ RunStages             the stages that a run waits for
  * ├ KeyPriorities         gives a run priority after conflicts
  * └ ConflictBackoff       delays runs on a client's loop

@@ -15,8 +15,10 @@ import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -172,6 +174,27 @@ public final class BlockingStore<K, V> {
   /** Removes any number of keys, but not atomically. The result is the number that existed. */
   public int deleteAll(Collection<K> keys) {
     return waits.write(() -> store.deleteAll(keys.stream().map(layout::key).toList()));
+  }
+
+  /**
+   * Removes the keys of {@code range}, and returns their number. It needs a prefix or a bound of
+   * its own, also in a store that has a prefix.
+   */
+  public long deleteRange(Range range) {
+    ScanRequest given = range.request();
+    if (given.getPrefix().isEmpty() && given.getFrom().isEmpty() && given.getTo().isEmpty()) {
+      throw new FlotillaException(Code.INVALID_ARGUMENT, RangeRequests.NEEDS_ALL);
+    }
+    return waits.write(() -> store.deleteRange(layout.range(range)));
+  }
+
+  /** Removes every key below the prefix of this store, and returns their number. */
+  public long deleteEverything() {
+    return waits.write(
+        () ->
+            layout.prefix().isEmpty()
+                ? store.deleteEverything()
+                : store.deleteRange(Range.prefix(layout.prefix())));
   }
 
   /**

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.coordination.HeldLock;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The reads and writes of one run of {@link BlockingStore#atomically}. Reads see the run's own
@@ -65,5 +67,18 @@ public final class Tx<K, V> {
       throw new FlotillaException(
           Code.LEASE_EXPIRED, "the " + lock + " is no longer held; nothing was changed");
     }
+  }
+
+  /** Adds to a decimal number without reading it, so that it causes no conflict. */
+  public void increment(K key, long delta) {
+    scope.increment(layout.key(key), delta);
+  }
+
+  /**
+   * The rows of a range within one {@code {tag}}, with this run's writes. The run commits only if
+   * no key was created, changed or removed in the pages that the stream has read.
+   */
+  public Stream<Row<K, V>> scan(Range range) {
+    return Pages.stream(layout, range, page -> waits.read(() -> scope.scan(page)));
   }
 }

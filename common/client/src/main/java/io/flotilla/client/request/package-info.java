@@ -2,8 +2,10 @@
  * Turns the arguments of a method into requests, after checking them against the limits.
  *
  * <pre>
- * Requests   builds the operation for one key, and the request of a scan
- * Bulk       makes one call for each of many keys, at the pace of the cluster
+ * Requests        builds the operation for one key, and the request of a scan
+ * RangeRequests   checks and builds the ranges of deletes and transactions
+ * RangeDelete     sends the steps of a range delete
+ * Bulk            makes one call for each of many keys, at the pace of the cluster
  * </pre>
  */
 package io.flotilla.client.request;

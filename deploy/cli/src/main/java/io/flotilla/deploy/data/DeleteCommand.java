@@ -2,19 +2,39 @@ package io.flotilla.deploy.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Removes a key. */
-@Command(name = "delete", description = "Remove KEY; exit code 1 if it was not there.")
+/** Removes a key, or the keys of a range. */
+@Command(
+    name = "delete",
+    description =
+        "Remove KEY; exit code 1 if it was not there. Or remove a range, and print the count.")
 public final class DeleteCommand extends ClientCommand {
-  @Parameters(paramLabel = "KEY")
-  private String key = "";
+  @Parameters(paramLabel = "KEY", arity = "0..1")
+  private Optional<String> key = Optional.empty();
+
+  @Option(names = "--prefix", paramLabel = "P", description = "The keys that start with P.")
+  private Optional<String> prefix = Optional.empty();
+
+  @Option(names = "--from", paramLabel = "A", description = "The keys from A on.")
+  private Optional<String> from = Optional.empty();
+
+  @Option(names = "--to", paramLabel = "B", description = "The keys below B.")
+  private Optional<String> to = Optional.empty();
+
+  @Option(names = "--all", description = "Every key of the cluster.")
+  private boolean isAll;
 
   @Option(
       names = "--if-version",
@@ -28,7 +48,38 @@ public final class DeleteCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    ByteString name = Arguments.key(key);
+    boolean isRange = prefix.isPresent() || from.isPresent() || to.isPresent();
+    if (Stream.of(key.isPresent(), isRange, isAll).filter(given -> given).count() != 1) {
+      throw CommandFailure.usage(
+          "give either KEY, or a range with --prefix, --from and --to, or --all");
+    }
+    if (key.isPresent()) {
+      return deleteKey(client, Arguments.key(key.get()));
+    }
+    if (version.isPresent()) {
+      throw CommandFailure.usage("--if-version needs KEY");
+    }
+    // Each step ends by the timeout, and the number of steps is not known.
+    CompletableFuture<Long> count = isAll ? client.deleteEverything() : client.deleteRange(range());
+    shell().out().println(Long.toString(Await.end(count)));
+    return Exit.DONE;
+  }
+
+  private Range range() {
+    return Range.prefix(bound("--prefix", prefix))
+        .from(bound("--from", from))
+        .to(bound("--to", to));
+  }
+
+  /** An unset variable in a script must not widen the range. */
+  private static ByteString bound(String option, Optional<String> text) {
+    if (text.filter(String::isEmpty).isPresent()) {
+      throw CommandFailure.usage("%s is empty; to remove every key, give only --all", option);
+    }
+    return text.map(Arguments::key).orElse(ByteString.EMPTY);
+  }
+
+  private int deleteKey(FlotillaClient client, ByteString name) {
     boolean isDeleted =
         await(
             version.isPresent()

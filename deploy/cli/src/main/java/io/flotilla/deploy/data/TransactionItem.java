@@ -23,6 +23,7 @@ final class TransactionItem {
   private ByteString value = ByteString.EMPTY;
   private PutOptions lifetime = PutOptions.forever();
   private long version;
+  private long delta;
   private boolean isAbsent;
 
   private TransactionItem() {}
@@ -57,10 +58,12 @@ final class TransactionItem {
       case "put, value" -> Transaction.put(key, value);
       case "put, ttl, value", "lease, put, value" -> Transaction.put(key, value, lifetime);
       case "append, value" -> Transaction.append(key, value);
+      case "by, increment" -> Transaction.increment(key, delta);
+      case "increment" -> Transaction.increment(key, 1);
       case "delete" -> Transaction.delete(key);
       default ->
           throw misshapen(
-              "a write has put or append with a value, or only delete; a put may have ttl or lease");
+              "a write has put or append with a value, increment with by, or only delete; a put may have ttl or lease");
     };
   }
 
@@ -77,8 +80,9 @@ final class TransactionItem {
       throw new BadRecord("two fields for the " + field);
     }
     switch (field) {
-      case "key", "put", "append", "delete" -> key = JsonLine.bytes(name, json);
+      case "key", "put", "append", "increment", "delete" -> key = JsonLine.bytes(name, json);
       case "value" -> value = JsonLine.bytes(name, json);
+      case "by" -> delta = delta(json.getText());
       case "version" -> version = version(json.getText());
       case "ttl" -> lifetime = PutOptions.ttl(ttl(json.getText()));
       case "lease" -> lifetime = PutOptions.lease(lease(JsonLine.bytes(name, json)));
@@ -98,6 +102,14 @@ final class TransactionItem {
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException malformed) {
       throw new BadRecord("'version' is not a whole number from 0 to 2^64 - 1");
+    }
+  }
+
+  private static long delta(String text) throws BadRecord {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException malformed) {
+      throw new BadRecord("'by' is not a whole number that fits 64 bits");
     }
   }
 

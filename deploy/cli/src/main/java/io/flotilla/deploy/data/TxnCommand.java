@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
       "   \"then\": [{\"put\":\"b\",\"value\":\"y\"}, {\"delete\":\"a\"}],",
       "   \"else\": [{\"append\":\"c\",\"value\":\"z\"}],",
       "   \"read\": [\"a\", \"c\"]}",
+      "A write may also be {\"increment\":\"n\",\"by\":5}.",
       "A put may have \"ttl\":\"90s\" or \"lease\":\"ID@KEY\"."
     })
 public final class TxnCommand extends ClientCommand {

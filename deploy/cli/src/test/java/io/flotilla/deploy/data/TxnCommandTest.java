@@ -58,6 +58,16 @@ final class TxnCommandTest {
   }
 
   @Test
+  void incrementsAddTogetherOrNotAtAll() {
+    txn("{'then':[{'increment':'sum','by':-5},{'increment':'sum'},{'put':'word','value':'x'}]}")
+        .succeeded();
+
+    assertThat(txn("{'then':[{'increment':'sum'},{'increment':'word'}]}").exit()).isEqualTo(2);
+    assertThat(txn("{'then':[{'increment':'sum','by':1.5}]}").exit()).isEqualTo(2);
+    assertThat(node.run("get", "sum").out()).isEqualToIgnoringWhitespace("-4");
+  }
+
+  @Test
   void binaryKeysAndValuesAreBase64() {
     txn("{'then':[{'put_b64':'/w==','value_b64':'/g=='}]}").succeeded();
     assertThat(txn("{'read':[{'key_b64':'/w=='}]}").out())

@@ -38,6 +38,7 @@ final class DiskQuotaTest {
       assertThat(put.err()).hasLineCount(1).contains(words, "delete data");
       assertThat(node.run("get", "k").succeeded().out()).startsWith("v");
       node.run("delete", "k").succeeded();
+      node.run("delete", "--prefix", "k").succeeded();
       assertThat(node.run("ctl", "status").succeeded().err()).contains(words);
       await(() -> page(node, "/api/health").contains(words));
       await(() -> page(node, "/api/events").contains(words));

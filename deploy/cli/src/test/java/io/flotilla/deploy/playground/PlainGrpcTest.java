@@ -14,6 +14,8 @@ import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.DeleteIfVersionRequest;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
@@ -136,6 +138,19 @@ final class PlainGrpcTest {
     assertThat(outcomes(execute(1, get(key))).get(0).getGet().getValue()).isEqualTo(KEY);
     Reply count = call("flotilla.v1.Kv/Count", ScanRequest.newBuilder().setPrefix(key));
     assertThat(CountResponse.parseFrom(count.messages().get(0)).getCount()).isOne();
+  }
+
+  @Test
+  void deleteRangeRemovesAPrefixButNoEmptyOne() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("ranged");
+    call("flotilla.v1.Kv/Put", PutRequest.newBuilder().setKey(key));
+
+    assertThat(call("flotilla.v1.Kv/DeleteRange", DeleteRangeRequest.newBuilder()).messages())
+        .isEmpty();
+    Reply reply =
+        call("flotilla.v1.Kv/DeleteRange", DeleteRangeRequest.newBuilder().setPrefix(key));
+
+    assertThat(DeleteRangeResponse.parseFrom(reply.messages().get(0)).getDeleted()).isOne();
   }
 
   @Test

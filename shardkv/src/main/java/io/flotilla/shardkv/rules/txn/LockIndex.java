@@ -2,6 +2,7 @@ package io.flotilla.shardkv.rules.txn;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,20 +15,40 @@ import java.util.TreeMap;
 public final class LockIndex {
   private record Holder(Lock lock, boolean isWrite) {}
 
+  private record RangeHolder(Lock lock, Part.Claim claim) {}
+
   private final TreeMap<Lock.Id, Lock> byId = new TreeMap<>();
   private final TreeMap<ByteString, List<Holder>> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
+
+  /** The locked ranges, by the slot of their tag. They are only read. */
+  private final TreeMap<Integer, List<RangeHolder>> bySlot = new TreeMap<>();
 
   public void add(Lock lock) {
     byId.put(lock.id(), lock);
     for (Part.Claim claim : lock.prepare().part().claims()) {
-      byKey
-          .computeIfAbsent(claim.key().bytes(), key -> new ArrayList<>(2))
-          .add(new Holder(lock, claim.isWrite()));
+      if (claim.range().isPresent()) {
+        bySlot
+            .computeIfAbsent(KeySlot.slot(claim.key().bytes()), slot -> new ArrayList<>(2))
+            .add(new RangeHolder(lock, claim));
+      } else {
+        byKey
+            .computeIfAbsent(claim.key().bytes(), key -> new ArrayList<>(2))
+            .add(new Holder(lock, claim.isWrite()));
+      }
     }
   }
 
   public void remove(Lock lock) {
     byId.remove(lock.id());
+    for (Part.Span span : lock.prepare().part().spans()) {
+      int slot = KeySlot.slot(span.prefix().bytes());
+      List<RangeHolder> holders = bySlot.get(slot);
+      if (holders != null
+          && holders.removeIf(holder -> holder.lock().id().equals(lock.id()))
+          && holders.isEmpty()) {
+        bySlot.remove(slot);
+      }
+    }
     for (Part.Claim claim : lock.prepare().part().claims()) {
       List<Holder> holders = byKey.get(claim.key().bytes());
       if (holders != null
@@ -52,7 +73,16 @@ public final class LockIndex {
 
   /** Whether any lock reads or writes {@code key}. */
   public boolean isLocked(ByteString key) {
-    return !byKey.isEmpty() && byKey.containsKey(key);
+    return (!byKey.isEmpty() && byKey.containsKey(key)) || !rangesOver(key).isEmpty();
+  }
+
+  private List<Lock> rangesOver(ByteString key) {
+    return bySlot.isEmpty()
+        ? List.of()
+        : bySlot.getOrDefault(KeySlot.slot(key), List.of()).stream()
+            .filter(holder -> holder.claim().covers(key))
+            .map(RangeHolder::lock)
+            .toList();
   }
 
   /** How many locked writes may give their key this lease. */
@@ -74,7 +104,17 @@ public final class LockIndex {
 
   /** The locks that conflict with {@code claim}. */
   public List<Lock> blocking(Part.Claim claim) {
+    if (claim.range().isPresent()) {
+      int shard = claim.key().shard();
+      return byId.subMap(firstIn(shard), firstIn(shard + 1)).values().stream()
+          .filter(lock -> lock.prepare().part().claims().stream().anyMatch(claim::conflictsWith))
+          .toList();
+    }
     List<Lock> blocking = new ArrayList<>(0);
+    // SAFETY locked-ranges-admit-no-write: the key would be a phantom for their transactions
+    if (claim.isWrite()) {
+      blocking.addAll(rangesOver(claim.key().bytes()));
+    }
     for (Holder holder : byKey.getOrDefault(claim.key().bytes(), List.of())) {
       // SAFETY only-readers-share-a-key: a write conflicts with every other use
       if (claim.isWrite() || holder.isWrite()) {

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.rules.txn;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.Change;
+import io.flotilla.shardkv.rules.Limits;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +11,18 @@ import java.util.Optional;
 
 /** What a transaction does in one shard, or in several shards of one group. Immutable. */
 public record Part(
-    List<Compare> compares, List<Write> then, List<Write> otherwise, List<Key> reads) {
+    List<Compare> compares,
+    List<Write> then,
+    List<Write> otherwise,
+    List<Key> reads,
+    List<Span> spans) {
   /** A part without keys. */
   public static final Part EMPTY = new Part(List.of(), List.of(), List.of(), List.of());
+
+  /** A part that compares no range. */
+  public Part(List<Compare> compares, List<Write> then, List<Write> otherwise, List<Key> reads) {
+    this(compares, then, otherwise, reads, List.of());
+  }
 
   /** A key and its shard. */
   public record Key(int shard, ByteString bytes) {}
@@ -28,14 +39,57 @@ public record Part(
       return change instanceof Change.PutWith put ? put.value() : ByteString.EMPTY;
     }
 
+    public boolean isIncrement() {
+      return change instanceof Change.Increment;
+    }
+
     /** The lease that it gives the key; 0 for none. */
     public long lease() {
       return change instanceof Change.Timed timed ? timed.term().lease() : 0;
     }
   }
 
-  /** The use of a key. Two uses conflict if one of them is a write. */
-  public record Claim(Key key, boolean isWrite) {}
+  /**
+   * The use of a key. Two uses conflict if one of them is a write.
+   *
+   * @param range if present, the use is of all keys that this range has or may get in the key's
+   *     shard
+   */
+  public record Claim(Key key, boolean isWrite, Optional<KeyRange> range) {
+    /** The use of one key. */
+    public Claim(Key key, boolean isWrite) {
+      this(key, isWrite, Optional.empty());
+    }
+
+    public boolean conflictsWith(Claim other) {
+      return (isWrite || other.isWrite) && key.shard() == other.key.shard() && meets(other);
+    }
+
+    private boolean meets(Claim other) {
+      return other.range.isEmpty()
+          ? covers(other.key.bytes())
+          : range.map(other.range.get()::overlaps).orElseGet(() -> other.covers(key.bytes()));
+    }
+
+    /** Whether it uses {@code other}, if that key is of the same shard. */
+    public boolean covers(ByteString other) {
+      return range.isPresent() ? range.get().contains(other) : key.bytes().equals(other);
+    }
+  }
+
+  /**
+   * A condition on a range, from feature level 4: it has {@code count} keys, and no version above
+   * {@code newest}. Every write gives a higher version, so these are the rows that a scan has
+   * found.
+   *
+   * @param prefix has a tag, and all keys of the range start with it
+   */
+  public record Span(Key prefix, KeyRange range, int count, long newest) {
+    /** How many keys to search for due ones. Those that came after the scan may be due as well. */
+    public int rowsMax() {
+      return count + Limits.RANGE_ROWS_MAX;
+    }
+  }
 
   /** A condition on a key. */
   public sealed interface Compare {
@@ -78,7 +132,13 @@ public record Part(
 
   /** What is left of this part once a compare has failed. */
   public Part withoutThen() {
-    return new Part(compares, List.of(), otherwise, reads);
+    return new Part(compares, List.of(), otherwise, reads, spans);
+  }
+
+  /** Locks the same keys. A lock never evaluates its compares again. */
+  public Part withoutComparedValues() {
+    List<Compare> keys = compares.stream().<Compare>map(each -> new Exists(each.key())).toList();
+    return new Part(keys, then, otherwise, reads, spans);
   }
 
   /** Every use of a key, in either branch. A key may occur more than once. */
@@ -91,6 +151,8 @@ public record Part(
     compares.forEach(compare -> claims.add(new Claim(compare.key(), false)));
     // SAFETY read-keys-are-locked: a value must still be current at the decision
     reads.forEach(key -> claims.add(new Claim(key, false)));
+    // SAFETY compared-ranges-are-locked: no key may enter or leave them before the decision
+    spans.forEach(span -> claims.add(new Claim(span.prefix(), false, Optional.of(span.range()))));
     return claims;
   }
 }

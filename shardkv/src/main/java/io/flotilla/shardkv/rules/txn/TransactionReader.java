@@ -9,6 +9,7 @@ import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Term;
+import io.flotilla.shardkv.store.row.KeyRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,6 +60,19 @@ public final class TransactionReader {
     return whole(bytes, in -> new KvCommand.Settle(in.list(TransactionReader::step)));
   }
 
+  public static Optional<KvCommand.DeleteRange> deleteRange(ByteString bytes) {
+    return whole(
+        bytes,
+        in ->
+            new KvCommand.DeleteRange(
+                in.shard(),
+                in.id(),
+                in.range(),
+                in.count(Limits.RANGE_ROWS_MAX),
+                in.number(),
+                in.number() != 0));
+  }
+
   public static Optional<Decision> decision(ByteString bytes) {
     return whole(
         bytes,
@@ -86,21 +100,37 @@ public final class TransactionReader {
   }
 
   private Part part() throws IOException {
+    List<Part.Compare> compares = new ArrayList<>();
+    List<Part.Span> spans = new ArrayList<>(0);
+    for (long left = number(); left > 0; left--) {
+      Part.Key key = key();
+      switch (in.readUInt32()) {
+        case TransactionWriter.HAS_VERSION -> compares.add(new Part.HasVersion(key, number()));
+        case TransactionWriter.EXISTS -> compares.add(new Part.Exists(key));
+        case TransactionWriter.HAS_VALUE -> compares.add(new Part.HasValue(key, in.readBytes()));
+        case TransactionWriter.SPAN ->
+            spans.add(new Part.Span(key, range(), count(KeyLimits.SCAN_ROWS_MAX), number()));
+        default -> throw new IOException("unknown compare");
+      }
+    }
     return new Part(
-        list(TransactionReader::compare),
+        Collections.unmodifiableList(compares),
         list(TransactionReader::write),
         list(TransactionReader::write),
-        list(TransactionReader::key));
+        list(TransactionReader::key),
+        Collections.unmodifiableList(spans));
   }
 
-  private Part.Compare compare() throws IOException {
-    Part.Key key = key();
-    return switch (in.readUInt32()) {
-      case TransactionWriter.HAS_VERSION -> new Part.HasVersion(key, number());
-      case TransactionWriter.EXISTS -> new Part.Exists(key);
-      case TransactionWriter.HAS_VALUE -> new Part.HasValue(key, in.readBytes());
-      default -> throw new IOException("unknown compare");
-    };
+  private KeyRange range() throws IOException {
+    KeyRange range = new KeyRange(in.readBytes(), in.readBytes());
+    require(Math.max(range.from().size(), range.to().size()) <= KeyLimits.KEY_BYTES_MAX + 1);
+    return range;
+  }
+
+  private int count(int max) throws IOException {
+    int count = in.readUInt32();
+    require(count >= 0 && count <= max);
+    return count;
   }
 
   private Part.Write write() throws IOException {
@@ -112,6 +142,7 @@ public final class TransactionReader {
       case TransactionWriter.PUT -> new Change.Put(in.readBytes());
       case TransactionWriter.APPEND -> new Change.Append(in.readBytes());
       case TransactionWriter.DELETE -> new Change.Delete();
+      case TransactionWriter.INCREMENT -> new Change.Increment(number());
       case TransactionWriter.TIMED_PUT ->
           new Change.PutWith(new Now(time(), time()), term(), in.readBytes());
       default -> throw new IOException("unknown write");

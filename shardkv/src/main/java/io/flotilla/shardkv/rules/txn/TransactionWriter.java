@@ -7,6 +7,7 @@ import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.Term;
+import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.Arrays;
 import java.util.List;
 
@@ -17,11 +18,13 @@ public final class TransactionWriter {
   static final int HAS_VERSION = 1;
   static final int EXISTS = 2;
   static final int HAS_VALUE = 3;
+  static final int SPAN = 4;
 
   static final int PUT = 1;
   static final int APPEND = 2;
   static final int DELETE = 3;
   static final int TIMED_PUT = 4;
+  static final int INCREMENT = 5;
 
   static final int RESOLVE = 1;
   static final int END = 2;
@@ -67,6 +70,17 @@ public final class TransactionWriter {
     return out.finish();
   }
 
+  public static ByteString encode(KvCommand.DeleteRange step) {
+    TransactionWriter out = new TransactionWriter();
+    out.number(step.shard());
+    out.id(step.id());
+    out.range(step.range());
+    out.number(step.rowsMax());
+    out.number(step.ceiling());
+    out.number(step.ifUnchanged() ? 1 : 0);
+    return out.finish();
+  }
+
   public static ByteString encode(Decision decision) {
     TransactionWriter out = new TransactionWriter();
     out.transaction(decision.id());
@@ -96,8 +110,9 @@ public final class TransactionWriter {
   }
 
   private void part(Part part) {
-    number(part.compares().size());
+    number(part.compares().size() + (long) part.spans().size());
     part.compares().forEach(this::compare);
+    part.spans().forEach(this::span);
     number(part.then().size());
     part.then().forEach(this::write);
     number(part.otherwise().size());
@@ -120,6 +135,19 @@ public final class TransactionWriter {
     }
   }
 
+  private void span(Part.Span span) {
+    key(span.prefix());
+    number(SPAN);
+    range(span.range());
+    number(span.count());
+    number(span.newest());
+  }
+
+  private void range(KeyRange range) {
+    bytes(range.from());
+    bytes(range.to());
+  }
+
   private void write(Part.Write write) {
     key(write.key());
     if (write.change() instanceof Change.Put put) {
@@ -128,6 +156,9 @@ public final class TransactionWriter {
     } else if (write.change() instanceof Change.Append append) {
       number(APPEND);
       bytes(append.value());
+    } else if (write.change() instanceof Change.Increment increment) {
+      number(INCREMENT);
+      number(increment.delta());
     } else if (write.change() instanceof Change.PutWith timed && timed.ifVersion().isEmpty()) {
       Term term = timed.term();
       number(TIMED_PUT);

@@ -71,6 +71,7 @@ public final class KvService {
     new UnaryBatches(loop, unaryCases, this::start).bind(server);
     new PlainScan(loop, scans).bind(server);
     new PlainTransact(loop, scans, operations).bind(server);
+    new PlainDeleteRange(loop, scans, operations).bind(server);
     server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
   }
 

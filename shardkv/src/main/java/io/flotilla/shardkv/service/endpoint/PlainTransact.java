@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.endpoint;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.RpcFailure;
@@ -14,6 +13,7 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.ClientFailures;
 import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class PlainTransact {
 
   private void transact(Call call, RpcReply reply) throws InvalidProtocolBufferException {
     TransactRequest request = TransactRequest.parseFrom(call.request());
-    int level = request.hasOp() ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
+    int level = TransactionIntake.levelOf(request);
     if (operations.level() < level) {
       reply.fail(UnaryCalls.failure(Refusals.unsupported(level, operations.level()).getRefusal()));
     } else if (running >= RUNNING_MAX) {

@@ -6,6 +6,7 @@
  * ├ BatchConnection, Forwarding  one client's stream; relays its calls
  * ├ UnaryBatches                 many operations in one unary call
  * ├ PlainScan                    scans and counts of the whole cluster
+ * ├ PlainDeleteRange             drives unary range deletes
  * └ PlainTransact                coordinates unary transactions
  * ReadResults                    refuses results that have no room
  * </pre>

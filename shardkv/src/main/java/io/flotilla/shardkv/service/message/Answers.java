@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.shardkv.group.ScanPage;
@@ -46,6 +47,8 @@ public final class Answers {
       case RESTORING ->
           Refusals.reserved(
               "this cluster is being restored; wait for 'ctl restore', or run it again if it has stopped");
+      case RANGE_ENDED, RANGE_GOES_ON, RANGE_CHANGED ->
+          RangeSteps.outcome(operation, answer, ByteString.EMPTY);
       case TOOK_THEN -> TransactionAnswers.decided(TransactionOutcome.TOOK_THEN);
       case TOOK_OTHERWISE -> TransactionAnswers.decided(TransactionOutcome.TOOK_OTHERWISE);
       case ABORTED -> TransactionAnswers.decided(TransactionOutcome.ABORTED);

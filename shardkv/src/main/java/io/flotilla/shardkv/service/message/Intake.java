@@ -50,6 +50,9 @@ public final class Intake {
     if (operation.hasReservedStep() || operation.hasReservation()) {
       return ReservedCalls.problemOf(operation).or(() -> opProblem(operation));
     }
+    if (operation.hasDeleteRange()) {
+      return RangeSteps.problemOf(operation.getDeleteRange()).or(() -> opProblem(operation));
+    }
     ByteString key = keyOf(operation);
     if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
       return Optional.of(
@@ -91,7 +94,7 @@ public final class Intake {
   public static boolean isRead(Operation operation) {
     return switch (OperationTable.familyOf(operation)) {
       case GET, SCAN, LOOK, RESERVATION -> true;
-      case WRITE, PREPARE, DECIDE, RESERVED_STEP, UNKNOWN -> false;
+      case WRITE, PREPARE, DELETE_RANGE, DECIDE, RESERVED_STEP, UNKNOWN -> false;
     };
   }
 
@@ -104,7 +107,8 @@ public final class Intake {
     return switch (OperationTable.familyOf(operation)) {
       case GET -> operation.getGet().getKey();
       case WRITE -> OperationTable.writeOf(operation).key().apply(operation);
-      case SCAN, PREPARE, DECIDE, LOOK, RESERVED_STEP, RESERVATION, UNKNOWN -> ByteString.EMPTY;
+      case SCAN, PREPARE, DELETE_RANGE, DECIDE, LOOK, RESERVED_STEP, RESERVATION, UNKNOWN ->
+          ByteString.EMPTY;
     };
   }
 

@@ -6,7 +6,9 @@ import io.flotilla.base.rpc.Access.Role;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
+import io.flotilla.client.request.RangeRequests;
 import io.flotilla.shardkv.rules.OpId;
+import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanRequest;
@@ -49,6 +51,7 @@ public final class OperationRights {
       case WRITE -> checkWrite(operation, access);
       case PREPARE, DECIDE, LOOK -> checkKeys(TransactionIntake.request(operation), access);
       case SCAN -> access.check(Role.READ, prefixOf(operation.getScan()));
+      case DELETE_RANGE -> access.check(Role.WRITE, prefixOf(operation.getDeleteRange()));
       case RESERVED_STEP, RESERVATION -> access.check(Role.ADMIN, ByteString.EMPTY);
       // It may be an operation of a newer release, which another node would execute.
       case UNKNOWN -> access.check(Role.ADMIN, ByteString.EMPTY);
@@ -87,20 +90,11 @@ public final class OperationRights {
     // A backward scan continues below its token, so the token is no lower bound there.
     boolean startsAtToken =
         !scan.getReverse() && KeyOrder.compare(scan.getAfter(), scan.getFrom()) > 0;
-    ByteString shared = prefixOf(startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
-    return shared.startsWith(scan.getPrefix()) ? shared : scan.getPrefix();
+    return RangeRequests.sharedPrefix(
+        scan.getPrefix(), startsAtToken ? scan.getAfter() : scan.getFrom(), scan.getTo());
   }
 
-  private static ByteString prefixOf(ByteString from, ByteString to) {
-    int shared = 0;
-    while (shared < Math.min(from.size(), to.size()) && from.byteAt(shared) == to.byteAt(shared)) {
-      shared++;
-    }
-    // The end is exclusive: all keys from "a/" to "a0" start with "a/".
-    boolean endsAtSuccessor =
-        shared == to.size() - 1
-            && shared < from.size()
-            && (from.byteAt(shared) & 0xff) + 1 == (to.byteAt(shared) & 0xff);
-    return from.substring(0, endsAtSuccessor ? shared + 1 : shared);
+  private static ByteString prefixOf(DeleteRangeRequest range) {
+    return RangeRequests.sharedPrefix(range.getPrefix(), range.getFrom(), range.getTo());
   }
 }

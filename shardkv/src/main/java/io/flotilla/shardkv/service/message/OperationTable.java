@@ -40,6 +40,7 @@ public final class OperationTable {
     WRITE,
     PREPARE,
     DECIDE,
+    DELETE_RANGE,
     RESERVED_STEP,
     RESERVATION,
     UNKNOWN
@@ -199,6 +200,7 @@ public final class OperationTable {
           Family.WRITE;
       case PREPARE -> Family.PREPARE;
       case DECIDE -> Family.DECIDE;
+      case DELETE_RANGE -> Family.DELETE_RANGE;
       case RESERVED_STEP -> Family.RESERVED_STEP;
       case RESERVATION -> Family.RESERVATION;
       case REQUEST_NOT_SET -> Family.UNKNOWN;
@@ -222,7 +224,15 @@ public final class OperationTable {
       case PUT_WITH -> PUT_WITH;
       case TOUCH -> TOUCH;
       case LEASE -> LEASE;
-      case GET, SCAN, LOOK, PREPARE, DECIDE, RESERVED_STEP, RESERVATION, REQUEST_NOT_SET ->
+      case GET,
+          SCAN,
+          LOOK,
+          PREPARE,
+          DECIDE,
+          DELETE_RANGE,
+          RESERVED_STEP,
+          RESERVATION,
+          REQUEST_NOT_SET ->
           throw new AssertionError("no write to one key: " + operation.getRequestCase());
     };
   }

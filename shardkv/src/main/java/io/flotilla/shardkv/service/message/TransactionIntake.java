@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.Change;
@@ -12,10 +13,12 @@ import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.RequestId;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.DecideRequest;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PrepareRequest;
+import io.flotilla.v1.RangeState;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactionOutcome;
 import io.flotilla.v1.Write;
@@ -42,6 +45,17 @@ public final class TransactionIntake {
       }
     }
     return false;
+  }
+
+  /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
+  public static int levelOf(TransactRequest request) {
+    boolean isNew =
+        request.hasOp()
+            || request.getComparesList().stream().anyMatch(Compare::hasRange)
+            || request.getThenList().stream().anyMatch(Write::hasIncrement)
+            || request.getOtherwiseList().stream().anyMatch(Write::hasIncrement)
+            || TransactionLimits.bytes(request) > TransactionLimits.BYTES_MAX;
+    return isNew ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
   }
 
   public static boolean covers(Operation operation) {
@@ -157,11 +171,26 @@ public final class TransactionIntake {
   public static Part part(Operation operation, Now now) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
+    List<Part.Compare> compares = new ArrayList<>();
+    List<Part.Span> spans = new ArrayList<>(0);
+    for (Compare compare : part.getComparesList()) {
+      if (compare.hasRange()) {
+        spans.add(span(compare.getKey(), compare.getRange(), shards));
+      } else {
+        compares.add(compare(compare, shards));
+      }
+    }
     return new Part(
-        map(part.getComparesList(), each -> compare(each, shards)),
+        compares,
         map(part.getThenList(), each -> write(each, shards, now)),
         map(part.getOtherwiseList(), each -> write(each, shards, now)),
-        map(part.getReadsList(), each -> key(each, shards)));
+        map(part.getReadsList(), each -> key(each, shards)),
+        spans);
+  }
+
+  private static Part.Span span(ByteString prefix, RangeState state, int shards) {
+    KeyRange range = KeyRange.of(prefix, state.getFrom(), state.getTo());
+    return new Part.Span(key(prefix, shards), range, state.getCount(), state.getNewest());
   }
 
   private static Part.Compare compare(Compare compare, int shards) {
@@ -170,7 +199,7 @@ public final class TransactionIntake {
       case VERSION -> new Part.HasVersion(key, compare.getVersion());
       case PRESENT -> compare.getPresent() ? new Part.Exists(key) : new Part.HasVersion(key, 0);
       case VALUE -> new Part.HasValue(key, compare.getValue());
-      case IS_NOT_SET -> throw new AssertionError("an unknown compare was admitted");
+      case RANGE, IS_NOT_SET -> throw new AssertionError("no compare of a key");
     };
   }
 
@@ -183,6 +212,7 @@ public final class TransactionIntake {
                   : new Change.Put(write.getPut());
           case APPEND -> new Change.Append(write.getAppend());
           case DELETE -> new Change.Delete();
+          case INCREMENT -> new Change.Increment(write.getIncrement());
           case CHANGE_NOT_SET -> throw new AssertionError("an unknown write was admitted");
         };
     return new Part.Write(key(write.getKey(), shards), change);
@@ -192,7 +222,7 @@ public final class TransactionIntake {
     return new Part.Key(KeySlot.shard(key, shards), key);
   }
 
-  private static OpId id(io.flotilla.v1.OpId id) {
+  static OpId id(io.flotilla.v1.OpId id) {
     return new OpId(id.getSession(), id.getSeq(), id.getFirstIncomplete());
   }
 

@@ -7,6 +7,7 @@
  * └ KeyWrite            the properties of one write to a key
  * Intake                validates operations; builds commands
  * └ TransactionIntake   for transactions
+ * RangeSteps            converts the steps of range deletes
  * OperationRights       the rights that an operation needs
  * Answers, Refusals     build outcomes
  * └ TransactionAnswers  for transactions

@@ -26,6 +26,17 @@ public record KeyRange(ByteString from, ByteString to) {
     return new KeyRange(prefix, ByteString.copyFrom(above));
   }
 
+  /** The keys with {@code prefix} from {@code from} on, and below {@code to} unless it is empty. */
+  public static KeyRange of(ByteString prefix, ByteString from, ByteString to) {
+    KeyRange range = ofPrefix(prefix).atOrAfter(from);
+    return to.isEmpty() ? range : range.below(to);
+  }
+
+  /** Whether a key can be in both ranges. */
+  public boolean overlaps(KeyRange other) {
+    return contains(other.from) || other.contains(from);
+  }
+
   /** The part of this range after {@code key}. */
   public KeyRange after(ByteString key) {
     return KeyOrder.compare(key, from) < 0 ? this : new KeyRange(key.concat(ZERO), to);

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.store.row;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A walk over rows in unsigned order of their keys, one row at a time, so that the caller decides
@@ -22,4 +24,15 @@ public interface RowCursor {
 
   /** The current row. */
   Row row();
+
+  /** Uses up a new cursor for its first {@code max} live rows below the end of {@code range}. */
+  default List<KeyHead> heads(KeyRange range, int max) throws StoreDamage {
+    List<KeyHead> heads = new ArrayList<>();
+    while (heads.size() < max && next() && range.isBelowEnd(key())) {
+      if (!row().isTombstone()) {
+        heads.add(new KeyHead(key(), row().head()));
+      }
+    }
+    return heads;
+  }
 }

@@ -3,9 +3,13 @@ package io.flotilla.shardkv.store.walk;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** A cursor over the rows of a walk, skipping removed keys. Not thread-safe. */
@@ -26,10 +30,30 @@ public final class WalkCursor implements RowCursor {
     return row.isPresent();
   }
 
+  /** Reads no large value, and does not walk over the removed keys beyond the range. */
+  @Override
+  public List<KeyHead> heads(KeyRange range, int max) throws StoreDamage {
+    List<KeyHead> heads = new ArrayList<>();
+    while (heads.size() < max) {
+      walk.advance();
+      if (walk.atEnd() || !range.isBelowEnd(walk.key())) {
+        break;
+      }
+      walk.row()
+          .flatMap(StoredRow::head)
+          .ifPresent(head -> heads.add(new KeyHead(copyOfKey(), head)));
+    }
+    return heads;
+  }
+
   /** Returns a copy, because the walk's memory may be reused. */
   @Override
   public ByteString key() {
     Check.that(row.isPresent(), "the cursor is not on a row");
+    return copyOfKey();
+  }
+
+  private ByteString copyOfKey() {
     return UnsafeByteOperations.unsafeWrap(walk.key().toByteArray());
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.v1.DeleteRangeRequest;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.PutRequest;
@@ -45,6 +46,23 @@ final class OperationRightsTest {
                             .setAfter(key(after))
                             .setTo(key(to)))))
         .isEqualTo(isAllowed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "w/,'','',true",
+    "'',w/a,w0,true",
+    "r/,'','',false",
+    "w,'','',false",
+    "'',w/,'',false",
+    "'','','',false"
+  })
+  void aRangeDeleteMustLieWithinOneGrantToWrite(
+      String prefix, String from, String to, boolean isAllowed) {
+    DeleteRangeRequest.Builder range =
+        DeleteRangeRequest.newBuilder().setPrefix(key(prefix)).setFrom(key(from)).setTo(key(to));
+
+    assertThat(admits(Operation.newBuilder().setDeleteRange(range))).isEqualTo(isAllowed);
   }
 
   @Test

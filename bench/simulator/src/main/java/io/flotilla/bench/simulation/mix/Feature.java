@@ -26,6 +26,7 @@ public enum Feature {
   TIGHT_LIMITS(30),
   QUOTA(25),
   COMPACTIONS(15),
+  RANGES(35),
   COORDINATION(20),
   TRANSACT_IDS(15),
   CUTS(35);
@@ -68,6 +69,7 @@ public enum Feature {
       case SESSION_EXPIRY -> new ShortSessions(random);
       case OLD_LEVEL -> new OldLevel(random);
       case CUTS -> new CutTakers(random);
+      case RANGES -> new Ranges(random);
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
       case COORDINATION -> new Coordinators(random);

@@ -11,11 +11,15 @@ import io.flotilla.bench.simulation.workload.LibraryApi;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.sim.SimNode;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.PrepareRequest;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.TransactRequest;
@@ -96,6 +100,16 @@ final class MixedClient {
                   TransactResponse.newBuilder()
                       .setSucceeded(result.succeeded())
                       .addAllRows(result.rows())
+                      .build());
+    }
+    if (request instanceof Operation operation && operation.hasDeleteRange()) {
+      DeleteRangeRequest range = operation.getDeleteRange();
+      return client
+          .deleteRange(Range.prefix(range.getPrefix()).from(range.getFrom()).to(range.getTo()))
+          .thenApply(
+              count ->
+                  Outcome.newBuilder()
+                      .setDeleteRange(DeleteRangeResponse.newBuilder().setDeleted(count))
                       .build());
     }
     return request instanceof ScanRequest scan

@@ -10,6 +10,7 @@ import io.flotilla.v1.Expiry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -90,6 +91,12 @@ final class MixedKeys {
     return lifetimes.isEmpty()
         ? Optional.empty()
         : lifetimes.get(random.nextInt(lifetimes.size())).apply(tagOf(key));
+  }
+
+  /** The rows that a tag's shard has now, which compares of ranges expect. */
+  SortedMap<ByteString, Row> rows(String tag) {
+    int shard = KeySlot.shard(prefix(tag), shards);
+    return ledger.rows(shard, ledger.of(shard).size());
   }
 
   /** The last row that the key had, which conditions expect; version 0 if it had none. */

@@ -54,8 +54,7 @@ final class Transactions implements Activity {
     return withReceipts(request, number, home);
   }
 
-  private static TransactRequest withReceipts(
-      TransactRequest.Builder request, long number, String home) {
+  static TransactRequest withReceipts(TransactRequest.Builder request, long number, String home) {
     return request
         .addThen(Receipts.of(number, home, true))
         .addOtherwise(Receipts.of(number, home, false))
@@ -65,6 +64,10 @@ final class Transactions implements Activity {
   /** Without delays, a decision reaches its locks before any other call does. */
   @Override
   public void start(Run run, long nanos) {
+    delayCalls(run, random, nanos);
+  }
+
+  static void delayCalls(Run run, RandomGenerator random, long nanos) {
     run.simulation.network().jitterCalls(JITTER_NANOS_MIN << random.nextInt(4));
     run.simulation.at(nanos, "calls speed up", () -> run.simulation.network().jitterCalls(0));
   }

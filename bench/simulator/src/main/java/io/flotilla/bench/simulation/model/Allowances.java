@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.model;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.rules.txn.Lock;
+import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.v1.TransactRequest;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** What happened in a run that allows a key or lease to outlive its deadline, or requires it. */
 public final class Allowances {
@@ -39,14 +41,13 @@ public final class Allowances {
 
   private static final class Hold {
     final TransactionId owner;
-    final List<ByteString> keys;
+    final List<Part.Claim> claims;
     final long fromMillis;
     long toMillis = Long.MAX_VALUE;
 
     Hold(Lock lock, long fromMillis) {
       this.owner = lock.id().transaction();
-      this.keys =
-          lock.prepare().part().claims().stream().map(claim -> claim.key().bytes()).toList();
+      this.claims = lock.prepare().part().claims();
       this.fromMillis = fromMillis;
     }
   }
@@ -59,6 +60,8 @@ public final class Allowances {
   private final List<Election> elections = new ArrayList<>();
   private final List<Hold> holds = new ArrayList<>();
   private final Map<Integer, Map<Lock, Hold>> open = new TreeMap<>();
+
+  private List<ByteString> everyKey = List.of();
 
   public Allowances(int shardCount) {
     this.shardCount = shardCount;
@@ -113,6 +116,20 @@ public final class Allowances {
         holds.add(held.get(lock));
       }
     }
+  }
+
+  /** These are the keys that a locked range can have held back. */
+  void knowKeys(List<ByteString> keys) {
+    everyKey = keys;
+  }
+
+  private Stream<ByteString> keysOf(Hold hold) {
+    return hold.claims.stream()
+        .flatMap(
+            claim ->
+                claim.range().isPresent()
+                    ? everyKey.stream().filter(claim::covers)
+                    : Stream.of(claim.key().bytes()));
   }
 
   /** How far a leader's idea of the time can be from the truth between these times. */
@@ -175,6 +192,6 @@ public final class Allowances {
     long looksFrom = call.request instanceof TransactRequest ? call.begin.millis() : fromMillis;
     return holds.stream()
         .filter(hold -> hold.fromMillis <= toMillis && looksFrom <= hold.toMillis)
-        .anyMatch(hold -> !call.tries.contains(hold.owner) && hold.keys.stream().anyMatch(keys));
+        .anyMatch(hold -> !call.tries.contains(hold.owner) && keysOf(hold).anyMatch(keys));
   }
 }

@@ -1,10 +1,12 @@
 package io.flotilla.bench.simulation.model;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,6 +25,9 @@ public final class Exchange {
 
   /** The ids under which its client has prepared it. */
   final Set<TransactionId> tries = new TreeSet<>();
+
+  /** All keys that had a row during the run. A range has those among them that it selects. */
+  List<ByteString> everyKey = List.of();
 
   private final String client;
   Moment end = Moment.NEVER;

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.model;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.AppendResponse;
@@ -10,6 +11,8 @@ import io.flotilla.v1.CompareAndSetRequest;
 import io.flotilla.v1.CompareAndSetResponse;
 import io.flotilla.v1.DeleteIfVersionRequest;
 import io.flotilla.v1.DeleteIfVersionResponse;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
 import io.flotilla.v1.DeleteResponse;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
@@ -22,12 +25,14 @@ import io.flotilla.v1.PutIfVersionRequest;
 import io.flotilla.v1.PutIfVersionResponse;
 import io.flotilla.v1.PutResponse;
 import io.flotilla.v1.PutWithRequest;
+import io.flotilla.v1.RangeState;
 import io.flotilla.v1.Refusal;
 import io.flotilla.v1.TouchRequest;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.TransactResponse;
 import io.flotilla.v1.Write;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,6 +74,7 @@ final class Execution {
   private final Function<ByteString, Optional<Row>> rows;
   private final long beginMillis;
   private final long newVersion;
+  private final List<ByteString> everyKey;
 
   /**
    * @param newVersion the version that a call on one key gives it
@@ -77,13 +83,14 @@ final class Execution {
     this.rows = rows;
     this.beginMillis = call.begin.millis();
     this.newVersion = newVersion;
+    this.everyKey = call.everyKey;
     this.answer =
         call.request instanceof TransactRequest request
             ? transact(request)
             : execute(call.operation(), Outcome.newBuilder()).build();
   }
 
-  private TransactResponse transact(TransactRequest request) {
+  private Message transact(TransactRequest request) {
     boolean holds = request.getComparesList().stream().allMatch(this::holds);
     TransactResponse.Builder response = TransactResponse.newBuilder().setSucceeded(holds);
     for (ByteString key : request.getReadsList()) {
@@ -101,6 +108,11 @@ final class Execution {
         put(write.getKey(), write.getPut(), write.hasExpiry() ? write.getExpiry() : NEVER);
       } else if (write.hasAppend()) {
         append(write.getKey(), write.getAppend());
+      } else if (write.hasIncrement()) {
+        if (add(write.getKey(), write.getIncrement(), NEVER).isEmpty()) {
+          writes.clear();
+          return INVALID;
+        }
       } else {
         writes.put(write.getKey(), Optional.empty());
       }
@@ -112,8 +124,29 @@ final class Execution {
     return switch (compare.getIsCase()) {
       case VERSION -> version(compare.getKey()) == compare.getVersion();
       case PRESENT -> read(compare.getKey()).isPresent() == compare.getPresent();
+      case RANGE -> holds(compare.getKey(), compare.getRange());
       case VALUE, IS_NOT_SET -> has(compare.getKey(), compare.getValue());
     };
+  }
+
+  private boolean holds(ByteString prefix, RangeState range) {
+    List<ByteString> found = existing(prefix, range.getFrom(), range.getTo());
+    return found.size() == range.getCount()
+        && found.stream().allMatch(key -> version(key) <= range.getNewest());
+  }
+
+  private List<ByteString> existing(ByteString prefix, ByteString from, ByteString to) {
+    return everyKey.stream()
+        .filter(key -> key.startsWith(prefix) && KeyOrder.compare(key, from) >= 0)
+        .filter(key -> to.isEmpty() || KeyOrder.compare(key, to) < 0)
+        .filter(key -> read(key).isPresent())
+        .toList();
+  }
+
+  private DeleteRangeResponse.Builder delete(DeleteRangeRequest range) {
+    List<ByteString> found = existing(range.getPrefix(), range.getFrom(), range.getTo());
+    found.forEach(this::delete);
+    return DeleteRangeResponse.newBuilder().setDeleted(found.size());
   }
 
   /** The switch has no default, so a new operation does not compile until the model has it. */
@@ -132,6 +165,7 @@ final class Execution {
           outcome.setDelete(
               DeleteResponse.newBuilder().setExisted(delete(call.getDelete().getKey())));
       case DELETE_IF_VERSION -> outcome.setDeleteIfVersion(delete(call.getDeleteIfVersion()));
+      case DELETE_RANGE -> outcome.setDeleteRange(delete(call.getDeleteRange()));
       case COMPARE_AND_SET -> outcome.setCompareAndSet(swap(call.getCompareAndSet()));
       case PUT_IF_VERSION -> outcome.setPutIfVersion(put(call.getPutIfVersion()));
       case INCREMENT -> increment(call.getIncrement(), outcome);
@@ -157,9 +191,12 @@ final class Execution {
   }
 
   private void append(ByteString key, ByteString suffix) {
-    Optional<Value> before = writes.containsKey(key) ? writes.get(key) : read(key).map(Value::of);
-    Value old = before.orElse(new Value(ByteString.EMPTY, NEVER));
+    Value old = current(key).orElse(new Value(ByteString.EMPTY, NEVER));
     writes.put(key, Optional.of(new Value(old.bytes().concat(suffix), old.expiry())));
+  }
+
+  private Optional<Value> current(ByteString key) {
+    return writes.containsKey(key) ? writes.get(key) : read(key).map(Value::of);
   }
 
   private boolean delete(ByteString key) {
@@ -218,17 +255,21 @@ final class Execution {
   private Outcome.Builder increment(IncrementRequest request, Outcome.Builder outcome) {
     Expiry ifNew =
         request.hasTtlMs() ? Expiry.newBuilder().setTtlMs(request.getTtlMs()).build() : NEVER;
-    Value old =
-        read(request.getKey())
-            .map(Value::of)
-            .orElse(new Value(ByteString.copyFromUtf8("0"), ifNew));
+    return add(request.getKey(), request.getDelta(), ifNew)
+        .map(sum -> outcome.setIncrement(IncrementResponse.newBuilder().setValue(sum)))
+        .orElseGet(INVALID::toBuilder);
+  }
+
+  /** Returns the sum; empty if there is none. */
+  private Optional<Long> add(ByteString key, long delta, Expiry ifNew) {
+    Value old = current(key).orElse(new Value(ByteString.copyFromUtf8("0"), ifNew));
     try {
-      long sum = Math.addExact(Long.parseLong(old.bytes().toStringUtf8()), request.getDelta());
-      ByteString text = ByteString.copyFromUtf8(Long.toString(sum));
-      writes.put(request.getKey(), Optional.of(new Value(text, old.expiry())));
-      return outcome.setIncrement(IncrementResponse.newBuilder().setValue(sum));
+      long sum = Math.addExact(Long.parseLong(old.bytes().toStringUtf8()), delta);
+      writes.put(
+          key, Optional.of(new Value(ByteString.copyFromUtf8(Long.toString(sum)), old.expiry())));
+      return Optional.of(sum);
     } catch (NumberFormatException | ArithmeticException invalid) {
-      return INVALID.toBuilder();
+      return Optional.empty();
     }
   }
 

@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.ScanResponse;
 import io.flotilla.v1.TransactRequest;
@@ -67,6 +68,15 @@ public final class ReferenceModel {
    * @param history in the order in which the calls began; no locks may be left
    */
   public static ReferenceModel judge(Ledger ledger, List<Exchange> history, Allowances allowances) {
+    List<ByteString> everyKey =
+        ledger.entries().stream()
+            .flatMap(List::stream)
+            .filter(Receipts::isJudged)
+            .map(Change::key)
+            .distinct()
+            .toList();
+    history.forEach(call -> call.everyKey = everyKey);
+    allowances.knowKeys(everyKey);
     ReferenceModel model = new ReferenceModel(history, allowances);
     List<List<Change>> entries =
         ledger.entries().stream()
@@ -100,7 +110,7 @@ public final class ReferenceModel {
     for (Change change : entry) {
       if (expiries.contains(change) && !effective.containsKey(change)) {
         // A put with a past deadline looks the same.
-        candidates(change).forEach(call -> effects(call).add(change));
+        candidates(List.of(change)).forEach(call -> effects(call).add(change));
         takeEffect(change, change.entry());
       }
     }
@@ -109,10 +119,22 @@ public final class ReferenceModel {
     }
     for (Change change : entry) {
       if (!effective.containsKey(change)) {
-        explain(change, entry);
-        takeEffect(change, change.entry());
+        List<Change> together = madeWith(change, entry);
+        explain(together, entry);
+        together.forEach(each -> takeEffect(each, each.entry()));
       }
     }
+  }
+
+  /** A change, and the others that its call has made. Only a range delete makes several. */
+  private List<Change> madeWith(Change change, List<Change> entry) {
+    return isDelete(change)
+        ? entry.stream().filter(each -> isDelete(each) && !effective.containsKey(each)).toList()
+        : List.of(change);
+  }
+
+  private static boolean isDelete(Change change) {
+    return change.row().isEmpty() && !change.isExpired();
   }
 
   /** Whether this is the key's next change, and removes a row that may end now with its lease. */
@@ -132,8 +154,10 @@ public final class ReferenceModel {
                 key -> entry.stream().anyMatch(end -> end.isExpired() && end.key().equals(key)));
   }
 
-  private void explain(Change change, List<Change> entry) {
-    List<Exchange> candidates = candidates(change);
+  /** The first of the changes that one call has made stands for all of them. */
+  private void explain(List<Change> together, List<Change> entry) {
+    Change change = together.get(0);
+    List<Exchange> candidates = candidates(together);
     candidates.forEach(call -> effects(call).add(change));
     if (!isExpiry(change, entry)) {
       if (candidates.isEmpty()) {
@@ -143,9 +167,12 @@ public final class ReferenceModel {
     }
   }
 
-  /** The calls on one key that can have made a change. */
-  private List<Exchange> candidates(Change change) {
+  /** The calls, other than transactions, that can have made exactly these changes. */
+  private List<Exchange> candidates(List<Change> together) {
+    Change change = together.get(0);
+    Set<ByteString> keys = new LinkedHashSet<>(together.stream().map(Change::key).toList());
     return running(change)
+        .filter(call -> execute(call, change).writes.keySet().equals(keys))
         .filter(
             call ->
                 whyBlind(call, execute(call, change), change.millis(), change.millis()).isEmpty())
@@ -331,7 +358,9 @@ public final class ReferenceModel {
 
   private static Collection<ByteString> keysOf(Exchange call) {
     if (call.request instanceof TransactRequest request) {
-      return TransactionLimits.keys(request);
+      return request.getComparesList().stream().anyMatch(Compare::hasRange)
+          ? call.everyKey
+          : TransactionLimits.keys(request);
     }
     Execution dry = new Execution(call, key -> Optional.empty(), 0);
     return dry.reads.isEmpty() ? dry.writes.keySet() : dry.reads.keySet();

@@ -1,0 +1,88 @@
+package io.flotilla.client.atomically;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The buffered writes of one key in a run, merged as far as that needs no stored value. Immutable.
+ */
+record KeyWrites(List<Write> writes) {
+  static final KeyWrites NONE = new KeyWrites(List.of());
+
+  /** Whether the result depends on the stored value. */
+  boolean needsStored() {
+    return writes.isEmpty() || isRelative(writes.get(0));
+  }
+
+  /** Whether the key is absent afterwards. */
+  boolean deletes() {
+    return !writes.isEmpty() && writes.get(writes.size() - 1).hasDelete();
+  }
+
+  KeyWrites then(Write next) {
+    if (writes.isEmpty() || !isRelative(next)) {
+      return new KeyWrites(List.of(next));
+    }
+    List<Write> all = new ArrayList<>(writes);
+    Optional<Write> merged = merged(all.get(all.size() - 1), next);
+    merged.ifPresentOrElse(write -> all.set(all.size() - 1, write), () -> all.add(next));
+    return new KeyWrites(all);
+  }
+
+  /** The value after these writes. Throws INVALID_ARGUMENT if an increment cannot add. */
+  Optional<ByteString> after(Optional<ByteString> stored) {
+    Optional<ByteString> value = stored;
+    for (Write write : writes) {
+      value =
+          switch (write.getChangeCase()) {
+            case PUT -> Optional.of(write.getPut());
+            case APPEND -> Optional.of(value.orElse(ByteString.EMPTY).concat(write.getAppend()));
+            case INCREMENT -> Optional.of(sum(value, write.getIncrement()));
+            case DELETE, CHANGE_NOT_SET -> Optional.empty();
+          };
+    }
+    return value;
+  }
+
+  private static ByteString sum(Optional<ByteString> value, long delta) {
+    long old =
+        value
+            .map(DecimalValue::parse)
+            .orElse(OptionalLong.of(0))
+            .orElseThrow(() -> Requests.invalid("the key's value is not a decimal 64-bit integer"));
+    if (!fits(old, delta)) {
+      throw Requests.invalid("the sum does not fit a signed 64-bit integer");
+    }
+    return DecimalValue.of(old + delta);
+  }
+
+  private static Optional<Write> merged(Write first, Write second) {
+    if (first.hasIncrement() || second.hasIncrement()) {
+      return first.hasIncrement()
+              && second.hasIncrement()
+              && fits(first.getIncrement(), second.getIncrement())
+          ? Optional.of(
+              Transaction.increment(first.getKey(), first.getIncrement() + second.getIncrement()))
+          : Optional.empty();
+    }
+    return Optional.of(
+        first.hasAppend()
+            ? Transaction.append(first.getKey(), first.getAppend().concat(second.getAppend()))
+            : first.toBuilder().setPut(first.getPut().concat(second.getAppend())).build());
+  }
+
+  private static boolean fits(long number, long delta) {
+    return (number + delta < number) == (delta < 0);
+  }
+
+  private static boolean isRelative(Write write) {
+    return write.hasAppend() || write.hasIncrement();
+  }
+}

@@ -1,0 +1,181 @@
+package io.flotilla.testkit;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The part of {@link StoreContract} about range deletes, and ranges and increments in transactions.
+ */
+interface RangesContract {
+  KeyValueStore store();
+
+  @Test
+  default void aRangeDeleteRemovesExactlyItsKeysAndWatchersSeeEach() {
+    fill("gone/", 100, 199);
+    store().put("gone0", "outside").join();
+    try (Watch watch = store().watch(WatchSpec.prefix(copyFromUtf8("gone/"))).join()) {
+      assertThat(store().deleteRange(Range.all().from("gone/110").to("gone/120")).join())
+          .isEqualTo(10);
+      assertThat(store().exists("gone/120").join()).isTrue();
+      assertThat(store().deleteRange(Range.prefix("gone/")).join()).isEqualTo(90);
+      assertThat(StoreContract.take(watch, 100))
+          .allMatch(change -> change.value().isEmpty() && !change.isExpired());
+    }
+    assertThat(store().deleteRange(Range.prefix("gone/")).join()).isZero();
+    assertThat(store().exists("gone0").join()).isTrue();
+  }
+
+  @Test
+  default void aRangeDeleteThatCouldBeAMistakeIsRefused() {
+    store().put("kept/1", "").join();
+    Range kept = Range.prefix("kept/");
+
+    Stream.of(
+            Range.all(),
+            Range.prefix(""),
+            kept.limit(5),
+            kept.limitBytes(5),
+            kept.from("z").to("a"))
+        .forEach(range -> StoreContract.assertInvalid(store().deleteRange(range)));
+    BlockingStore<String, String> typed = store().blocking().typed("kept/", Codec.TEXT, Codec.TEXT);
+    assertThatThrownBy(() -> typed.deleteRange(Range.prefix("")))
+        .hasMessageContaining("deleteEverything");
+
+    assertThat(typed.deleteEverything()).isEqualTo(1);
+  }
+
+  @Test
+  default void concurrentIncrementsInTransactionsRunOnceEach() {
+    AtomicInteger runs = new AtomicInteger();
+
+    IntStream.range(0, 20)
+        .mapToObj(
+            i ->
+                store()
+                    .atomically(
+                        tx -> {
+                          runs.incrementAndGet();
+                          Stream.of("{a}sum", "{b}sum", "{c}sum")
+                              .forEach(key -> tx.increment(key, 2));
+                          return CompletableFuture.completedFuture(true);
+                        }))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(runs).hasValue(20);
+    assertThat(store().get("{b}sum").join()).contains("40");
+  }
+
+  @Test
+  default void anIncrementThatCannotAddFailsItsWholeTransaction() {
+    List<ByteString> keys =
+        Stream.of("{a}add", "{b}add", "{c}add").map(ByteString::copyFromUtf8).toList();
+    Transaction all =
+        Transaction.always().then(keys.stream().map(key -> Transaction.increment(key, 1)).toList());
+
+    for (ByteString bad : keys) {
+      for (String value : List.of("text", "", "" + Long.MAX_VALUE)) {
+        store().put(bad, copyFromUtf8(value)).join();
+        StoreContract.assertInvalid(store().transact(all));
+        assertThat(store().getAll(keys).join()).containsOnlyKeys(bad);
+        store().delete(bad).join();
+      }
+    }
+  }
+
+  @Test
+  default void anIncrementKeepsTheLifetimeAndSeesEarlierWrites() {
+    BlockingStore<String, String> db = store().blocking();
+    db.put("timed-sum", "1", PutOptions.ttl(StoreContract.HOUR));
+
+    Optional<String> seen =
+        db.atomically(
+            tx -> {
+              tx.increment("timed-sum", 1);
+              tx.append("timed-sum", "0");
+              tx.increment("timed-sum", 3);
+              return tx.get("timed-sum");
+            });
+
+    assertThat(seen).contains("23").isEqualTo(db.get("timed-sum"));
+    assertThat(db.timeToLive("timed-sum")).isPresent();
+  }
+
+  @Test
+  default void aScanInATransactionPagesThroughItsOwnWrites() {
+    fill("{own}", 1, 5);
+
+    List<String> seen =
+        store()
+            .blocking()
+            .atomically(
+                tx -> {
+                  tx.delete("{own}1");
+                  tx.delete("{own}2");
+                  tx.increment("{own}3", 10);
+                  tx.put("{own}35", "new");
+                  tx.put("{own}9", "last");
+                  return Stream.of(Range.prefix("{own}"), Range.prefix("{own}").reverse())
+                      .flatMap(range -> tx.scan(range.limit(2)))
+                      .map(row -> row.value())
+                      .toList();
+                });
+
+    assertThat(seen).containsExactly("13", "new", "4", "5", "last", "last", "5", "4", "new", "13");
+    StoreContract.assertInvalid(store().atomically(tx -> tx.scan(Range.prefix("no-tag/"))));
+  }
+
+  @Test
+  default void onlyAChangeInThePageThatWasReadMakesTheFunctionRunAgain() {
+    assertThat(runsBeside(db -> db.put("{page}25", ""))).isEqualTo(2);
+    assertThat(runsBeside(db -> db.put("{page}2", "other"))).isEqualTo(2);
+    assertThat(runsBeside(db -> db.delete("{page}3"))).isEqualTo(2);
+    assertThat(runsBeside(db -> db.put("{page}35", ""))).isEqualTo(1);
+    assertThat(runsBeside(db -> db.put("{page}1", ""))).isEqualTo(1);
+  }
+
+  /** How often a function that reads the keys 2 and 3 runs, if another client writes meanwhile. */
+  private int runsBeside(Consumer<BlockingStore<String, String>> other) {
+    BlockingStore<String, String> db = store().blocking();
+    db.deleteRange(Range.prefix("{page}"));
+    fill("{page}", 1, 5);
+    AtomicInteger runs = new AtomicInteger();
+    db.runAtomically(
+        tx -> {
+          List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").limit(2)).limit(2).toList();
+          if (runs.incrementAndGet() == 1) {
+            other.accept(db);
+          }
+          tx.put("pages", "" + rows.size());
+        });
+    return runs.get();
+  }
+
+  private void fill(String prefix, int first, int last) {
+    Map<ByteString, ByteString> rows = new LinkedHashMap<>();
+    IntStream.rangeClosed(first, last)
+        .forEach(i -> rows.put(copyFromUtf8(prefix + i), copyFromUtf8("" + i)));
+    store().putAll(rows).join();
+  }
+}

@@ -1,0 +1,83 @@
+package io.flotilla.shardkv.service.endpoint;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.LoopServer;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.request.RangeDelete;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.message.ClientFailures;
+import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.service.message.Refusals;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves unary range deletes. This node's own client drives their steps. Owned by the loop. */
+final class PlainDeleteRange {
+  /** Each of them keeps leaders busy until it ends. */
+  private static final int RUNNING_MAX = 64;
+
+  private final EventLoop loop;
+  private final FlotillaClient client;
+  private final Operations operations;
+  private int running;
+
+  PlainDeleteRange(EventLoop loop, FlotillaClient client, Operations operations) {
+    this.loop = loop;
+    this.client = client;
+    this.operations = operations;
+  }
+
+  void bind(RpcServer server) {
+    new LoopServer(loop, server).bind("flotilla.v1.Kv/DeleteRange", this::delete);
+  }
+
+  private void delete(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    DeleteRangeRequest request = DeleteRangeRequest.parseFrom(call.request());
+    if (operations.level() < FeatureLevel.FOURTH) {
+      reply.fail(
+          UnaryCalls.failure(
+              Refusals.unsupported(FeatureLevel.FOURTH, operations.level()).getRefusal()));
+    } else if (running >= RUNNING_MAX) {
+      reply.fail(new RpcFailure(RpcFailure.Code.BUSY, "too many range deletes run on this node"));
+    } else {
+      run(request, Intake.deadline(0, call.remainingNanos()), reply);
+    }
+  }
+
+  private void run(DeleteRangeRequest request, long nanos, RpcReply reply) {
+    running++;
+    CompletableFuture<Long> deleted = new CompletableFuture<>();
+    RangeDelete delete = new RangeDelete(client, deleted);
+    Timeout deadline = loop.schedule(nanos, () -> deleted.cancel(false));
+    reply.onCancelled(() -> deleted.cancel(false));
+    var unused =
+        delete
+            .start(request)
+            .whenComplete(
+                (count, failure) -> {
+                  loop.execute(
+                      () -> {
+                        running--;
+                        deadline.cancel();
+                      });
+                  if (count == null) {
+                    reply.fail(
+                        ClientFailures.ofWrite(
+                            deleted.isCancelled()
+                                ? delete.partly("the deadline has passed")
+                                : failure));
+                  } else {
+                    reply.answer(
+                        DeleteRangeResponse.newBuilder().setDeleted(count).build().toByteString());
+                  }
+                });
+  }
+}

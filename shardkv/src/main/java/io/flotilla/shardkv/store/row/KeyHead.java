@@ -1,0 +1,6 @@
+package io.flotilla.shardkv.store.row;
+
+import com.google.protobuf.ByteString;
+
+/** A data row without its value. */
+public record KeyHead(ByteString key, RowHead head) {}
