@@ -187,15 +187,22 @@ groups:
         annotations:
           summary: "The certificate or CA of {{ $labels.instance }} expires within 14 days"
           description: Renew it and copy the files over the old ones. No restart is needed.
-      # A node forgets the time when it restarts. The second line leaves a new cluster its first day.
+      # A node forgets the time when it restarts. The second line leaves a new cluster its first hours.
       - alert: FlotillaBackupOld
         expr: |
-          time() - max by (job, namespace) (max_over_time(flotilla_backup_timestamp_seconds[26h])) > 26 * 3600
-          and max by (job, namespace) (last_over_time(flotilla_backup_timestamp_seconds[1d] offset 26h))
+          time() - max by (job, namespace) (max_over_time(flotilla_backup_timestamp_seconds[13h])) > 13 * 3600
+          and max by (job, namespace) (last_over_time(flotilla_backup_timestamp_seconds[1d] offset 13h))
         labels: {severity: warning}
         annotations:
-          summary: "No backup has succeeded for 26 hours"
+          summary: "No backup has succeeded for 13 hours"
           description: Run flotilla ctl backup, and check the job that should have.
+      # A cluster that has had no archive for a week is left alone.
+      - alert: FlotillaArchiveBehind
+        expr: time() - max by (job, namespace) (max_over_time(flotilla_backup_archive_timestamp_seconds[7d]) > 0) > 600
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive is more than 10 minutes behind"
+          description: Later changes would be lost with the cluster. Read the log of flotilla archive.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

@@ -453,20 +453,36 @@ tests:
             exp_annotations:
               summary: The certificate or CA of a expires within 14 days
               description: Renew it and copy the files over the old ones. No restart is needed.
-  - name: FlotillaBackupOld, 26 hours after a backup that a restarted node has forgotten
+  - name: FlotillaBackupOld, 13 hours after a backup that a restarted node has forgotten
     interval: 1m
     input_series:
       - series: 'flotilla_backup_timestamp_seconds{job="flotilla",instance="a"}'
         values: 0x59 3600x9 0x1600
     alert_rule_test:
-      - {alertname: FlotillaBackupOld, eval_time: 26h30m, exp_alerts: []}
+      - {alertname: FlotillaBackupOld, eval_time: 13h30m, exp_alerts: []}
       - alertname: FlotillaBackupOld
-        eval_time: 27h5m
+        eval_time: 14h5m
         exp_alerts:
           - exp_labels: {severity: warning, job: flotilla}
             exp_annotations:
-              summary: No backup has succeeded for 26 hours
+              summary: No backup has succeeded for 13 hours
               description: Run flotilla ctl backup, and check the job that should have.
+  - name: FlotillaArchiveBehind, also when a restarted node has forgotten it, and never without an archive
+    interval: 1m
+    input_series:
+      - series: 'flotilla_backup_archive_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0+60x30 0x60
+      - series: 'flotilla_backup_archive_timestamp_seconds{job="other",instance="b"}'
+        values: 0x90
+    alert_rule_test:
+      - {alertname: FlotillaArchiveBehind, eval_time: 39m, exp_alerts: []}
+      - alertname: FlotillaArchiveBehind
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The archive is more than 10 minutes behind
+              description: Later changes would be lost with the cluster. Read the log of flotilla archive.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:

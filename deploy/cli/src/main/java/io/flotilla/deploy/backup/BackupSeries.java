@@ -1,5 +1,7 @@
 package io.flotilla.deploy.backup;
 
+import com.google.common.collect.Lists;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.storage.Place;
 import io.flotilla.deploy.storage.Storage;
@@ -11,8 +13,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -60,6 +64,15 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
       }
     }
     return good;
+  }
+
+  /** Those of the {@link #good} backups that hold one moment, oldest first. */
+  static Map<Cut, SavedBackup> byCut(Place parent) throws IOException {
+    Map<Cut, SavedBackup> byCut = new LinkedHashMap<>();
+    for (SavedBackup backup : Lists.reverse(good(parent))) {
+      backup.cut().ifPresent(cut -> byCut.put(cut, backup));
+    }
+    return byCut;
   }
 
   /** The newest good backup below {@code parent}. */

@@ -170,7 +170,8 @@ final class ClusterDestination implements Destination {
   private void reserve(Standing seen) {
     long now = System.currentTimeMillis();
     long highest = Math.max(backup.highestVersion(), sequel.highestVersion());
-    long floor = VersionFloor.above(highest, backup.manifest().highestEpoch(), now);
+    long epoch = Math.max(backup.manifest().highestEpoch(), sequel.highestEpoch());
+    long floor = VersionFloor.above(highest, epoch, now);
     ReservedWriter reserved =
         Await.end(client.reservations().reserve(seen, Purpose.RESTORE, floor));
     boolean isOvertaken =
@@ -186,7 +187,7 @@ final class ClusterDestination implements Destination {
 
   /** The first user turns the checks on and may lock this command out, so it must come last. */
   private void beginUsers() {
-    UserList saved = backup.users();
+    UserList saved = sequel.users().orElse(backup.users());
     if (!options.withUsers() || saved.getUsersCount() == 0) {
       return;
     }

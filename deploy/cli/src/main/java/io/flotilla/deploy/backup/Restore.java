@@ -10,6 +10,7 @@ import io.flotilla.deploy.data.Importer;
 import io.flotilla.deploy.data.JsonLine;
 import io.flotilla.deploy.storage.Damaged;
 import io.flotilla.deploy.view.Reasons;
+import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class Restore {
     void write(JsonLine.Change change) throws IOException;
   }
 
-  /** Changes that follow the records of a backup. */
+  /** Changes that follow the records of a backup. Their files are already checked. */
   public interface Sequel {
     /** No changes. */
     Sequel NONE = sink -> {};
@@ -52,8 +53,15 @@ public final class Restore {
       return 0;
     }
 
-    /** Reads all files before the cluster is changed. */
-    default void check() throws IOException {}
+    /** The highest epoch of the old cluster's shards that the changes know of. */
+    default long highestEpoch() {
+      return 0;
+    }
+
+    /** The users after the changes, unless they are those of the backup. */
+    default Optional<UserList> users() {
+      return Optional.empty();
+    }
   }
 
   public Restore(FlotillaClient client, Shell shell, Options options) {
@@ -72,7 +80,7 @@ public final class Restore {
         options.prefix().isPresent()
             ? new PrefixDestination(client, shell, options, backup)
             : new ClusterDestination(client, shell, options, backup, sequel);
-    check(backup, sequel);
+    check(backup);
     shell.say("restoring %s%s", backup, backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> shell.warn(backup + ": " + what));
     destination.begin();
@@ -90,11 +98,10 @@ public final class Restore {
     }
   }
 
-  private void check(SavedBackup backup, Sequel sequel) throws IOException {
+  private void check(SavedBackup backup) throws IOException {
     Tally bytes = new Tally(shell, "bytes");
     try {
       backup.check(bytes);
-      sequel.check();
     } catch (Damaged damage) {
       throw CommandFailure.of(Exit.NO, "%s; nothing was restored", Reasons.of(damage));
     }

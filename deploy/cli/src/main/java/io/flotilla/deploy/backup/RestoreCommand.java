@@ -2,12 +2,20 @@ package io.flotilla.deploy.backup;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.deploy.archive.Moment;
+import io.flotilla.deploy.archive.Replay;
 import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.storage.KeyOption;
+import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +32,14 @@ import picocli.CommandLine.Parameters;
             + " cluster refuses other writers until the restore is complete; repeat an interrupted"
             + " one.")
 public final class RestoreCommand extends ClientCommand {
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description =
+          "Go to the last cut before TIME in the archive below SOURCE, and print its time. Write"
+              + " 2030-01-31T14:05:00Z, '2030-01-31 14:05' in this machine's zone, or latest.")
+  private Optional<String> to = Optional.empty();
+
   @Option(
       names = "--prefix",
       paramLabel = "P",
@@ -57,12 +73,29 @@ public final class RestoreCommand extends ClientCommand {
     Restore.Options options =
         new Restore.Options(
             prefix.map(text -> ByteString.copyFrom(ByteText.bytes(text))), force, !isWithoutUsers);
+    Optional<Moment> moment = to.map(text -> Moment.parse(text, ZoneId.systemDefault(), shell()));
+    Place place = key.place(source, shell());
+    Restore restore = new Restore(client, shell(), options);
     try {
-      SavedBackup backup = SavedBackup.open(BackupSeries.choose(key.place(source, shell())));
-      new Restore(client, shell(), options).run(backup, Restore.Sequel.NONE);
+      if (moment.isPresent()) {
+        restoreTo(moment.get(), place, restore);
+      } else {
+        SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
+        if (Replay.isPossible(place)) {
+          shell().warn("this restores only the newest backup; --to latest adds the archive");
+        }
+        restore.run(backup, Restore.Sequel.NONE);
+      }
     } catch (IOException failure) {
       throw StoredFile.failure(failure);
     }
     return Exit.DONE;
+  }
+
+  private void restoreTo(Moment moment, Place series, Restore restore) throws IOException {
+    Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
+    Replay replay = Replay.to(moment, series, List.copyOf(backups.keySet()));
+    restore.run(Objects.requireNonNull(backups.get(replay.base())), new ArchivedChanges(replay));
+    shell().out().println(replay.reached().time());
   }
 }

@@ -1,13 +1,19 @@
 package io.flotilla.deploy.backup;
 
+import com.google.common.collect.Iterables;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.deploy.archive.Replay;
+import io.flotilla.deploy.archive.Survey;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.storage.KeyOption;
+import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +24,9 @@ import picocli.CommandLine.Parameters;
     name = "verify-backup",
     description =
         "Read all of the backup in SOURCE, or of the newest good one below it, and print its"
-            + " moment, records and size. Needs no cluster. Exit code 1 if it is damaged or marked.")
+            + " moment, records and size. Also read the archive below SOURCE, and print the times"
+            + " that it restores. Needs no cluster. Exit code 1 if a file is damaged or missing, or"
+            + " the backup is marked.")
 public final class VerifyBackupCommand extends FlotillaCommand {
   @Mixin private KeyOption key = new KeyOption();
 
@@ -32,10 +40,14 @@ public final class VerifyBackupCommand extends FlotillaCommand {
   @Override
   public Integer call() {
     try {
-      SavedBackup backup = SavedBackup.open(BackupSeries.choose(key.place(source, shell())));
+      Place place = key.place(source, shell());
+      SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
       verify(backup);
       if (backup.flaw().isPresent()) {
         throw CommandFailure.of(Exit.NO, "%s: %s", backup, backup.flaw().get());
+      }
+      if (Replay.isPossible(place)) {
+        verifyArchive(place);
       }
     } catch (IOException failure) {
       throw StoredFile.failure(failure);
@@ -72,6 +84,24 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     print("records", records.count());
     print("size", bytes.get() + " bytes of keys and values");
     print("users", backup.users().getUsersCount());
+  }
+
+  /** Each backup is the start of some restores, so the older ones are checked too. */
+  private void verifyArchive(Place series) throws IOException {
+    Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
+    for (SavedBackup older : Iterables.limit(backups.values(), Math.max(0, backups.size() - 1))) {
+      Tally checked = new Tally(shell(), "bytes of " + older);
+      older.check(checked);
+      checked.end("checked", checked.count());
+    }
+    Survey survey = Survey.of(series, List.copyOf(backups.keySet()));
+    print("archive", survey.pieces() + " pieces");
+    survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
+    List<String> problems = survey.problems();
+    if (!problems.isEmpty()) {
+      String more = problems.size() > 1 ? "; " + problems.size() + " pieces are lost in all" : "";
+      throw CommandFailure.of(Exit.NO, "%s%s", problems.get(0), more);
+    }
   }
 
   private void print(String name, Object value) {

@@ -15,6 +15,8 @@
  * RestoreCommand, Restore          check a backup and load it
  * ├ Destination, Batches           where the records go; how they are sent
  * └ ClusterDestination, PrefixDestination
+ * ArchiveCommand, ArchivedCluster  run the archiver of deploy.archive on a cluster and its series
+ * ArchivedChanges                  the part of the archive that ctl restore --to adds to a backup
  * VerifyBackupCommand              reads a backup without a cluster
  * RecoveryDirectory                the directory of ctl recover --save
  * SavedUsers                       copies the users out of a cluster and into another

@@ -2,6 +2,7 @@ package io.flotilla.deploy.cli;
 
 import io.flotilla.base.text.Printable;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.backup.ArchiveCommand;
 import io.flotilla.deploy.certs.CertsCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Commands;
@@ -125,6 +126,7 @@ public final class CommandTree implements Commands {
   private void addTools() {
     add("shell", outer -> new ShellCommand(outer, inner -> new CommandTree(inner, false)));
     add("lock", LockCommand::new);
+    add("archive", ArchiveCommand::new);
     add("bench", BenchCommand::new);
     add("drill", outer -> new DrillCommand(outer, CommandTree::new));
     add("check", CheckCommand::new);

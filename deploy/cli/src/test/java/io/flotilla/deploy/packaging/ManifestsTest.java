@@ -13,11 +13,16 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.flotilla.deploy.cli.CommandTree;
 import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ServerConfig;
 import java.io.IOException;
@@ -43,6 +48,9 @@ class ManifestsTest {
       Map.of(
           "v1 Namespace", Namespace.class,
           "v1 Service", Service.class,
+          "v1 ServiceAccount", ServiceAccount.class,
+          "apps/v1 Deployment", Deployment.class,
+          "batch/v1 CronJob", CronJob.class,
           "apps/v1 StatefulSet", StatefulSet.class,
           "networking.k8s.io/v1 NetworkPolicy", NetworkPolicy.class,
           "policy/v1 PodDisruptionBudget", PodDisruptionBudget.class);
@@ -103,6 +111,18 @@ class ManifestsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"archive", "backup"})
+  void scheduledCommandIsValidAndItsPodIsNoNode(String name) throws IOException {
+    JsonNode pod = tree("../k8s/overlays/backups/" + name + ".yaml").findValue("template");
+    String[] arguments = STRICT.treeToValue(pod.findValue("args"), String[].class);
+
+    assertThat(new CommandTree(Shell.real()).parser().parseArgs(arguments).asCommandLineList())
+        .last()
+        .matches(command -> command.getCommandName().equals(name));
+    assertThat(pod.findValue("app.kubernetes.io/name").asText()).isEqualTo("flotilla-" + name);
+  }
+
   @Test
   void systemdWaitsForReadinessAndNothingRestartsAllHostsAtOnce() throws IOException {
     assertThat(Files.readAllLines(Path.of("../packaging/systemd/flotilla@.service")))
@@ -143,7 +163,13 @@ class ManifestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"../compose.yaml", "../k8s/base/statefulset.yaml"})
+  @ValueSource(
+      strings = {
+        "../compose.yaml",
+        "../k8s/base/statefulset.yaml",
+        "../k8s/overlays/backups/archive.yaml",
+        "../k8s/overlays/backups/backup.yaml"
+      })
   void imageTagIsTheProjectVersion(String file) throws IOException {
     String version = Resources.toString(Resources.getResource("version"), StandardCharsets.UTF_8);
 

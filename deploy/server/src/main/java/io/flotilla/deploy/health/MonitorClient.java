@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.deploy.events.Timeline;
+import io.flotilla.internal.v1.BackupTakenRequest;
 import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
@@ -80,9 +81,9 @@ public final class MonitorClient {
         .thenApply(answer -> answer.response().map(BundleFileResponse::getContent));
   }
 
-  /** Reports a whole backup, and returns whether the node has noted it. */
-  public CompletableFuture<Boolean> backupTaken(String address) {
-    return ask(address, BACKUP_TAKEN, ByteString.EMPTY, BackupTakenResponse.parser())
+  /** Reports a whole backup or an archived cut, and returns whether the node has noted it. */
+  public CompletableFuture<Boolean> backupTaken(String address, BackupTakenRequest report) {
+    return ask(address, BACKUP_TAKEN, report.toByteString(), BackupTakenResponse.parser())
         .thenApply(answer -> answer.response().isPresent());
   }
 

@@ -14,6 +14,7 @@ import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
 import io.flotilla.deploy.health.MonitorClient;
 import io.flotilla.deploy.monitor.BundleFiles;
+import io.flotilla.internal.v1.BackupTakenRequest;
 import io.flotilla.internal.v1.BackupTakenResponse;
 import io.flotilla.internal.v1.BundleFileRequest;
 import io.flotilla.internal.v1.BundleFileResponse;
@@ -60,8 +61,13 @@ final class MonitorService implements AutoCloseable {
         MonitorClient.BACKUP_TAKEN,
         offLoop(
             call -> {
-              meter.gauge("flotilla_backup_timestamp_seconds", System.currentTimeMillis() / 1e3);
-              events.info(Kind.CLUSTER, "a backup was taken");
+              long cutMillis = BackupTakenRequest.parseFrom(call.request()).getArchivedCutMs();
+              if (cutMillis == 0) {
+                meter.gauge("flotilla_backup_timestamp_seconds", System.currentTimeMillis() / 1e3);
+                events.info(Kind.CLUSTER, "a backup was taken");
+              } else {
+                meter.gauge("flotilla_backup_archive_timestamp_seconds", cutMillis / 1e3);
+              }
               return BackupTakenResponse.getDefaultInstance();
             }));
     server.bind(

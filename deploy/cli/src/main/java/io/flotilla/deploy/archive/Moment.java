@@ -1,0 +1,69 @@
+package io.flotilla.deploy.archive;
+
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Shell;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The time that a restore goes to. */
+public record Moment(Instant time) {
+  /** The end of the archive. */
+  public static final Moment LATEST = new Moment(Instant.MAX);
+
+  /** RFC 3339 and its everyday variants, and the time in the name of a backup. */
+  private static final Pattern FORM =
+      Pattern.compile(
+          "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d(?:[.,]\\d{1,9})?))?"
+              + " ?(Z|UTC|GMT|[+-]\\d\\d(?::?\\d\\d)?)?");
+
+  /** Reads a typed time. One without a zone is in {@code local}, and the user is told so. */
+  public static Moment parse(String text, ZoneId local, Shell shell) {
+    String typed = text.strip().toUpperCase(Locale.ROOT);
+    if (typed.equals("LATEST")) {
+      return LATEST;
+    }
+    Matcher parts = FORM.matcher(typed);
+    try {
+      if (parts.matches()) {
+        LocalDateTime time = localTime(parts);
+        String zone = parts.group(7);
+        return new Moment(
+            zone == null ? inZone(time, local, shell) : time.atZone(ZoneId.of(zone)).toInstant());
+      }
+    } catch (DateTimeException impossible) {
+      // The message below fits a 30th of February too.
+    }
+    throw CommandFailure.usage(
+        "--to: '%s' is not a time; write 2030-01-31T14:05:00Z, '2030-01-31 14:05' or latest", text);
+  }
+
+  private static LocalDateTime localTime(Matcher parts) {
+    String seconds = Objects.requireNonNullElse(parts.group(6), "00").replace(',', '.');
+    return LocalDateTime.parse(
+        String.join("-", parts.group(1), parts.group(2), parts.group(3))
+            + "T"
+            + String.join(":", parts.group(4), parts.group(5), seconds));
+  }
+
+  private static Instant inZone(LocalDateTime time, ZoneId zone, Shell shell) {
+    List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
+    if (offsets.size() != 1) {
+      throw CommandFailure.usage(
+          "--to: the clocks of %s were changed around %s; add an offset such as +02:00",
+          zone, time);
+    }
+    Instant instant = time.toInstant(offsets.get(0));
+    if (offsets.get(0).getTotalSeconds() != 0) {
+      shell.say("%s in %s is %s", time, zone, instant);
+    }
+    return instant;
+  }
+}

@@ -1,0 +1,126 @@
+package io.flotilla.deploy.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.playground.EmbeddedCluster;
+import io.flotilla.deploy.storage.SeaweedFs;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands of backups and the archive together, with real nodes and a real object store. */
+@Tag("process")
+class PointInTimeTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String SERIES = "s3://" + SeaweedFs.BUCKET + "/series";
+
+  @TempDir Path directory;
+  private Map<String, String> env = Map.of();
+
+  @Test
+  void bucketRestoresAMomentBetweenTwoRunsOfTheArchiver() throws Exception {
+    try (SeaweedFs store = new SeaweedFs(directory);
+        EmbeddedCluster old = EmbeddedCluster.open();
+        EmbeddedCluster fresh = EmbeddedCluster.open()) {
+      old.bootstrap();
+      fresh.bootstrap();
+      Files.writeString(directory.resolve("key"), "12".repeat(32));
+      Files.writeString(directory.resolve("wrong"), "34".repeat(32));
+      env = store.env("writer");
+      env.put("FLOTILLA_ENDPOINTS", String.join(",", old.endpoints()));
+
+      run("put-many", "a/1", "first", "b/1", "first");
+      Instant good = archiveWhile(() -> run("put-many", "a/1", "good", "a/2", "good"));
+      run("delete", "a/1");
+      Instant bad = archiveWhile(() -> run("put-many", "a/3", "bad", "b/1", "bad"));
+
+      assertThat(
+              withKey("ctl", "restore", SERIES, "--to", good.toString(), "--prefix", "a/")
+                  .succeeded()
+                  .out())
+          .isEqualToIgnoringNewLines(good.toString());
+      assertThat(run("scan", "--to", "c")).isEqualTo("a/1\tgood\na/2\tgood\nb/1\tbad\n");
+
+      env.put("FLOTILLA_ENDPOINTS", String.join(",", fresh.endpoints()));
+      withKey("archive", SERIES).refused("belongs to cluster");
+      withKey("ctl", "restore", SERIES, "--to", "2001-01-01 10:00Z").refused("before the archive");
+      result("ctl", "restore", SERIES, "--to", "latest", "--encryption-key", directory + "/wrong")
+          .refused("wrong key");
+      assertThat(withKey("ctl", "restore", SERIES, "--to", "latest").succeeded().out())
+          .isEqualToIgnoringNewLines(bad.toString());
+      assertThat(run("scan", "--to", "c")).isEqualTo("a/2\tgood\na/3\tbad\nb/1\tbad\n");
+
+      for (int i = 0; i < 3; i++) {
+        run("incr", "b/count");
+        withKey("ctl", "backup", "--into", SERIES + "-kept", "--keep", "1").succeeded();
+      }
+      run("delete", "b/count");
+      withKey("ctl", "restore", SERIES + "-kept", "--prefix", "b/").succeeded();
+      assertThat(run("scan", "--prefix", "b/")).isEqualTo("b/1\tbad\nb/count\t3\n");
+
+      env.putAll(store.env("reader"));
+      withKey("archive", SERIES + "2").refused("AccessDenied");
+    }
+  }
+
+  /** Runs an archiver until it has stored the writes, and returns the end of the archive. */
+  private Instant archiveWhile(Runnable writes) throws Exception {
+    FutureTask<CommandResult> archiver =
+        new FutureTask<>(() -> withKey("archive", SERIES, "--interval", "200ms", "--compress"));
+    Thread thread = new Thread(archiver);
+    thread.start();
+    try {
+      awaitEndAfter(Instant.now(), archiver);
+      writes.run();
+      awaitEndAfter(Instant.now(), archiver);
+    } finally {
+      thread.interrupt();
+    }
+    archiver.get().succeeded();
+    return end().orElseThrow();
+  }
+
+  private void awaitEndAfter(Instant time, Future<CommandResult> archiver) throws Exception {
+    while (end().filter(time::isBefore).isEmpty()) {
+      if (archiver.isDone()) {
+        throw new AssertionError(archiver.get());
+      }
+      assertThat(Instant.now()).isBefore(time.plus(PATIENCE));
+      // An idle cluster gets its next piece only after a minute.
+      run("incr", "pulse");
+      Thread.sleep(100);
+    }
+  }
+
+  private Optional<Instant> end() {
+    return withKey("ctl", "verify-backup", SERIES)
+        .out()
+        .lines()
+        .filter(line -> line.startsWith("restores"))
+        .map(line -> Instant.parse(line.substring(line.lastIndexOf(' ') + 1)))
+        .reduce((earlier, later) -> later);
+  }
+
+  private String run(String... arguments) {
+    return result(arguments).succeeded().out();
+  }
+
+  private CommandResult withKey(String... arguments) {
+    String[] key = {"--encryption-key", directory + "/key"};
+    return result(Stream.concat(Stream.of(arguments), Stream.of(key)).toArray(String[]::new));
+  }
+
+  private CommandResult result(String... arguments) {
+    return CommandResult.run(env, new byte[0], arguments);
+  }
+}
