@@ -82,6 +82,13 @@ final class RangeRulesTest {
     next.apply(new KvCommand.Reap(300, 9, List.of(SHARD)));
     assertThat(next.value("{t}a")).isPresent();
     assertThat(next.apply(prepare(span(1, 1)))).isInstanceOf(KvResult.Prepared.class);
+    Part exists =
+        new Part(
+            List.of(new Part.Exists(new Part.Key(SHARD, bytes("{t}a")))),
+            List.of(),
+            List.of(),
+            List.of());
+    assertThat(next.apply(prepare(exists))).isInstanceOf(KvResult.Prepared.class);
     assertThat(next.put(0, 0, 0, "{u}new", "")).isInstanceOf(KvResult.Answered.class);
   }
 
@@ -125,6 +132,17 @@ final class RangeRulesTest {
         .isEqualTo(group.apply(prepare));
     assertThat(group.rows().stream().map(row -> row.value().size()))
         .allMatch(bytes -> bytes <= KvStore.VALUE_BYTES_MAX);
+  }
+
+  @Test
+  void aReservedShardKeepsItsKeys() {
+    put("{t}a");
+    group.apply(
+        new KvCommand.Reserved(
+            SHARD, nextId(), 1, new ReservedStep.Reserve(Reservation.Use.STANDBY, 0, 0)));
+
+    assertThat(group.apply(step(9, ANY, false))).isEqualTo(stepped(Kind.STANDBY, 0, ""));
+    assertThat(group.value("{t}a")).isPresent();
   }
 
   private void put(String... keys) {

@@ -175,6 +175,9 @@ final class Users implements Activity {
               .map(Write::getKey)
               .allMatch(mayWrite);
     }
+    if (call.operation().hasDeleteRange()) {
+      return mayWrite.test(call.operation().getDeleteRange().getPrefix());
+    }
     return call.request() instanceof ScanRequest scan
         ? mayRead.test(scan.getPrefix())
         : (call.operation().hasGet() ? mayRead : mayWrite).test(Intake.keyOf(call.operation()));
