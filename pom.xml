@@ -32,6 +32,7 @@
     <module>bench/measure</module>
     <module>deploy/cli</module>
     <module>deploy/testkit</module>
+    <module>deploy/telemetry</module>
     <module>.build</module>
   </modules>
 
@@ -78,7 +79,9 @@
     <logback.version>1.6.8</logback.version>
     <lz4.version>1.14.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
+    <micrometer.version>1.15.4</micrometer.version>
     <nullaway.version>0.12.10</nullaway.version>
+    <opentelemetry.version>1.49.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -333,6 +336,21 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-core</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-observation</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-api</artifactId>
+        <version>${opentelemetry.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -694,6 +712,7 @@
                 io/flotilla/bench/measure/**,
                 io/flotilla/bench/drill/**,
                 io/flotilla/deploy/**,
+                io/flotilla/telemetry/**,
                 io/flotilla/testkit/**
               </excludes>
             </configuration>

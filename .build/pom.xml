@@ -69,6 +69,14 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -94,6 +102,7 @@
                 <root>${project.basedir}/../deploy/server/src/main/java</root>
                 <root>${project.basedir}/../deploy/cli/src/main/java</root>
                 <root>${project.basedir}/../deploy/testkit/src/main/java</root>
+                <root>${project.basedir}/../deploy/telemetry/src/main/java</root>
                 <root>${project.basedir}/../bench/simulator/src/main/java</root>
                 <root>${project.basedir}/../bench/load/src/main/java</root>
                 <root>${project.basedir}/../bench/jmh/src/main/java</root>

@@ -84,6 +84,15 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/deploy/telemetry/target</directory>
+      <outputDirectory>maven/io/flotilla/flotilla-telemetry/${project.version}</outputDirectory>
+      <includes>
+        <include>flotilla-telemetry-${project.version}*.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -112,6 +121,12 @@
       <source>${maven.multiModuleProjectDirectory}/deploy/testkit/pom.xml</source>
       <outputDirectory>maven/io/flotilla/flotilla-testkit/${project.version}</outputDirectory>
       <destName>flotilla-testkit-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/deploy/telemetry/pom.xml</source>
+      <outputDirectory>maven/io/flotilla/flotilla-telemetry/${project.version}</outputDirectory>
+      <destName>flotilla-telemetry-${project.version}.pom</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>

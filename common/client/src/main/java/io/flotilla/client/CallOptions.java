@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import java.time.Duration;
@@ -14,12 +15,13 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param window the pending calls at which a caller waits, or one of the two constants
  * @param executor completes the caller's futures; empty for the loop
  * @param failedWrite the first failure of a write since the last flush
+ * @param trace of the observed call that these calls are parts of
  */
 record CallOptions(
     long deadlineNanos,
     int window,
     Optional<Executor> executor,
-    AtomicReference<Throwable> failedWrite) {
+    AtomicReference<Throwable> failedWrite, Listeners listeners, Optional<CallTrace> trace) {
   /** Above the client's limit, calls fail with BUSY. */
   static final int NO_WINDOW = 0;
 
@@ -28,32 +30,41 @@ record CallOptions(
 
   static CallOptions of(ClientConfig config) {
     return new CallOptions(
-        config.deadline().toNanos(), NO_WINDOW, Optional.empty(), new AtomicReference<>());
+        config.deadline().toNanos(), NO_WINDOW, Optional.empty(), new AtomicReference<>(), Listeners.NONE, Optional.empty());
   }
 
   CallOptions withDeadline(Duration deadline) {
     ClientConfig.checkDeadline(deadline);
-    return new CallOptions(deadline.toNanos(), window, executor, failedWrite);
+    return new CallOptions(deadline.toNanos(), window, executor, failedWrite, listeners, trace);
   }
 
   CallOptions withWindow(int calls) {
     if (calls < 1) {
       throw Requests.invalid("a window holds at least one call");
     }
-    return new CallOptions(deadlineNanos, calls, executor, new AtomicReference<>());
+    return new CallOptions(deadlineNanos, calls, executor, new AtomicReference<>(), listeners, trace);
   }
 
   CallOptions withExecutor(Executor given) {
-    return new CallOptions(deadlineNanos, window, Optional.of(given), failedWrite);
+    return new CallOptions(deadlineNanos, window, Optional.of(given), failedWrite, listeners, trace);
   }
 
   /** A caller that waits may occupy the executor's only thread. */
   CallOptions withoutExecutor() {
-    return new CallOptions(deadlineNanos, window, Optional.empty(), failedWrite);
+    return new CallOptions(deadlineNanos, window, Optional.empty(), failedWrite, listeners, trace);
+  }
+
+  CallOptions withListener(CallListener added) {
+    return new CallOptions(deadlineNanos, window, executor, failedWrite, listeners.with(added), trace);
+  }
+
+  /** The parts of an observed call count for it, and are not reported themselves. */
+  CallOptions within(CallTrace call) {
+    return new CallOptions(deadlineNanos, window, executor, failedWrite, Listeners.NONE, Optional.of(call));
   }
 
   CallOptions forParts() {
-    return new CallOptions(deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>());
+    return new CallOptions(deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>(), listeners, trace);
   }
 
   /** The future to give to the caller. */

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
@@ -163,6 +164,7 @@ final class ClientCore {
       Requests.checkScan(request);
       enter(options, 0);
       RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
+      call.traceIn(options.trace());
       scanInbox.add(call);
       Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
     } catch (FlotillaException refused) {
@@ -194,6 +196,7 @@ final class ClientCore {
               transactions.remove(over);
               pending.release(bytes);
             });
+    run.traceIn(options.trace());
     transactionInbox.add(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return track(options, result);
@@ -462,6 +465,11 @@ final class ClientCore {
         // The function is the caller's, and must not stop the loop.
         future.completeExceptionally(unconvertible);
       }
+    }
+
+    @Override
+    public Optional<CallTrace> trace() {
+      return options.trace();
     }
 
     @Override

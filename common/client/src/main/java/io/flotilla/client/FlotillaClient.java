@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import java.util.Locale;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -124,6 +125,11 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(core, options.withExecutor(executor));
   }
 
+  /** A view that also reports its reads, writes, scans and transactions to {@code listener}. */
+  public FlotillaClient withListener(CallListener listener) {
+    return new FlotillaClient(core, options.withListener(listener));
+  }
+
   /**
    * Completes when all earlier writes have ended or were cancelled. It fails like the first write
    * or invalid call that failed since the previous flush. Each {@link #withWindow} view reports
@@ -136,23 +142,38 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> call(
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
-    return core.call(options, KeySlot.slot(key), request, result);
+    int slot = KeySlot.slot(key);
+    if (options.listeners().all().isEmpty()) {
+      return core.call(options, slot, request, result);
+    }
+    Operation.Builder operation;
+    try {
+      operation = request.get();
+    } catch (FlotillaException invalid) {
+      Supplier<Operation.Builder> again = () -> { throw invalid; };
+      return observed("invalid", own -> core.call(own, slot, again, result));
+    }
+    if (FunctionRunner.isAskedFor(operation)) {
+      return core.call(options, slot, () -> operation, result);
+    }
+    String name = operation.getRequestCase().name().toLowerCase(Locale.ROOT);
+    return observed(name, own -> core.call(own, slot, () -> operation, result));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
-    return core.scan(options, Requests.scan(prefix, limit, token), ScanRows::page);
+    return observed("scan", own -> core.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(Range range) {
-    return core.page(options, range.request());
+    return observed("scan", own -> core.page(own, range.request()));
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return core.scan(options, request, rows -> rows.response(core.cluster(), core.shardCount()));
+    return observed("scan", own -> core.scan(own, request, rows -> rows.response(core.cluster(), core.shardCount())));
   }
 
   @Override
@@ -173,49 +194,61 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return core.transact(options, transaction.request());
+    return observed("transact", own -> core.transact(own, transaction.request()));
   }
 
   @Override
   public CompletableFuture<Long> count(Range range) {
-    return core.count(options, range.request());
+    return observed("count", own -> core.count(own, range.request()));
   }
 
   @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return core.atomically(options, function, new FlotillaClient(core, options.forParts()));
+    return observed("atomically", own -> core.atomically(own, function, new FlotillaClient(core, own.forParts())));
   }
 
   @Override
   public CompletableFuture<Map<ByteString, VersionedValue>> getAll(Collection<ByteString> keys) {
-    return bulk(Bulk.get(keys));
+    return bulk("get_all", Bulk.get(keys));
   }
 
   @Override
   public CompletableFuture<Void> putAll(Map<ByteString, ByteString> rows) {
-    return bulk(Bulk.put(rows));
+    return bulk("put_all", Bulk.put(rows));
   }
 
   @Override
   public CompletableFuture<Integer> deleteAll(Collection<ByteString> keys) {
-    return bulk(Bulk.delete(keys));
+    return bulk("delete_all", Bulk.delete(keys));
   }
 
   @Override
   public CompletableFuture<Long> deleteRange(Range range) {
-    return core.deleteRange(
-        options, new FlotillaClient(core, options.forParts()), call -> call.start(range));
+    return delete(call -> call.start(range));
   }
 
   @Override
   public CompletableFuture<Long> deleteEverything() {
-    return core.deleteRange(
-        options, new FlotillaClient(core, options.forParts()), RangeDelete::startEverything);
+    return delete(RangeDelete::startEverything);
   }
 
-  private <T> CompletableFuture<T> bulk(Bulk<?, T> bulk) {
-    return core.bulk(options, bulk, new FlotillaClient(core, options.forParts()));
+  private CompletableFuture<Long> delete(Function<RangeDelete, CompletableFuture<Long>> start) {
+    return observed(
+        "delete_range",
+        own -> core.deleteRange(own, new FlotillaClient(core, own.forParts()), start));
+  }
+
+  private <T> CompletableFuture<T> observed(
+      String name, Function<CallOptions, CompletableFuture<T>> call) {
+    Listeners listeners = options.listeners();
+    return listeners.all().isEmpty()
+        ? call.apply(options)
+        : listeners.observe(name, core.seams.loop(), trace -> call.apply(options.within(trace)));
+  }
+
+  private <T> CompletableFuture<T> bulk(String name, Bulk<?, T> bulk) {
+    return observed(name, own -> core.bulk(own, bulk, new FlotillaClient(core, own.forParts())));
   }
 
   /**

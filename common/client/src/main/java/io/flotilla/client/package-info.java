@@ -49,7 +49,8 @@
 package io.flotilla.client;
 
 // The map for contributors. ClientCore assembles the subpackages for all views of one client,
-// CallOptions holds what differs between views, and Flushes waits for their writes.
+// CallOptions holds what differs between views, and Flushes waits for their writes. Listeners
+// reports the calls of a view that is observed.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   atomically    runs an application's function until it commits

@@ -1,5 +1,6 @@
 package io.flotilla.testkit;
 
+import io.flotilla.client.View;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
@@ -185,6 +186,11 @@ public final class FlotillaCluster
   @Override
   public BlockingStore<String, String> blocking() {
     return client().blocking();
+  }
+
+  @Override
+  public CompletableFuture<View> view() {
+    return client().view();
   }
 
   @Override

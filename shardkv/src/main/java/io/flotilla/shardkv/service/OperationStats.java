@@ -117,7 +117,7 @@ public final class OperationStats {
               request.getShard(),
               operation.sizeBytes(),
               operation.isRefused() ? operation.refusal().name() : "ok",
-              operation.stages(now)));
+              operation.stages(now), request.getTraceId()));
     }
   }
 }

@@ -6,9 +6,10 @@ package io.flotilla.shardkv.service;
  *
  * @param kind such as {@code put}
  * @param result {@code ok}, or the code of the refusal
+ * @param traceId any text that the caller has sent; empty for none
  */
 public record SlowOperation(
-    String kind, int gid, int shard, int requestBytes, String result, Stages stages) {
+    String kind, int gid, int shard, int requestBytes, String result, Stages stages, String traceId) {
 
   /**
    * Where the time went. The stages do not overlap.

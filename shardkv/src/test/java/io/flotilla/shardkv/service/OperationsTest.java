@@ -288,7 +288,7 @@ class OperationsTest {
     map(1, 1);
     freeze();
     for (int i = 0; i < 30; i++) {
-      execute(put("parked"));
+      execute(put("parked").setTraceId("4bf92f35"));
     }
     simulation.runFor(200_000_000);
     execute(put("late"));
@@ -298,6 +298,7 @@ class OperationsTest {
     assertThat(outcomes).hasSize(31);
     assertThat(meter.counted("flotilla_shard_slow_operations_total")).isEqualTo(30);
     assertThat(slow).hasSize(OperationStats.SLOW_REPORTS_PER_SECOND);
+    assertThat(slow.get(0).traceId()).isEqualTo("4bf92f35");
     assertThat(slow.get(0).result()).isEqualTo("WRONG_OWNER");
     assertThat(slow.get(0).stages()).isEqualTo(new SlowOperation.Stages(200_000_000, 0, 0, 0));
   }

@@ -16,6 +16,7 @@ enum Part {
   WATCHES,
   LOCKS,
   CUTS,
+  BLOCKING,
   GROUPS,
   CLIENTS,
   MOVES,
@@ -40,6 +41,7 @@ enum Part {
       case WATCHES -> WatchesPart.measure(lab, section);
       case LOCKS -> LocksPart.measure(lab, section);
       case CUTS -> CutsPart.measure(lab, section);
+      case BLOCKING -> BlockingPart.measure(lab, section);
       case GROUPS -> SizeParts.groups(lab, section);
       case CLIENTS -> ClientsPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);

@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import io.flotilla.client.View;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -209,6 +210,11 @@ public final class BlockingStore<K, V> {
   /** Counts the keys of {@code range}. */
   public long count(Range range) {
     return waits.read(() -> store.count(layout.range(range)));
+  }
+
+  /** Opens a view, whose reads all show one moment of this call. Close it when you are done. */
+  public BlockingView<K, V> view() {
+    return new BlockingView<>(waits.open(store::view, View::close), layout, waits);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.flotilla.client.call;
 
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
@@ -38,6 +39,11 @@ public final class PendingCall extends DueHeap.Entry {
       return false;
     }
 
+    /** The observed call that this one counts for, if there is one. */
+    default Optional<CallTrace> trace() {
+      return Optional.empty();
+    }
+
     /** The caller's future; empty for a part of a larger call. */
     default Optional<CompletableFuture<?>> result() {
       return Optional.empty();
@@ -52,6 +58,7 @@ public final class PendingCall extends DueHeap.Entry {
 
   final boolean isMutation;
   final Completion completion;
+  private final Optional<CallTrace> trace;
   private final int slot;
   private final List<Attempt> open = new ArrayList<>(1);
   private Optional<Id> id = Optional.empty();
@@ -74,6 +81,15 @@ public final class PendingCall extends DueHeap.Entry {
     this.isMutation = isMutation;
     this.slot = slot;
     this.completion = completion;
+    this.trace = completion.trace();
+    if (trace.isPresent()) {
+      request.setTraceId(trace.get().id);
+    }
+  }
+
+  /** A node has answered that another one leads, or that another group owns the shard. */
+  void redirected() {
+    trace.ifPresent(observed -> observed.redirects.incrementAndGet());
   }
 
   /** Fails a call that was never submitted, because the client is closed. Any thread. */
@@ -150,6 +166,9 @@ public final class PendingCall extends DueHeap.Entry {
 
   /** Adds an attempt. Returns an earlier one that is beyond the limit, to be dropped. */
   List<Attempt> attempted(Attempt attempt) {
+    if (trace.isPresent()) {
+      trace.get().attempted(attempt.route.node().client(), attempts > 0);
+    }
     attempts++;
     lastRefusal = Code.UNAVAILABLE;
     open.add(attempt);

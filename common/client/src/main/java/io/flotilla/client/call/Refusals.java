@@ -33,6 +33,7 @@ final class Refusals {
     PendingCall call = attempt.call;
     switch (refusal.getCode()) {
       case UNKNOWN, CODE_UNSPECIFIED, UNRECOGNIZED -> call.unanswered();
+      case NOT_LEADER, WRONG_OWNER -> call.redirected();
       case STALE -> {
         // STALE means that the operation's record may be pruned, so its outcome is unknown.
         call.unanswered();

@@ -1,5 +1,7 @@
 package io.flotilla.client.scan;
 
+import io.flotilla.client.handoff.CallTrace;
+import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
@@ -35,6 +37,7 @@ public abstract class RangeCall {
   private final CompletableFuture<?> result;
   private final Backoff backoff;
   private final List<Owners.Asked> asked = new ArrayList<>();
+  private Optional<CallTrace> trace = Optional.empty();
   private int retries;
   private boolean isOver;
 
@@ -43,6 +46,11 @@ public abstract class RangeCall {
     this.deadlineNanos = deadlineNanos;
     this.result = result;
     this.backoff = new Backoff(client.seams().random());
+  }
+
+  /** Makes its requests count for an observed call. Call this before it starts. */
+  public final void traceIn(Optional<CallTrace> given) {
+    trace = given;
   }
 
   /** Sends the first requests. There is a map. */
@@ -157,6 +165,11 @@ public abstract class RangeCall {
       } else if (!isOver) {
         then.accept(outcome.getScan());
       }
+    }
+
+    @Override
+    public Optional<CallTrace> trace() {
+      return trace;
     }
 
     @Override

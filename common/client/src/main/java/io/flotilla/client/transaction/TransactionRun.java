@@ -1,5 +1,6 @@
 package io.flotilla.client.transaction;
 
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
@@ -59,6 +60,7 @@ public final class TransactionRun {
   private final Consumer<TransactionRun> onOver;
   private final List<PendingCall> sent = new ArrayList<>(2);
   private Optional<CommitTry> current = Optional.empty();
+  private Optional<CallTrace> trace = Optional.empty();
   private int tries;
   private boolean isOver;
 
@@ -81,6 +83,11 @@ public final class TransactionRun {
     this.deadlineNanos = deadlineNanos;
     this.result = result;
     this.onOver = onOver;
+  }
+
+  /** Makes its requests count for an observed call. Call this before it starts. */
+  public void traceIn(Optional<CallTrace> given) {
+    trace = given;
   }
 
   public boolean isOver() {
@@ -368,6 +375,11 @@ public final class TransactionRun {
     @Override
     public void answered(Outcome outcome) {
       onAnswer.accept(outcome);
+    }
+
+    @Override
+    public Optional<CallTrace> trace() {
+      return trace;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 public record SlowLog(InstantSource clock, Consumer<String> file)
     implements Consumer<SlowOperation> {
   private static final double MILLI_NANOS = 1e6;
+  private static final int TRACE_ID_CHARS_MAX = 64;
 
   @Override
   public void accept(SlowOperation slow) {
@@ -18,7 +19,7 @@ public record SlowLog(InstantSource clock, Consumer<String> file)
         String.format(
             Locale.ROOT,
             "%s op=%s group=%d shard=%d bytes=%d result=%s"
-                + " total_ms=%.1f queue_ms=%.1f log_ms=%.1f quorum_ms=%.1f apply_ms=%.1f",
+                + " total_ms=%.1f queue_ms=%.1f log_ms=%.1f quorum_ms=%.1f apply_ms=%.1f%s",
             Event.timestamp(clock.instant()),
             slow.kind(),
             slow.gid(),
@@ -29,6 +30,12 @@ public record SlowLog(InstantSource clock, Consumer<String> file)
             stages.queueNanos() / MILLI_NANOS,
             stages.logNanos() / MILLI_NANOS,
             stages.quorumNanos() / MILLI_NANOS,
-            stages.applyNanos() / MILLI_NANOS));
+            stages.applyNanos() / MILLI_NANOS, trace(slow.traceId())));
+  }
+
+  /** The caller chooses the id, and must not be able to forge other fields or lines with it. */
+  private static String trace(String id) {
+    String shown = id.substring(0, Math.min(id.length(), TRACE_ID_CHARS_MAX));
+    return id.isEmpty() ? "" : " trace=" + shown.replaceAll("[^\\w.:-]", "_");
   }
 }

@@ -1,0 +1,62 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CompletableFuture;
+import io.flotilla.client.cut.Cut;
+import java.util.Optional;
+import io.flotilla.client.Range;
+import java.util.stream.Stream;
+import io.flotilla.client.View;
+
+/** A {@link View} of the whole store at one moment, with the prefix and codecs of its store. */
+public final class BlockingView<K, V> implements AutoCloseable {
+  private final View view;
+  private final Layout<K, V> layout;
+  private final Waits waits;
+
+  BlockingView(View view, Layout<K, V> layout, Waits waits) {
+    this.view = view;
+    this.layout = layout;
+    this.waits = waits;
+  }
+
+  /** The same view with the prefix and codecs of another store. Closing either closes both. */
+  public <L, W> BlockingView<L, W> on(BlockingStore<L, W> store) {
+    return new BlockingView<>(view, store.layout, waits);
+  }
+
+  /** The moment that this view shows. A watch from its token sees every later change. */
+  public Cut cut() {
+    return view.cut();
+  }
+
+  /** The value that {@code key} had at that moment. */
+  public Optional<V> get(K key) {
+    return getVersioned(key).map(Row::value);
+  }
+
+  /** The value with its version. */
+  public Optional<Row<K, V>> getVersioned(K key) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> view.getVersioned(row)).map(value -> new Row<>(layout, row, value));
+  }
+
+  /** The rows of {@code range}, as {@link BlockingStore#scan} streams them. */
+  public Stream<Row<K, V>> scan(Range range) {
+    return Pages.stream(layout, range, page -> waits.read(() -> view.scan(page)));
+  }
+
+  /** Counts the keys of {@code range}. */
+  public long count(Range range) {
+    return waits.read(() -> view.count(layout.range(range)));
+  }
+
+  /** Releases the view, and waits for that unless the caller is the client's own thread. */
+  @Override
+  public void close() {
+    CompletableFuture<Void> released = view.release();
+    if (!waits.isOnLoop().getAsBoolean()) {
+      released.join();
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.flotilla.client.handoff;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What the parts of one observed call share. The loop writes it, and any thread reads it. */
+public final class CallTrace {
+  public final String id;
+  public final AtomicInteger attempts = new AtomicInteger();
+  public final AtomicInteger retries = new AtomicInteger();
+  public final AtomicInteger redirects = new AtomicInteger();
+  private volatile String node = "";
+
+  /**
+   * @param id for the servers' slow logs; empty for none
+   */
+  public CallTrace(String id) {
+    this.id = id;
+  }
+
+  public void attempted(String address, boolean isRetry) {
+    node = address;
+    attempts.incrementAndGet();
+    if (isRetry) {
+      retries.incrementAndGet();
+    }
+  }
+
+  /** The address of the last attempt. */
+  public String node() {
+    return node;
+  }
+}
