@@ -33,6 +33,7 @@
     <module>deploy/cli</module>
     <module>deploy/testkit</module>
     <module>deploy/telemetry</module>
+    <module>deploy/spring-boot-starter</module>
     <module>.build</module>
   </modules>
 
@@ -88,6 +89,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <tink.version>1.18.0</tink.version>
+    <spring-boot.version>3.5.6</spring-boot.version>
+    <spring-boot-4.version>4.0.0</spring-boot-4.version>
   </properties>
 
   <dependencyManagement>
@@ -712,6 +715,7 @@
                 io/flotilla/bench/measure/**,
                 io/flotilla/bench/drill/**,
                 io/flotilla/deploy/**,
+                io/flotilla/spring/**,
                 io/flotilla/telemetry/**,
                 io/flotilla/testkit/**
               </excludes>

@@ -189,6 +189,10 @@
     </subpackage>
   </subpackage>
 
+  <subpackage name="spring">
+    <allow class="java.nio.file.Path"/>
+  </subpackage>
+
   <!-- It runs beside the published client, and reaches the server only through a class loader. -->
   <subpackage name="testkit" strategyOnMismatch="disallowed">
     <allow pkg="java"/>

@@ -77,6 +77,27 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+      <version>${spring-boot.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -103,6 +124,7 @@
                 <root>${project.basedir}/../deploy/cli/src/main/java</root>
                 <root>${project.basedir}/../deploy/testkit/src/main/java</root>
                 <root>${project.basedir}/../deploy/telemetry/src/main/java</root>
+                <root>${project.basedir}/../deploy/spring-boot-starter/src/main/java</root>
                 <root>${project.basedir}/../bench/simulator/src/main/java</root>
                 <root>${project.basedir}/../bench/load/src/main/java</root>
                 <root>${project.basedir}/../bench/jmh/src/main/java</root>

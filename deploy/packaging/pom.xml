@@ -22,23 +22,10 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order: the test kit comes after the server and the client. -->
+    <!-- Only for the build order: the starter comes after the server, the client and the test kit. -->
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-testkit</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-telemetry</artifactId>
+      <artifactId>flotilla-spring-boot-starter</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

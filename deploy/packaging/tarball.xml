@@ -93,6 +93,15 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/deploy/spring-boot-starter/target</directory>
+      <outputDirectory>maven/io/flotilla/flotilla-spring-boot-starter/${project.version}</outputDirectory>
+      <includes>
+        <include>flotilla-spring-boot-starter-${project.version}*.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -127,6 +136,12 @@
       <source>${maven.multiModuleProjectDirectory}/deploy/telemetry/pom.xml</source>
       <outputDirectory>maven/io/flotilla/flotilla-telemetry/${project.version}</outputDirectory>
       <destName>flotilla-telemetry-${project.version}.pom</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/deploy/spring-boot-starter/pom.xml</source>
+      <outputDirectory>maven/io/flotilla/flotilla-spring-boot-starter/${project.version}</outputDirectory>
+      <destName>flotilla-spring-boot-starter-${project.version}.pom</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>

@@ -21,7 +21,9 @@ record CallOptions(
     long deadlineNanos,
     int window,
     Optional<Executor> executor,
-    AtomicReference<Throwable> failedWrite, Listeners listeners, Optional<CallTrace> trace) {
+    AtomicReference<Throwable> failedWrite,
+    Listeners listeners,
+    Optional<CallTrace> trace) {
   /** Above the client's limit, calls fail with BUSY. */
   static final int NO_WINDOW = 0;
 
@@ -30,7 +32,12 @@ record CallOptions(
 
   static CallOptions of(ClientConfig config) {
     return new CallOptions(
-        config.deadline().toNanos(), NO_WINDOW, Optional.empty(), new AtomicReference<>(), Listeners.NONE, Optional.empty());
+        config.deadline().toNanos(),
+        NO_WINDOW,
+        Optional.empty(),
+        new AtomicReference<>(),
+        Listeners.NONE,
+        Optional.empty());
   }
 
   CallOptions withDeadline(Duration deadline) {
@@ -42,11 +49,13 @@ record CallOptions(
     if (calls < 1) {
       throw Requests.invalid("a window holds at least one call");
     }
-    return new CallOptions(deadlineNanos, calls, executor, new AtomicReference<>(), listeners, trace);
+    return new CallOptions(
+        deadlineNanos, calls, executor, new AtomicReference<>(), listeners, trace);
   }
 
   CallOptions withExecutor(Executor given) {
-    return new CallOptions(deadlineNanos, window, Optional.of(given), failedWrite, listeners, trace);
+    return new CallOptions(
+        deadlineNanos, window, Optional.of(given), failedWrite, listeners, trace);
   }
 
   /** A caller that waits may occupy the executor's only thread. */
@@ -55,16 +64,19 @@ record CallOptions(
   }
 
   CallOptions withListener(CallListener added) {
-    return new CallOptions(deadlineNanos, window, executor, failedWrite, listeners.with(added), trace);
+    return new CallOptions(
+        deadlineNanos, window, executor, failedWrite, listeners.with(added), trace);
   }
 
   /** The parts of an observed call count for it, and are not reported themselves. */
   CallOptions within(CallTrace call) {
-    return new CallOptions(deadlineNanos, window, executor, failedWrite, Listeners.NONE, Optional.of(call));
+    return new CallOptions(
+        deadlineNanos, window, executor, failedWrite, Listeners.NONE, Optional.of(call));
   }
 
   CallOptions forParts() {
-    return new CallOptions(deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>(), listeners, trace);
+    return new CallOptions(
+        deadlineNanos, ADMITTED, Optional.empty(), new AtomicReference<>(), listeners, trace);
   }
 
   /** The future to give to the caller. */

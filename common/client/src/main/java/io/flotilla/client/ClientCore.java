@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.OptimisticTransaction;
@@ -8,6 +7,7 @@ import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.cut.Cuts;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.handoff.PendingLimit;

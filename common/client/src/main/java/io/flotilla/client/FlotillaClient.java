@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import java.util.Locale;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -28,6 +27,7 @@ import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -150,7 +150,10 @@ public final class FlotillaClient implements KeyValueStore {
     try {
       operation = request.get();
     } catch (FlotillaException invalid) {
-      Supplier<Operation.Builder> again = () -> { throw invalid; };
+      Supplier<Operation.Builder> again =
+          () -> {
+            throw invalid;
+          };
       return observed("invalid", own -> core.call(own, slot, again, result));
     }
     if (FunctionRunner.isAskedFor(operation)) {
@@ -163,7 +166,8 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
-    return observed("scan", own -> core.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
+    return observed(
+        "scan", own -> core.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
@@ -173,7 +177,9 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return observed("scan", own -> core.scan(own, request, rows -> rows.response(core.cluster(), core.shardCount())));
+    return observed(
+        "scan",
+        own -> core.scan(own, request, rows -> rows.response(core.cluster(), core.shardCount())));
   }
 
   @Override
@@ -205,7 +211,9 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return observed("atomically", own -> core.atomically(own, function, new FlotillaClient(core, own.forParts())));
+    return observed(
+        "atomically",
+        own -> core.atomically(own, function, new FlotillaClient(core, own.forParts())));
   }
 
   @Override

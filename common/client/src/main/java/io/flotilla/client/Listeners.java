@@ -1,18 +1,18 @@
 package io.flotilla.client;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.Futures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.time.Duration;
-import io.flotilla.base.runtime.EventLoop;
 import java.util.function.Function;
-import io.flotilla.client.handoff.Futures;
-import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**

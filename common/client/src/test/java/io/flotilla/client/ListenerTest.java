@@ -1,14 +1,15 @@
 package io.flotilla.client;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
+import io.flotilla.v1.Refusal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.flotilla.v1.Refusal;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a listener learns of calls, and that it cannot harm them. */
 final class ListenerTest {
@@ -31,7 +32,8 @@ final class ListenerTest {
 
     CallReport report = reports.get(0);
     String node = FakeCluster.address(cluster.received.get(1).node());
-    assertThat(reports).containsExactly(new CallReport("get", "OK", report.latency(), 2, 1, 1, node));
+    assertThat(reports)
+        .containsExactly(new CallReport("get", "OK", report.latency(), 2, 1, 1, node));
     assertThat(report.latency()).isBetween(Duration.ofMillis(200), Duration.ofSeconds(1));
   }
 
@@ -39,7 +41,8 @@ final class ListenerTest {
   void everyCallIsReportedOnceWithItsResult() {
     cluster.await(client.put("", "no key"));
     cluster.await(client.putAll(Map.of(ByteString.copyFromUtf8("a"), ByteString.EMPTY)));
-    cluster.await(client.atomically(tx -> tx.get("a").thenApply(value -> 1 / value.get().length())));
+    cluster.await(
+        client.atomically(tx -> tx.get("a").thenApply(value -> 1 / value.get().length())));
     client.get("a").cancel(false);
     plain.close();
     cluster.await(client.scan(Range.all()));
@@ -69,7 +72,9 @@ final class ListenerTest {
             });
     cluster.await(traced.scan(Range.all()));
     cluster.await(traced.atomically(tx -> tx.get("a")));
-    var write = traced.transact(Transaction.always().then(Transaction.delete(ByteString.copyFromUtf8("a"))));
+    var write =
+        traced.transact(
+            Transaction.always().then(Transaction.delete(ByteString.copyFromUtf8("a"))));
     cluster.await(write);
 
     assertThat(cluster.received)

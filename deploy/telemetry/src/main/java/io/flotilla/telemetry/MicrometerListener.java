@@ -2,11 +2,11 @@ package io.flotilla.telemetry;
 
 import io.flotilla.client.CallListener;
 import io.flotilla.client.CallReport;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Records the timer {@code flotilla.client.calls} by call and result, and the counters {@code

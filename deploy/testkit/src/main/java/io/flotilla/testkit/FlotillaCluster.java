@@ -1,6 +1,5 @@
 package io.flotilla.testkit;
 
-import io.flotilla.client.View;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.KeyValueStore;
@@ -9,6 +8,7 @@ import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.View;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.watch.Watch;

@@ -117,7 +117,8 @@ public final class OperationStats {
               request.getShard(),
               operation.sizeBytes(),
               operation.isRefused() ? operation.refusal().name() : "ok",
-              operation.stages(now), request.getTraceId()));
+              operation.stages(now),
+              request.getTraceId()));
     }
   }
 }

@@ -9,7 +9,13 @@ package io.flotilla.shardkv.service;
  * @param traceId any text that the caller has sent; empty for none
  */
 public record SlowOperation(
-    String kind, int gid, int shard, int requestBytes, String result, Stages stages, String traceId) {
+    String kind,
+    int gid,
+    int shard,
+    int requestBytes,
+    String result,
+    Stages stages,
+    String traceId) {
 
   /**
    * Where the time went. The stages do not overlap.

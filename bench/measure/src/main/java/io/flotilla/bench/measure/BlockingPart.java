@@ -1,18 +1,18 @@
 package io.flotilla.bench.measure;
 
-import java.util.ArrayList;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.blocking.BlockingStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import io.flotilla.client.FlotillaClient;
-import java.util.function.Function;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.function.Supplier;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The rate of threads that each wait for one call, beside as many calls with futures. */
 final class BlockingPart {

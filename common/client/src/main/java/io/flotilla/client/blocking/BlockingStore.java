@@ -1,6 +1,5 @@
 package io.flotilla.client.blocking;
 
-import io.flotilla.client.View;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -12,6 +11,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.View;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;

@@ -1,12 +1,12 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletableFuture;
+import io.flotilla.client.Range;
+import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
 import java.util.Optional;
-import io.flotilla.client.Range;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import io.flotilla.client.View;
 
 /** A {@link View} of the whole store at one moment, with the prefix and codecs of its store. */
 public final class BlockingView<K, V> implements AutoCloseable {

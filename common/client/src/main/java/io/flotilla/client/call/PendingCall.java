@@ -1,10 +1,10 @@
 package io.flotilla.client.call;
 
-import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.session.Session;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.Operation;

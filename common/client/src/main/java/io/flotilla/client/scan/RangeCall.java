@@ -1,7 +1,5 @@
 package io.flotilla.client.scan;
 
-import io.flotilla.client.handoff.CallTrace;
-import java.util.Optional;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.shard.KeySlot;
@@ -9,6 +7,7 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
@@ -16,6 +15,7 @@ import io.flotilla.v1.ScanResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.flotilla.client.transaction;
 
-import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.ClientSeams;
@@ -11,6 +10,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.routing.ShardRouter;
 import io.flotilla.client.session.Sessions;
 import io.flotilla.v1.DecideRequest;

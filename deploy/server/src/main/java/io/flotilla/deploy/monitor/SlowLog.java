@@ -30,7 +30,8 @@ public record SlowLog(InstantSource clock, Consumer<String> file)
             stages.queueNanos() / MILLI_NANOS,
             stages.logNanos() / MILLI_NANOS,
             stages.quorumNanos() / MILLI_NANOS,
-            stages.applyNanos() / MILLI_NANOS, trace(slow.traceId())));
+            stages.applyNanos() / MILLI_NANOS,
+            trace(slow.traceId())));
   }
 
   /** The caller chooses the id, and must not be able to forge other fields or lines with it. */

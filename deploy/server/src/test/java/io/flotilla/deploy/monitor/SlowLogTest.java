@@ -1,10 +1,10 @@
 package io.flotilla.deploy.monitor;
 
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.shardkv.service.SlowOperation;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
 
 final class SlowLogTest {
   @Test
@@ -18,7 +18,8 @@ final class SlowLogTest {
   private static String line(String traceId) {
     StringBuilder file = new StringBuilder();
     new SlowLog(() -> Instant.EPOCH, file::append)
-        .accept(new SlowOperation("put", 1, 2, 3, "ok", new SlowOperation.Stages(1, 2, 3, 4), traceId));
+        .accept(
+            new SlowOperation("put", 1, 2, 3, "ok", new SlowOperation.Stages(1, 2, 3, 4), traceId));
     return file.toString();
   }
 }

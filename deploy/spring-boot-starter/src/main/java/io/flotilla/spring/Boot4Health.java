@@ -1,0 +1,24 @@
+package io.flotilla.spring;
+
+import io.flotilla.client.KeyValueStore;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The health indicator for Spring Boot 4. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(HealthIndicator.class)
+final class Boot4Health {
+  @Bean
+  @ConditionalOnMissingBean(name = "flotillaHealthIndicator")
+  HealthIndicator flotillaHealthIndicator(KeyValueStore store) {
+    return () ->
+        FlotillaHealthAutoConfiguration.problemOf(store)
+            .map(problem -> Health.down().withException(problem))
+            .orElseGet(Health::up)
+            .build();
+  }
+}

@@ -1,0 +1,115 @@
+package io.flotilla.spring;
+
+import io.flotilla.client.CallListener;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.telemetry.MicrometerListener;
+import io.flotilla.telemetry.OpenTelemetryListener;
+import io.flotilla.testkit.FakeFlotilla;
+import io.flotilla.testkit.FlotillaCluster;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.opentelemetry.api.OpenTelemetry;
+import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
+
+/** The client and its blocking store. Every {@link CallListener} bean observes the client. */
+@AutoConfiguration
+@EnableConfigurationProperties(FlotillaProperties.class)
+public final class FlotillaAutoConfiguration {
+  FlotillaAutoConfiguration() {}
+
+  @Bean
+  @ConditionalOnMissingBean(KeyValueStore.class)
+  FlotillaClient flotillaClient(
+      FlotillaProperties properties, ObjectProvider<CallListener> listeners) {
+    // A test must never fall back to the real cluster.
+    FlotillaProperties.require(
+        properties.testKit() == FlotillaProperties.TestKit.NONE,
+        "flotilla.test-kit needs the dependency io.flotilla:flotilla-testkit");
+    return connect(properties.config(), listeners);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(name = "flotillaStore")
+  BlockingStore<String, String> flotillaStore(KeyValueStore store) {
+    return store.blocking();
+  }
+
+  private static FlotillaClient connect(
+      ClientConfig config, ObjectProvider<CallListener> provider) {
+    List<CallListener> listeners = provider.orderedStream().toList();
+    FlotillaClient client = FlotillaClient.connect(config);
+    for (CallListener listener : listeners) {
+      client = client.withListener(listener);
+    }
+    return client;
+  }
+
+  /** Spring reads nested classes first, so these stores take the place of the client above. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(FakeFlotilla.class)
+  static class TestKit {
+    @Bean
+    @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "fake")
+    FakeFlotilla flotillaFake() {
+      return new FakeFlotilla();
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "cluster")
+    FlotillaCluster flotillaCluster() {
+      return new FlotillaCluster().start();
+    }
+
+    @Bean
+    @Primary
+    @ConditionalOnProperty(name = "flotilla.test-kit", havingValue = "cluster")
+    FlotillaClient flotillaTestClient(
+        FlotillaCluster cluster,
+        FlotillaProperties properties,
+        ObjectProvider<CallListener> listeners) {
+      return connect(
+          ClientConfig.of(cluster.endpoints()).withDeadline(properties.deadline()), listeners);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterRegistry.class)
+  static class Metrics {
+    /** Boot binds its registries to this one. So the client depends on none, and makes no cycle. */
+    private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
+
+    @Bean
+    MeterBinder flotillaMeterBinder() {
+      return registries::add;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    MicrometerListener flotillaMetrics() {
+      return new MicrometerListener(registries);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(OpenTelemetry.class)
+  static class Traces {
+    @Bean
+    @ConditionalOnMissingBean
+    OpenTelemetryListener flotillaTraces(ObjectProvider<OpenTelemetry> telemetry) {
+      return new OpenTelemetryListener(telemetry.getIfUnique(OpenTelemetry::noop));
+    }
+  }
+}

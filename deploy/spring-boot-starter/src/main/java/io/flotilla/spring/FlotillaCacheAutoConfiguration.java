@@ -1,0 +1,47 @@
+package io.flotilla.spring;
+
+import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.blocking.Codec;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.io.ResourceLoader;
+import org.springframework.core.serializer.DefaultDeserializer;
+import org.springframework.core.serializer.DefaultSerializer;
+
+/** The cache manager, for an application that enables caching and chooses no other provider. */
+@AutoConfiguration(
+    after = FlotillaAutoConfiguration.class,
+    beforeName = {
+      "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
+      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
+    })
+@ConditionalOnBean(CacheAspectSupport.class)
+@ConditionalOnMissingBean({CacheManager.class, CacheResolver.class})
+@ConditionalOnProperty(name = "flotilla.cache.enabled", matchIfMissing = true)
+@ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
+public final class FlotillaCacheAutoConfiguration {
+  FlotillaCacheAutoConfiguration() {}
+
+  @Bean
+  FlotillaCacheManager cacheManager(
+      KeyValueStore store,
+      FlotillaProperties properties,
+      @Qualifier("flotillaCacheCodec") ObjectProvider<Codec<Object>> own,
+      ResourceLoader application) {
+    DefaultDeserializer reader = new DefaultDeserializer(application.getClassLoader());
+    Codec<Object> serialized =
+        Codec.of(new DefaultSerializer()::serializeToByteArray, reader::deserializeFromByteArray);
+    FlotillaProperties.Cache cache = properties.cache();
+    return new FlotillaCacheManager(
+        store, cache.prefix(), own.getIfAvailable(() -> serialized), cache.timeToLive());
+  }
+}

@@ -1,0 +1,91 @@
+package io.flotilla.spring;
+
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties below {@code flotilla}. Empty text means that a property is not set. The names are
+ * those of the command's variables, such as FLOTILLA_CA.
+ *
+ * @param endpoints client addresses of some nodes, as host:port
+ * @param deadline the time that a call may take, with its retries
+ * @param ca the PEM file of the cluster's certificate authorities; turns TLS on
+ * @param cert the PEM file of this client's certificate
+ * @param key the PEM file of its private key
+ * @param user the name of a user with a password
+ * @param password the password of that user
+ * @param token a token, instead of both
+ * @param cache the settings of the cache manager
+ * @param testKit the store of the test kit to use instead of the endpoints
+ */
+@ConfigurationProperties("flotilla")
+public record FlotillaProperties(
+    @DefaultValue("127.0.0.1:7101") List<String> endpoints,
+    @DefaultValue("10s") Duration deadline,
+    @DefaultValue("") String ca,
+    @DefaultValue("") String cert,
+    @DefaultValue("") String key,
+    @DefaultValue("") String user,
+    @DefaultValue("") String password,
+    @DefaultValue("") String token,
+    @DefaultValue Cache cache,
+    @DefaultValue("none") TestKit testKit) {
+
+  /**
+   * The settings of the cache manager.
+   *
+   * @param enabled whether Flotilla holds the caches of the application
+   * @param prefix the start of the keys of all caches
+   * @param timeToLive how long an entry is kept
+   */
+  public record Cache(
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue("cache/") String prefix,
+      @DefaultValue("1h") Duration timeToLive) {}
+
+  /** The stores of the test kit. */
+  public enum TestKit {
+    NONE,
+    FAKE,
+    CLUSTER
+  }
+
+  /** Leaves out the secrets. */
+  @Override
+  public String toString() {
+    return "FlotillaProperties" + endpoints;
+  }
+
+  /** Refuses a half-given login or TLS, with which the client would silently connect without. */
+  ClientConfig config() {
+    require(cert.isEmpty() == key.isEmpty(), "set flotilla.cert and flotilla.key together");
+    require(
+        user.isEmpty() == password.isEmpty(), "set flotilla.user and flotilla.password together");
+    require(user.isEmpty() || token.isEmpty(), "set flotilla.user or flotilla.token, not both");
+    ClientConfig config = ClientConfig.of(endpoints).withDeadline(deadline);
+    if (ca.isEmpty()) {
+      require((cert + user + token).isEmpty(), "a certificate or a login needs flotilla.ca");
+      return config;
+    }
+    config =
+        cert.isEmpty()
+            ? config.withTls(Path.of(ca))
+            : config.withTls(Path.of(ca), Path.of(cert), Path.of(key));
+    if (!user.isEmpty()) {
+      return config.withPassword(user, password);
+    }
+    return token.isEmpty() ? config : config.withToken(token);
+  }
+
+  static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw new FlotillaException(Code.INVALID_ARGUMENT, problem);
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * The Spring Boot starter. It makes the client a bean from {@link FlotillaProperties}, and adds a
+ * health indicator, metrics, traces and a cache manager if the application has their libraries. One
+ * jar serves Boot 3 and Boot 4.
+ */
+package io.flotilla.spring;

@@ -1,0 +1,84 @@
+package io.flotilla.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.testkit.FakeFlotilla;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+
+/** The beans on the fake. deploy/matrix tries real clusters, and Boot 4. */
+final class StarterTest {
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  FlotillaAutoConfiguration.class,
+                  FlotillaCacheAutoConfiguration.class,
+                  FlotillaHealthAutoConfiguration.class));
+  private final ApplicationContextRunner fake = runner.withPropertyValues("flotilla.test-kit=fake");
+
+  @EnableCaching
+  static class Caching {}
+
+  @Test
+  void theHealthFollowsTheStore() {
+    fake.run(
+        context -> {
+          assertThat(context).doesNotHaveBean(FlotillaClient.class);
+          assertThat(context).doesNotHaveBean(CacheManager.class);
+          HealthIndicator indicator = context.getBean(HealthIndicator.class);
+          assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+          context.getBean(FakeFlotilla.class).close();
+          assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
+        });
+  }
+
+  @Test
+  void aCacheKeepsValuesAndNullsForTheirTimeToLive() {
+    fake.withUserConfiguration(Caching.class)
+        .run(
+            context -> {
+              FakeFlotilla store = context.getBean(FakeFlotilla.class);
+              Cache cache = context.getBean(CacheManager.class).getCache("a");
+              Cache other = context.getBean(CacheManager.class).getCache("a/b");
+              store.put("cache/a/1", "unreadable").join();
+              assertThat(cache.get(1, () -> "loaded")).isEqualTo("loaded");
+              assertThat(cache.get(1, () -> "again")).isEqualTo("loaded");
+              assertThat(cache.putIfAbsent(1, "again").get()).isEqualTo("loaded");
+              assertThatThrownBy(() -> cache.get(new Object())).hasMessageContaining("toString");
+
+              assertThat(other.retrieve(1).join()).isNull();
+              assertThat(other.retrieve(1, () -> CompletableFuture.completedFuture(null)).join())
+                  .isNull();
+              cache.clear();
+              assertThat(cache.get(1)).isNull();
+              assertThat(other.get(1).get()).isNull();
+              store.advance(Duration.ofHours(1));
+              assertThat(other.get(1)).isNull();
+            });
+  }
+
+  @Test
+  void wrongPropertiesStopTheApplicationAndNameTheCause() {
+    assertRefused(runner.withPropertyValues("flotilla.token=secret"), "needs flotilla.ca");
+    assertRefused(runner.withPropertyValues("flotilla.cert=a.crt"), "key together");
+    assertRefused(runner.withPropertyValues("flotilla.user=ada"), "password together");
+    assertRefused(
+        fake.withClassLoader(new FilteredClassLoader(FakeFlotilla.class)), "flotilla-testkit");
+  }
+
+  private static void assertRefused(ApplicationContextRunner runner, String cause) {
+    runner.run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(cause));
+  }
+}
