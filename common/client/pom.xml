@@ -352,6 +352,7 @@
                 <sourceFileInclude>io/flotilla/client/watch/*.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/shard/*.java</sourceFileInclude>
                 <!-- Javadoc 17 crashes on a link to a type inside a record that it does not document. -->
+                <sourceFileInclude>io/flotilla/client/cut/PinnedCut.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/rpc/RpcFailure.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/tls/Tls.java</sourceFileInclude>
                 <sourceFileInclude>io/flotilla/base/tls/TlsFile*.java</sourceFileInclude>

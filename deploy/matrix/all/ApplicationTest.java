@@ -6,6 +6,9 @@ import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.blocking.BlockingFeed;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.testkit.FakeFlotilla;
@@ -54,6 +57,17 @@ class ApplicationTest {
     assertEquals(Optional.of(VALUE), fake.get(KEY).join());
     fake.advance(Duration.ofHours(1));
     assertEquals(Optional.empty(), fake.get(KEY).join());
+  }
+
+  @Test
+  void aFeedLosesNoEventToATimeout() {
+    try (FlotillaClient client = FlotillaClient.connect(secure());
+        BlockingFeed feed = client.blocking().feed(FeedSpec.prefix(VALUE))) {
+      assertTrue(feed.poll(Duration.ofMinutes(1)).orElseThrow() instanceof FeedEvent.Resolved);
+      feed.poll(Duration.ZERO);
+      client.put(VALUE, KEY).join();
+      while (feed.poll(Duration.ofMinutes(1)).orElseThrow() instanceof FeedEvent.Resolved) {}
+    }
   }
 
   @Test

@@ -86,9 +86,9 @@ public final class Shop implements AutoCloseable {
     }
   }
 
-  /** Deletes every key of this shop. */
+  /** Deletes every key of this shop. The servers do that, so no key is transferred. */
   public void erase() {
-    shop.deleteAll(shop.scan(Range.all().keysOnly()).map(Row::key).toList());
+    shop.deleteEverything();
   }
 
   @Override

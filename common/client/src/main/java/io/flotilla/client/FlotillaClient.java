@@ -292,6 +292,7 @@ public final class FlotillaClient implements KeyValueStore {
    * Starts a feed of changes and cuts. It needs the right to read its keys, or the backup right. It
    * fails like {@link #cut} unless it gets its first cut within the deadline.
    */
+  @Override
   public CompletableFuture<Feed> feed(FeedSpec spec) {
     long deadlineNanos = options.deadlineNanos();
     return BufferedFeed.open(

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.RangeDelete;
@@ -353,6 +355,13 @@ public interface KeyValueStore extends AutoCloseable {
    * given start.
    */
   CompletableFuture<Watch> watch(WatchSpec spec);
+
+  /** Starts a feed of changes and cuts. A class that wraps a store must forward this method. */
+  default CompletableFuture<Feed> feed(FeedSpec spec) {
+    return CompletableFuture.failedFuture(
+        new FlotillaException(
+            FlotillaException.Code.UNSUPPORTED, getClass().getName() + " has no feed"));
+  }
 
   /**
    * Locks, leader election, leases that renew themselves, and caches. They need the store's timers,

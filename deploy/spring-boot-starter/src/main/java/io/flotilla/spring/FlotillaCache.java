@@ -4,10 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
-import io.flotilla.client.Range;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
-import io.flotilla.client.blocking.Row;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -134,7 +132,7 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
 
   @Override
   public void clear() {
-    rows.deleteAll(rows.scan(Range.all().keysOnly()).map(Row::key).toList());
+    rows.deleteEverything();
   }
 
   /** The text of {@link Object#toString} differs between processes, and may match another key's. */

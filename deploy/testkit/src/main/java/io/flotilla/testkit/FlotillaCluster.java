@@ -11,6 +11,8 @@ import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -179,6 +181,16 @@ public final class FlotillaCluster
   }
 
   @Override
+  public CompletableFuture<Long> deleteRange(Range range) {
+    return client().deleteRange(range);
+  }
+
+  @Override
+  public CompletableFuture<Long> deleteEverything() {
+    return client().deleteEverything();
+  }
+
+  @Override
   public CompletableFuture<Long> count(Range range) {
     return client().count(range);
   }
@@ -191,6 +203,11 @@ public final class FlotillaCluster
   @Override
   public CompletableFuture<View> view() {
     return client().view();
+  }
+
+  @Override
+  public CompletableFuture<Feed> feed(FeedSpec spec) {
+    return client().feed(spec);
   }
 
   @Override

@@ -16,6 +16,8 @@ import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -238,10 +240,7 @@ public final class BlockingStore<K, V> {
 
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */
   public TransactionResult transact(Transaction transaction) {
-    if (!layout.prefix().isEmpty()) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, "transact needs a store without a prefix; use atomically");
-    }
+    requireNoPrefix("transact");
     return waits.write(() -> store.transact(transaction));
   }
 
@@ -249,6 +248,12 @@ public final class BlockingStore<K, V> {
   public BlockingWatch<K, V> watch(WatchSpec spec) {
     Watch watch = waits.open(() -> store.watch(layout.spec(spec)), Watch::close);
     return new BlockingWatch<>(watch, layout, waits);
+  }
+
+  /** Starts a feed of changes and cuts. It names whole keys, so this store must have no prefix. */
+  public BlockingFeed feed(FeedSpec spec) {
+    requireNoPrefix("feed");
+    return new BlockingFeed(waits.open(() -> store.feed(spec), Feed::close), waits);
   }
 
   /** Gives an existing key another lifetime and a new version. The value stays. */
@@ -306,6 +311,13 @@ public final class BlockingStore<K, V> {
   public CachedKeys<K, V> cache(String prefix) {
     PrefixCache cache = waits.open(() -> coordination().cache(below(prefix)), PrefixCache::close);
     return new CachedKeys<>(cache, layout);
+  }
+
+  private void requireNoPrefix(String call) {
+    if (!layout.prefix().isEmpty()) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, call + " names whole keys, so it needs a store without a prefix");
+    }
   }
 
   private Coordination coordination() {
