@@ -203,6 +203,13 @@ groups:
         annotations:
           summary: "The archive is more than 10 minutes behind"
           description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+      - alert: FlotillaStandbyBehind
+        expr: time() - max by (job, namespace) (flotilla_standby_timestamp_seconds >= 0) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby is more than a minute behind its primary"
+          description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
       - alert: FlotillaConnectionsRejected
         expr: sum without (reason) (rate(flotilla_port_rejected_total[2m])) > 1
         for: 5m

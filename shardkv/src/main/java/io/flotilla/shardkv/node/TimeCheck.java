@@ -3,9 +3,11 @@ package io.flotilla.shardkv.node;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.expiry.SteadyClock;
+import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.rules.ShardTime;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.store.row.StoreDamage;
 
 /** Compares this node's clock with itself and with its shards, once a second. Owned by the loop. */
 public final class TimeCheck {
@@ -50,7 +52,23 @@ public final class TimeCheck {
     }
     meter.gauge("flotilla_expiry_time_ahead_seconds", aheadMillis / 1e3);
     meter.gauge("flotilla_expiry_clock_step_seconds", stepMillis() / 1e3);
+    meter.gauge("flotilla_standby_timestamp_seconds", standbySeconds());
     loop.schedule(INTERVAL_NANOS, this::run);
+  }
+
+  /** The moment that a standby has reached is in the reservation of its shard 0. */
+  private double standbySeconds() {
+    for (OpenGroup group : operations.groups()) {
+      if (group.machine().shard(0).phase().serves() && group.isLedHere()) {
+        try {
+          Reservation first = group.machine().reservation(0);
+          return first.use() == Reservation.Use.STANDBY ? first.momentMillis() / 1e3 : Double.NaN;
+        } catch (StoreDamage damage) {
+          return Double.NaN;
+        }
+      }
+    }
+    return Double.NaN;
   }
 
   void stop() {

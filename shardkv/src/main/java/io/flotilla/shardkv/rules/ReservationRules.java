@@ -68,7 +68,7 @@ final class ReservationRules {
       throws StoreDamage {
     boolean isFree = now.use() == Reservation.Use.FREE;
     // SAFETY writers-only-ascend: a late reserve must not bring a fenced writer back
-    if (writer <= now.writer()) {
+    if (writer < now.writer()) {
       return FENCED;
     }
     // SAFETY released-shards-stay-free: the writer has looked before applications began to write

@@ -20,6 +20,7 @@ public enum Drill {
   REPLACE_NODE("replicas move to other nodes, and nodes are drained", true),
   TRANSFERS("money is transferred during kills, moves and partitions", true),
   BACKUP("backups are taken during transfers, kills and moves, and then restored", true),
+  STANDBY("the primary is lost, and its standby is promoted", true),
   FULL_DISK("the disks fill up, and deleting or a new node makes room", true);
 
   private final String about;
@@ -92,6 +93,7 @@ public enum Drill {
       case REPLACE_NODE -> ReplicaChanges.replaceNode(stage);
       case TRANSFERS -> Transfers.play(stage);
       case BACKUP -> Backups.play(stage);
+      case STANDBY -> StandbyDrill.play(stage);
       case FULL_DISK -> FullDisk.play(stage);
     }
   }

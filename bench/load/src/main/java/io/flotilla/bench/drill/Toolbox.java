@@ -16,4 +16,7 @@ public interface Toolbox {
 
   /** Starts an empty cluster that ends with the drill, and returns its client address. */
   String newCluster() throws IOException;
+
+  /** Crashes the node of a {@link #newCluster}, and starts it again. */
+  void crash(String endpoint) throws IOException;
 }

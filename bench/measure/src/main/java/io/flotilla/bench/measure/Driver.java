@@ -48,6 +48,7 @@ final class Driver {
   private static final double QUIET_CORES = 0.15;
 
   private static final int FILL_OUTSTANDING = 256;
+  private static final int PACED_OUTSTANDING = 8_192;
   private static final int SHORTENED_KEYS_MAX = 1_000;
 
   private final int rounds;
@@ -140,6 +141,12 @@ final class Driver {
     return new Turns(List.of(turn(store, load, seconds)));
   }
 
+  /** One turn that starts {@code rate} calls a second, whether or not they are answered. */
+  Turns paced(Store store, Load load, double rate, double seconds) throws Exception {
+    Load roomy = new Load(load.workload(), PACED_OUTSTANDING, load.keys(), load.valueBytes());
+    return new Turns(List.of(run(store, roomy, 0, seconds, rate)));
+  }
+
   private LoadReport turn(Store store, Load load, double seconds) throws Exception {
     // A shortened turn can end before any call of its ramp is answered.
     LoadReport report = run(store, load, scale < 1 ? 0 : RAMP_SECONDS, seconds);
@@ -200,13 +207,18 @@ final class Driver {
 
   private LoadReport run(Store store, Load load, double ramp, double seconds)
       throws IOException, InterruptedException {
+    return run(store, load, ramp, seconds, 0);
+  }
+
+  private LoadReport run(Store store, Load load, double ramp, double seconds, double rate)
+      throws IOException, InterruptedException {
     LoadConfig config =
         new LoadConfig(
             load.workload(),
             load.outstanding(),
             Math.max(TURN_SECONDS_MIN, seconds * scale),
             ramp,
-            0,
+            rate,
             keysOf(load),
             LoadConfig.KEY_BYTES_DEFAULT,
             load.valueBytes(),

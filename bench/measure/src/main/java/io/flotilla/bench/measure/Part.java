@@ -23,6 +23,7 @@ enum Part {
   EXPIRY,
   SCANS,
   DELETES,
+  STANDBY,
   SIZES,
   FAILOVER,
   SPACE,
@@ -48,6 +49,7 @@ enum Part {
       case EXPIRY -> EventParts.expiry(lab, section);
       case SCANS -> EventParts.scans(lab, section);
       case DELETES -> EventParts.deletes(lab, section);
+      case STANDBY -> StandbyPart.measure(lab, section);
       case SIZES -> SizeParts.data(lab, section);
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);

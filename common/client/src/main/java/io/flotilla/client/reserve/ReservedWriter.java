@@ -43,7 +43,7 @@ public final class ReservedWriter {
     return id;
   }
 
-  /** See {@link Reservations#reserve}. */
+  /** See {@link Reservations#reserve}. The writer may repeat it with a higher floor. */
   public CompletableFuture<Void> reserve(Purpose purpose, long floor) {
     IntFunction<CompletableFuture<Void>> reserve = shard -> reserve(shard, purpose, floor);
     // SAFETY epochs-cover-the-floor: a forced recovery would start the versions below it

@@ -33,6 +33,7 @@ import io.flotilla.deploy.data.WatchCommand;
 import io.flotilla.deploy.doctor.DoctorCommand;
 import io.flotilla.deploy.drill.DrillCommand;
 import io.flotilla.deploy.lock.LockCommand;
+import io.flotilla.deploy.mirror.MirrorCommand;
 import io.flotilla.deploy.playground.PlaygroundCommand;
 import io.flotilla.deploy.shell.ShellCommand;
 import io.flotilla.deploy.view.Reasons;
@@ -127,6 +128,7 @@ public final class CommandTree implements Commands {
     add("shell", outer -> new ShellCommand(outer, inner -> new CommandTree(inner, false)));
     add("lock", LockCommand::new);
     add("archive", ArchiveCommand::new);
+    add("mirror", MirrorCommand::new);
     add("bench", BenchCommand::new);
     add("drill", outer -> new DrillCommand(outer, CommandTree::new));
     add("check", CheckCommand::new);

@@ -6,6 +6,7 @@ import io.flotilla.deploy.backup.VerifyBackupCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.mirror.PromoteCommand;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -47,6 +48,7 @@ public final class CtlCommand extends FlotillaCommand {
             new BackupCommand(shell),
             new VerifyBackupCommand(shell),
             new RestoreCommand(shell),
+            new PromoteCommand(shell),
             new RecoverCommand(shell),
             new RecoverControllerCommand(shell));
     commands.forEach(line::addSubcommand);

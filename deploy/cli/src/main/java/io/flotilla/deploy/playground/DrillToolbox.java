@@ -64,6 +64,16 @@ final class DrillToolbox implements Toolbox, AutoCloseable {
   }
 
   @Override
+  public void crash(String endpoint) throws IOException {
+    for (Playground cluster : clusters) {
+      if (cluster.layout().endpoints().contains(endpoint)) {
+        cluster.servers().kill(1);
+        cluster.servers().start(1);
+      }
+    }
+  }
+
+  @Override
   public void close() {
     clusters.forEach(Playground::close);
   }

@@ -33,7 +33,12 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Rules for arguments that hold for every command, also for one that is added later. */
 final class AllCommandsTest {
   private static final List<String> SECRET_FILES =
-      List.of("--password-file", "--new-password-file", "--token-file");
+      List.of(
+          "--from-password-file",
+          "--from-token-file",
+          "--password-file",
+          "--new-password-file",
+          "--token-file");
 
   /** A client connects before it reads its files. This keeps it from a developer's own cluster. */
   private static ServerSocket silent;

@@ -24,7 +24,7 @@ public record ReservedStatus(ReservationResponse first, Instant now) {
   /** One line for an operator. */
   public String line() {
     if (!isStandby()) {
-      return "this cluster is being RESTORED, and refuses other writes";
+      return "this cluster is being restored, and refuses other writes";
     }
     return first.getMomentMs() == 0
         ? "this cluster is a STANDBY in the middle of a full copy, and cannot be promoted yet"

@@ -80,6 +80,10 @@ public record ClusterConfig(
         otherNodes, otherGroups, replicas, shards, raft, wal, controller, moves, store);
   }
 
+  public ClusterConfig withShards(int other) {
+    return new ClusterConfig(nodes, groups, replicas, other, raft, wal, controller, moves, store);
+  }
+
   public ClusterConfig with(RaftConfig other) {
     return new ClusterConfig(nodes, groups, replicas, shards, other, wal, controller, moves, store);
   }

@@ -49,6 +49,7 @@ public final class ClusterNode {
   private final SimNode process;
   private final ClusterConfig config;
   private final int id;
+  private final String site;
   private final SimCluster.Tap tap;
   private Optional<RunningNode> running = Optional.empty();
   private boolean isStarted;
@@ -72,12 +73,14 @@ public final class ClusterNode {
   private int featureLevel;
   private final List<String> lines = new ArrayList<>();
 
-  ClusterNode(Simulation simulation, ClusterConfig config, int id, SimCluster.Tap tap) {
+  ClusterNode(
+      Simulation simulation, ClusterConfig config, String site, int id, SimCluster.Tap tap) {
+    this.site = site;
     this.tap = tap;
     this.simulation = simulation;
     this.config = config;
     this.id = id;
-    this.process = simulation.node("node" + id);
+    this.process = simulation.node(site + "node" + id);
     boot();
   }
 
@@ -271,13 +274,13 @@ public final class ClusterNode {
     isLatched = false;
     List<String> controllers =
         IntStream.rangeClosed(1, config.controllers())
-            .mapToObj(ClusterNode::clientAddress)
+            .mapToObj(each -> site + clientAddress(each))
             .toList();
     NodeConfig listening =
         new NodeConfig(
             id,
-            clientAddress(id),
-            "node" + id + ":7300",
+            site + clientAddress(id),
+            site + "node" + id + ":7300",
             controllers,
             id <= config.controllers(),
             config.raft(),

@@ -35,18 +35,25 @@ public final class SimCluster {
 
   private final Simulation simulation;
   private final ClusterConfig config;
+  private final String site;
   private final List<Tap> taps = new ArrayList<>();
   private final List<ClusterNode> nodes = new ArrayList<>();
   private final FlotillaClient operator;
   private boolean hasReachedLatestLevel;
 
   public SimCluster(Simulation simulation, ClusterConfig config) {
+    this(simulation, config, "");
+  }
+
+  /** A further cluster of a simulation. Its id and its nodes' names begin with {@code site}. */
+  public SimCluster(Simulation simulation, ClusterConfig config, String site) {
+    this.site = site;
     this.simulation = simulation;
     this.config = config;
     for (int id = 1; id <= config.nodes(); id++) {
-      nodes.add(new ClusterNode(simulation, config, id, this::sent));
+      nodes.add(new ClusterNode(simulation, config, site, id, this::sent));
     }
-    this.operator = client("operator", Duration.ofSeconds(10));
+    this.operator = client(site + "operator", Duration.ofSeconds(10));
   }
 
   /** Shows {@code tap} every message between nodes as it is sent. */
@@ -117,7 +124,7 @@ public final class SimCluster {
   public void bootstrap() {
     InitRequest terms =
         InitRequest.newBuilder()
-            .setCluster(NAME)
+            .setCluster(id())
             .setShards(config.shards())
             .setReplicas(config.replicas())
             .build();
@@ -158,11 +165,11 @@ public final class SimCluster {
 
   /** The id that the cluster got at its birth. */
   public String id() {
-    return NAME;
+    return site + NAME;
   }
 
   private List<String> addresses() {
-    return nodes.stream().map(node -> ClusterNode.clientAddress(node.id())).toList();
+    return nodes.stream().map(node -> site + ClusterNode.clientAddress(node.id())).toList();
   }
 
   private void joinFirstGroups() {

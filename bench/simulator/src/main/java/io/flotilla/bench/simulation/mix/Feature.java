@@ -28,6 +28,7 @@ public enum Feature {
   COMPACTIONS(15),
   RANGES(35),
   COORDINATION(20),
+  STANDBY(10),
   TRANSACT_IDS(15),
   CUTS(35);
 
@@ -73,6 +74,7 @@ public enum Feature {
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
       case COORDINATION -> new Coordinators(random);
+      case STANDBY -> new Standbys(random);
       case TRANSACT_IDS -> new TransactIds(random);
       case TIGHT_LIMITS -> new TightLimits(random);
     };

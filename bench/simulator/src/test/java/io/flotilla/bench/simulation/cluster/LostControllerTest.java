@@ -15,6 +15,9 @@ import io.flotilla.client.AdminClient;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardctrler.move.GroupCommands;
 import io.flotilla.shardctrler.move.Step;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
@@ -24,11 +27,13 @@ import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Move;
 import io.flotilla.shardctrler.state.MoveTally;
 import io.flotilla.shardkv.rules.Phase;
+import io.flotilla.shardkv.rules.ShardState.Tally;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +82,22 @@ final class LostControllerTest {
     assertThat(rebuild(lost).orElseThrow().lostGroups()).isEmpty();
 
     end();
+  }
+
+  @Test
+  void laterEpochsStayAboveTheVersionsOfARestore() {
+    begin(1);
+    scene.cluster().awaitLatestLevel();
+    Reservations reservations = scene.operator().reservations();
+    long floor = VersionFloor.above(1_000, 3, scene.cluster().trueMillis());
+    Standing seen = scene.await(reservations.look());
+    scene.await(scene.await(reservations.reserve(seen, Purpose.RESTORE, floor)).release(0));
+    kill(LOST);
+
+    rebuild(LOST);
+
+    end();
+    assertThat(Tally.ofNew(state().map().shard(shard).epoch()).counter()).isGreaterThan(floor);
   }
 
   @ParameterizedTest

@@ -14,12 +14,16 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.Standing;
+import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardctrler.rebuild.ControllerRebuild;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.sim.SimNode;
 import io.flotilla.v1.JoinGroup;
 import io.flotilla.v1.JoinRequest;
 import io.flotilla.v1.LeaveRequest;
+import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +58,24 @@ final class RecoveryTest {
     outage.await(outage.client.put(key, bytes("newer")));
     assertThat(read(key).version()).isGreaterThan(lostVersion);
     assertThat(tool.lines).anyMatch(line -> line.contains("still have replicas on nodes [4, 5]"));
+  }
+
+  @Test
+  void continuesAboveTheFloorOfARestore() {
+    outage.cluster.awaitLatestLevel();
+    Reservations reservations = outage.client.reservations();
+    Standing seen = outage.await(reservations.look());
+    long floor = VersionFloor.above(1_000, 3, outage.cluster.trueMillis());
+    outage.await(outage.await(reservations.reserve(seen, Purpose.RESTORE, floor)).release(0));
+    String key = outage.keysOf(outage.shardsOf(3).get(0)).get(0);
+    outage.await(outage.client.put(key, "before"));
+    long before = read(bytes(key)).version();
+    outage.strike();
+
+    tool.run();
+
+    outage.await(outage.client.put(key, "after"));
+    assertThat(read(bytes(key)).version()).isGreaterThan(before).isGreaterThan(floor);
   }
 
   @Test

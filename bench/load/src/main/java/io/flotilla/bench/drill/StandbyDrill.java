@@ -1,0 +1,193 @@
+package io.flotilla.bench.drill;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.request.Requests;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/**
+ * Mirrors transfers and fencing tokens to a standby, during kills on both sides and of the mirror.
+ * Then the primary is lost, and the standby is promoted.
+ */
+final class StandbyDrill {
+  private static final int TOKEN_KEYS = 32;
+  private static final long TOKEN_PAUSE_MILLIS = 20;
+  private static final long POLL_MILLIS = 100;
+  private static final Duration CATCH_UP_MAX = Duration.ofMinutes(2);
+
+  private final Stage stage;
+  private final Toolbox tools;
+  private final String endpoint;
+  private final FlotillaClient standby;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicLong highestToken = new AtomicLong();
+  private Optional<Future<?>> mirror = Optional.empty();
+  private volatile String lastWords = "";
+
+  private StandbyDrill(Stage stage, String endpoint, FlotillaClient standby) throws IOException {
+    this.stage = stage;
+    this.tools = stage.site().toolbox();
+    this.endpoint = endpoint;
+    this.standby = standby;
+  }
+
+  static void play(Stage stage) throws IOException {
+    String endpoint = stage.site().toolbox().newCluster();
+    ClientConfig config = ClientConfig.of(stage.site().endpoints());
+    try (FlotillaClient standby = FlotillaClient.connect(endpoint);
+        FlotillaClient primary = FlotillaClient.connect(config)) {
+      StandbyDrill drill = new StandbyDrill(stage, endpoint, standby);
+      try {
+        drill.threads.execute(() -> drill.takeTokens(primary));
+        drill.run();
+      } finally {
+        drill.threads.shutdownNow();
+      }
+    }
+  }
+
+  private void run() throws IOException {
+    List<Banks> banks = new ArrayList<>();
+    List<String> owed = new ArrayList<>();
+    Transfers.during(
+        stage,
+        transfers -> {
+          banks.add(transfers.banks());
+          catchUp();
+          MovesAmongKills faults = new MovesAmongKills(stage);
+          do {
+            faults.killOne();
+            disturbStandby();
+          } while (stage.goesOn());
+          owed.addAll(transfers.banks().acknowledged());
+          catchUp();
+          losePrimary();
+        });
+    Map<String, String> copy = new FinalChecks(stage, standby).export(Banks.PREFIX);
+    banks
+        .get(0)
+        .problemsOfMoment(copy, owed)
+        .forEach(what -> stage.problem("on the standby, " + what));
+    checkTokens();
+  }
+
+  private void disturbStandby() throws IOException {
+    RecordedLoad.Fault fault = stage.fault("a crash of the standby, and a kill of its mirror");
+    tools.crash(endpoint);
+    catchUp();
+    mirror.ifPresent(running -> running.cancel(true));
+    keepMirror();
+    fault.over();
+  }
+
+  /** Starts the mirror if it does not run, as a service manager would. */
+  private void keepMirror() {
+    if (mirror.filter(running -> !running.isDone()).isEmpty()) {
+      String from = String.join(",", stage.site().endpoints());
+      Runnable command =
+          () ->
+              lastWords =
+                  tools
+                      .flotilla(
+                          "mirror", "--from", from, "--endpoints", endpoint, "--interval", "500ms")
+                      .err();
+      mirror = Optional.of(threads.submit(command));
+    }
+  }
+
+  /** Waits for two cuts, because the first may have been asked for before this call. */
+  private void catchUp() throws IOException {
+    Instant end = Instant.now().plus(CATCH_UP_MAX);
+    long moment = System.currentTimeMillis();
+    for (int cuts = 0; cuts < 2; stage.holdFully(POLL_MILLIS)) {
+      if (Instant.now().isAfter(end)) {
+        throw new IOException("the standby does not catch up; the mirror last said: " + lastWords);
+      }
+      keepMirror();
+      long reached = stage.ask(() -> standby.reservations().first()).getMomentMs();
+      if (reached > moment) {
+        moment = reached;
+        cuts++;
+      }
+    }
+  }
+
+  /** The primary returns after the promotion, because the drill ends with checks of its history. */
+  private void losePrimary() throws IOException {
+    RecordedLoad.Fault fault =
+        stage.fault("the loss of the primary and the mirror, and the promotion");
+    for (int node : stage.site().nodes()) {
+      stage.site().kill(node);
+    }
+    mirror.ifPresent(running -> running.cancel(true));
+    Instant lost = Instant.now();
+    Toolbox.Outcome promotion = tools.flotilla("ctl", "promote", "--endpoints", endpoint);
+    if (promotion.exit() == 0) {
+      stage.note(
+          String.format(
+              Locale.ROOT,
+              "promoted in %d ms, at a moment %d ms before the loss",
+              Duration.between(lost, Instant.now()).toMillis(),
+              Duration.between(Instant.parse(promotion.out()), lost).toMillis()));
+    } else {
+      stage.problem("the promotion has failed: " + promotion.err());
+    }
+    for (int node : stage.site().nodes()) {
+      stage.site().launch(node);
+    }
+    for (int node : stage.site().nodes()) {
+      stage.site().await(node);
+    }
+    fault.over();
+  }
+
+  private void takeTokens(FlotillaClient primary) {
+    try {
+      for (int turn = 0; ; turn++) {
+        highestToken.accumulateAndGet(
+            token(primary, turn).exceptionally(failure -> 0L).join(), Math::max);
+        Thread.sleep(TOKEN_PAUSE_MILLIS);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** This also counts the tokens that the primary has issued after its return. */
+  private void checkTokens() {
+    if (!stage.problems().isEmpty()) {
+      return;
+    }
+    long lowest =
+        IntStream.range(0, TOKEN_KEYS)
+            .mapToLong(turn -> stage.ask(() -> token(standby, turn)))
+            .min()
+            .orElseThrow();
+    long issued = highestToken.get();
+    if (issued == 0 || lowest <= issued) {
+      stage.problem(
+          "the standby issues the token " + lowest + ", and the primary has issued " + issued);
+    }
+    stage.note(
+        "tokens up to " + issued + " on the primary, and from " + lowest + " on the standby");
+  }
+
+  private static CompletableFuture<Long> token(FlotillaClient client, int turn) {
+    ByteString key = ByteString.copyFromUtf8("token/" + turn % TOKEN_KEYS);
+    return client.call(key, () -> Requests.put(key, key), outcome -> outcome.getPut().getVersion());
+  }
+}

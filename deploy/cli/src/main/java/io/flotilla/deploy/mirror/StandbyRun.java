@@ -1,0 +1,37 @@
+package io.flotilla.deploy.mirror;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.view.Reasons;
+import io.flotilla.shardkv.mirror.StandbyRefusal;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+
+/** Runs a mirror or a promotion on a loop of its own, and waits for its end. */
+final class StandbyRun {
+  private StandbyRun() {}
+
+  /** The result; empty if this thread was interrupted. */
+  static <T> Optional<T> of(Function<EventLoop, CompletableFuture<T>> work) {
+    CompletableFuture<T> broken = new CompletableFuture<>();
+    try (ThreadEventLoop loop =
+        new ThreadEventLoop("flotilla-mirror", broken::completeExceptionally)) {
+      return Optional.ofNullable(work.apply(loop).applyToEither(broken, result -> result).get());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof StandbyRefusal refusal) {
+        throw CommandFailure.of(Exit.NO, "%s", Reasons.of(refusal));
+      }
+      throw failure.getCause() instanceof FlotillaException known
+          ? known
+          : new IllegalStateException(failure.getCause());
+    }
+  }
+}

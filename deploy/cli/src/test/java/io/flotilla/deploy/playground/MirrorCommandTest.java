@@ -1,0 +1,101 @@
+package io.flotilla.deploy.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A mirror between two clusters that have different CAs and users. */
+@Tag("process")
+final class MirrorCommandTest {
+  @TempDir Path temp;
+
+  @Test
+  void thePromotedStandbyHasTheKeysAndUsersOfItsPrimary() throws Exception {
+    ExecutorService thread = Executors.newSingleThreadExecutor();
+    try (Playground primary = start("primary", 4);
+        Playground standby = start("standby", 2)) {
+      Path password = Files.writeString(temp.resolve("password"), "a long secret");
+      Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
+      run(primary, "ctl user add ada --admin --new-password-file " + password).succeeded();
+      run(primary, "put a 1").succeeded();
+      String from = "mirror --interval 200ms --from " + primary.layout().endpoints().get(0);
+      String login = " --from-user ada --from-password-file " + password;
+      String mirror = from + login + " --from-ca " + files(primary).ca();
+
+      run(standby, from + login)
+          .refused("the primary: a password or token needs TLS; give --from-ca");
+      run(primary, mirror).refused("name the same cluster");
+      assertNo(run(standby, "ctl promote"), "is not a standby");
+
+      Future<CommandResult> running = thread.submit(() -> run(standby, mirror));
+      awaitKey(standby, "a", running);
+      run(primary, "put b 2").succeeded();
+      awaitKey(standby, "b", running);
+      assertThat(run(standby, "ctl status").out()).containsPattern("STANDBY at .*Z, .* s behind");
+      assertThat(run(standby, "ctl status -o json").out()).contains("lag_seconds");
+      assertNo(run(standby, "put c 3"), "is a standby");
+      primary.servers().kill(1);
+
+      String moment = run(standby, "ctl promote").succeeded().out();
+
+      assertThat(Instant.parse(moment.strip())).isBefore(Instant.now());
+      assertThat(run(standby, "ctl promote").succeeded().out()).isEqualTo(moment);
+      run(standby, "put c 3 --user ada --password-file " + password).succeeded();
+      assertNo(run(standby, mirror), "has been promoted");
+    } finally {
+      thread.shutdownNow();
+    }
+  }
+
+  private static void awaitKey(Playground standby, String key, Future<CommandResult> mirror)
+      throws Exception {
+    Instant end = Instant.now().plusSeconds(120);
+    while (run(standby, "get " + key).exit() != 0) {
+      assertThat(mirror.isDone() ? mirror.get().err() : "").isEmpty();
+      assertThat(Instant.now()).isBefore(end);
+      Thread.sleep(200);
+    }
+  }
+
+  private static void assertNo(CommandResult result, String why) {
+    assertThat(result.err()).hasLineCount(1).contains(why);
+    assertThat(result.exit()).isOne();
+  }
+
+  private Playground start(String name, int shards) throws IOException {
+    Layout layout =
+        new Layout(1, 1, 1, shards, temp.resolve(name).toAbsolutePath(), Ports.base(1), true);
+    Playground cluster = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
+    cluster.start(line -> {});
+    return cluster;
+  }
+
+  private static TlsFiles files(Playground cluster) {
+    return new PlaygroundCertificates(cluster.layout().dir()).ofAdmin();
+  }
+
+  private static CommandResult run(Playground cluster, String command) {
+    TlsFiles admin = files(cluster);
+    Map<String, String> env =
+        Map.of(
+            "FLOTILLA_ENDPOINTS", cluster.layout().endpoints().get(0),
+            "FLOTILLA_CA", admin.ca().toString(),
+            "FLOTILLA_CERT", admin.cert().toString(),
+            "FLOTILLA_KEY", admin.key().toString());
+    return CommandResult.run(env, new byte[0], (command + " --timeout 60s").split(" "));
+  }
+}
