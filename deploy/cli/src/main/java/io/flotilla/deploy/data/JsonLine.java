@@ -25,6 +25,9 @@ import java.util.Optional;
  */
 public final class JsonLine {
   private static final String EXPIRES_AT = "expires_at_ms";
+  private static final String BEFORE_KEY = "{\"key\":\"";
+  private static final String BEFORE_VALUE = "\",\"value\":\"";
+  private static final String AFTER_VALUE = "\"}";
   static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -88,8 +91,19 @@ public final class JsonLine {
     return new ImportRecord(record.key(), record.value().orElseThrow(), record.expiresAt());
   }
 
-  /** Reads a record or a deletion. */
+  /** Reads a record or a deletion that {@link #write} has written. */
   public static Change readChange(String line) throws BadRecord, IOException {
+    // Most lines are two strings without escapes, for which a parser takes several times as long.
+    if (line.startsWith(BEFORE_KEY) && line.endsWith(AFTER_VALUE) && line.indexOf('\\') < 0) {
+      int keyEnd = line.indexOf('"', BEFORE_KEY.length());
+      int valueStart = keyEnd + BEFORE_VALUE.length();
+      int valueEnd = line.length() - AFTER_VALUE.length();
+      if (line.startsWith(BEFORE_VALUE, keyEnd) && line.indexOf('"', valueStart) == valueEnd) {
+        return new Change(
+            ByteString.copyFromUtf8(line.substring(BEFORE_KEY.length(), keyEnd)),
+            Optional.of(ByteString.copyFromUtf8(line.substring(valueStart, valueEnd))));
+      }
+    }
     return parse(line, true);
   }
 
