@@ -2,19 +2,27 @@ package io.flotilla.bench.drill;
 
 import io.flotilla.client.FlotillaClient;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes backups while money is transferred, shards move and servers are killed. Then it restores
- * each one into another cluster, where the receipts must explain every balance.
+ * Takes backups and keeps an archive while money is transferred, shards move and servers are killed.
+ * Then it restores each backup and three points in time into another cluster, where the receipts
+ * must explain every balance.
  */
 final class Backups {
   private static final long PAUSE_MILLIS = 2_000;
+  private static final int POINTS = 3;
+
+  /** The time of a cut is read after its moment, and much later on a very busy machine. */
+  private static final Duration LABEL_LATENESS = Duration.ofSeconds(15);
 
   /** Long enough for a group to come back on a very busy machine. */
   private static final String TIMEOUT = "--timeout=120s";
@@ -22,26 +30,44 @@ final class Backups {
   private final Stage stage;
   private final Toolbox tools;
   private final String series;
+  private final String archive;
   private final List<Taken> taken = new ArrayList<>();
   private final CompletableFuture<Boolean> isOver = new CompletableFuture<>();
   private boolean isSpareFilled;
+  private Instant began = Instant.EPOCH;
+  private Instant ended = Instant.EPOCH;
 
   /**
    * A run of the command.
    *
    * @param receipts those of the transfers that were acknowledged before it
    */
-  private record Taken(Toolbox.Outcome outcome, List<String> receipts) {}
+  private record Taken(List<String> receipts, Instant began, Toolbox.Outcome outcome) {}
 
   private Backups(Stage stage) throws IOException {
     this.stage = stage;
     this.tools = stage.site().toolbox();
     this.series = tools.directory().resolve("backups").toString();
+    this.archive = tools.directory().resolve("archive").toString();
   }
 
   static void play(Stage stage) throws IOException {
     Backups drill = new Backups(stage);
-    drill.judge(Transfers.during(stage, drill::backUpAmongKills));
+    Banks banks = Transfers.during(stage, drill::archiveAndBackUp);
+    String spare = drill.tools.newCluster();
+    drill.judgeBackups(spare, banks);
+    drill.judgePoints(spare, banks);
+  }
+
+  /** The archive has a directory of its own, so that a restore replays all since its one backup. */
+  private void archiveAndBackUp(Transfers transfers) throws IOException {
+    try (Archiving archiving = new Archiving(stage, archive)) {
+      archiving.pass(Instant.now());
+      began = Instant.now();
+      backUpAmongKills(transfers);
+      ended = Instant.now();
+      archiving.pass(ended);
+    }
   }
 
   private void backUpAmongKills(Transfers transfers) throws IOException {
@@ -62,22 +88,19 @@ final class Backups {
   private void backUp(Banks banks) {
     String endpoints = "--endpoints=" + String.join(",", stage.site().endpoints());
     do {
-      List<String> receipts = banks.acknowledged();
-      taken.add(
-          new Taken(
-              tools.flotilla("ctl", "backup", "--into", series, endpoints, TIMEOUT), receipts));
+      taken.add(new Taken(banks.acknowledged(), Instant.now(), tools.flotilla("ctl", "backup", "--into", series, endpoints, TIMEOUT)));
     } while (!isOver.copy().completeOnTimeout(false, PAUSE_MILLIS, TimeUnit.MILLISECONDS).join());
   }
 
   /** The newest backup comes first, so that every later restore must also delete receipts. */
-  private void judge(Banks banks) throws IOException {
-    String spare = tools.newCluster();
+  private void judgeBackups(String spare, Banks banks) {
     int right = 0;
     for (int i = taken.size() - 1; i >= 0; i--) {
       Toolbox.Outcome backup = taken.get(i).outcome();
+      List<String> receipts = taken.get(i).receipts();
       if (backup.exit() != 0) {
         stage.problem("backup " + (i + 1) + " has failed: " + backup.err());
-      } else if (isRestored(spare, banks, taken.get(i).receipts(), backup.out())) {
+      } else if (isRestored(spare, banks, printed -> receipts, backup.out())) {
         right++;
       }
     }
@@ -91,8 +114,31 @@ final class Backups {
             resumed));
   }
 
-  /** The first restore fills the empty cluster, and each later one replaces only the banks. */
-  private boolean isRestored(String spare, Banks banks, List<String> receipts, String... source) {
+  private void judgePoints(String spare, Banks banks) {
+    int right = 0;
+    for (int point = 1; point <= POINTS; point++) {
+      Instant time = began.plus(Duration.between(began, ended).multipliedBy(point).dividedBy(POINTS));
+      right += isRestored(spare, banks, this::receiptsWellBefore, archive, "--to=" + time) ? 1 : 0;
+    }
+    stage.note(right + " of " + POINTS + " restores to points in time have the right total");
+  }
+
+  /** The receipts that a cut must hold, given the time that the restore has printed for it. */
+  private List<String> receiptsWellBefore(String cutTime) {
+    Instant limit = Instant.parse(cutTime).minus(LABEL_LATENESS);
+    return taken.stream()
+        .filter(backup -> backup.began().isBefore(limit))
+        .reduce((earlier, later) -> later)
+        .map(Taken::receipts)
+        .orElse(List.of());
+  }
+
+  /**
+   * The first restore fills the empty cluster, and each later one replaces only the banks.
+   *
+   * @param receipts gives those that must be there, from what the restore has printed
+   */
+  private boolean isRestored(String spare, Banks banks, Function<String, List<String>> receipts, String... source) {
     List<String> command =
         new ArrayList<>(List.of("ctl", "restore", "--endpoints=" + spare, TIMEOUT));
     command.addAll(List.of(source));
@@ -105,7 +151,7 @@ final class Backups {
     if (restore.exit() == 0) {
       try (FlotillaClient client = FlotillaClient.connect(spare)) {
         Map<String, String> copy = new FinalChecks(stage, client).export(Banks.PREFIX);
-        problems = banks.problemsOfMoment(copy, receipts);
+        problems = banks.problemsOfMoment(copy, receipts.apply(restore.out()));
       }
     }
     problems.stream()

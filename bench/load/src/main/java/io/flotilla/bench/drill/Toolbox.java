@@ -11,6 +11,9 @@ public interface Toolbox {
   /** Runs a {@code flotilla} command to its end. Any thread. */
   Outcome flotilla(String... arguments);
 
+  /** The same for a command that runs until its thread is interrupted. It gets no signals. */
+  Outcome inBackground(String... arguments);
+
   /** A directory that is deleted together with the drill's cluster. */
   Path directory();
 

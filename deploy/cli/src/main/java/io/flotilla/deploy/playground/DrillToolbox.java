@@ -11,6 +11,12 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.ClientCommand;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -34,6 +40,23 @@ final class DrillToolbox implements Toolbox, AutoCloseable {
 
   @Override
   public Outcome flotilla(String... arguments) {
+    return run(parser -> {}, arguments);
+  }
+
+  /** A command with a shared client leaves the signals to the drill. */
+  @Override
+  public Outcome inBackground(String... arguments) {
+    try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(ground.endpoints()))) {
+      return run(
+          parser -> {
+            ClientCommand command = Objects.requireNonNull(parser.getSubcommands().get(arguments[0])).getCommand();
+            command.share(client);
+          },
+          arguments);
+    }
+  }
+
+  private Outcome run(Consumer<CommandLine> prepare, String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Shell shell =
@@ -43,7 +66,7 @@ final class DrillToolbox implements Toolbox, AutoCloseable {
             new PrintStream(err, true, UTF_8),
             Map.of(),
             false);
-    int exit = commands.apply(shell).run(parser -> {}, arguments);
+    int exit = commands.apply(shell).run(prepare, arguments);
     return new Outcome(exit, out.toString(UTF_8).strip(), err.toString(UTF_8).strip());
   }
 

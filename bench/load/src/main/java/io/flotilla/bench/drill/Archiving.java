@@ -1,0 +1,49 @@
+package io.flotilla.bench.drill;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs {@code flotilla archive} beside a drill. One thread. */
+final class Archiving implements AutoCloseable {
+  private static final Pattern SPAN = Pattern.compile("(?m)^restores +\\S+ to (\\S+)$");
+
+  private final Stage stage;
+  private final Toolbox tools;
+  private final String target;
+  private final CompletableFuture<Toolbox.Outcome> end = new CompletableFuture<>();
+  private final Thread thread;
+
+  /** Starts the command. */
+  Archiving(Stage stage, String target) throws IOException {
+    this.stage = stage;
+    this.tools = stage.site().toolbox();
+    this.target = target;
+    String endpoints = "--endpoints=" + String.join(",", stage.site().endpoints());
+    Runnable command =
+        () -> end.complete(tools.inBackground("archive", target, "--interval=1s", endpoints));
+    this.thread = new Thread(command, "drill-archive");
+    thread.start();
+  }
+
+  /** Waits until the archive has a cut after {@code time}. */
+  void pass(Instant time) {
+    stage.until("the archive has passed " + time, () -> end.isDone() || hasPassed(time));
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    Toolbox.Outcome outcome = end.join();
+    if (outcome.exit() != 0) {
+      stage.problem("the archive has failed: " + outcome.err());
+    }
+  }
+
+  private boolean hasPassed(Instant time) {
+    Matcher spans = SPAN.matcher(tools.flotilla("ctl", "verify-backup", target).out());
+    return spans.results().anyMatch(span -> Instant.parse(span.group(1)).isAfter(time));
+  }
+}
