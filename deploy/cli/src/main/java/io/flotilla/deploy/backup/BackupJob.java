@@ -61,10 +61,11 @@ public record BackupJob(FlotillaClient client, Shell shell, Duration timeout) {
   /** Returns whether the backup is good. A failure leaves none of its files. */
   private boolean take(String cluster, BackupWriter writer, Home home) throws IOException {
     try (writer) {
-      UserList users = SavedUsers.read(client, shell);
       Tally tally = new Tally(shell, writer.isIncremental() ? "changes" : "records");
       Manifest.Coverage coverage = new Backup(client, writer, shell, tally, timeout).copy();
-      // Read after the cut, its epochs bound those of the copied versions.
+      // A new cluster may reach the level that exports users only while the cut waits for it.
+      UserList users = SavedUsers.read(client, shell);
+      // The map is read after the cut, so that its epochs bound those of the copied versions.
       ShardMap map = Await.end(client.admin().query(-1));
       writer.mergeRuns();
       boolean isGood = coverage.cut().isPresent();

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.Await;
@@ -16,9 +17,10 @@ public final class SavedUsers {
 
   /** The users with their hashes. It warns if there may be users that it cannot read. */
   public static UserList read(FlotillaClient client, Shell shell) {
-    Optional<UserList> users = export(client);
-    if (users.isEmpty() && mayHaveUsers(client)) {
-      shell.warn("the users are not saved, because that needs TLS and nodes of this release");
+    int level = Await.end(client.admin().status()).getFeatureLevel();
+    Optional<UserList> users = level < FeatureLevel.FOURTH ? Optional.empty() : export(client);
+    if (users.isEmpty() && level >= FeatureLevel.THIRD && mayHaveUsers(client)) {
+      shell.warn("the users are not saved, because that needs TLS and feature level 4");
     }
     return users.orElse(UserList.getDefaultInstance());
   }
@@ -45,24 +47,23 @@ public final class SavedUsers {
     }
   }
 
-  /** The users, unless the connection has no TLS or the nodes are too old. */
+  /** The users of a cluster at feature level 4, unless the connection has no TLS. */
   static Optional<UserList> export(FlotillaClient client) {
     try {
       return Optional.of(Await.end(client.admin().exportUsers()));
     } catch (FlotillaException refused) {
-      return switch (refused.code()) {
-        // An older node denies a user every method that it does not know.
-        case INVALID_ARGUMENT, UNSUPPORTED, PERMISSION_DENIED -> Optional.empty();
-        default -> throw refused;
-      };
+      if (refused.code() != FlotillaException.Code.INVALID_ARGUMENT) {
+        throw refused;
+      }
+      return Optional.empty();
     }
   }
 
   private static boolean mayHaveUsers(FlotillaClient client) {
     try {
       return Await.end(client.admin().users()).getUsersCount() > 0;
-    } catch (FlotillaException refused) {
-      return refused.code() != FlotillaException.Code.UNSUPPORTED;
+    } catch (FlotillaException unknown) {
+      return true;
     }
   }
 
