@@ -65,7 +65,9 @@ public final class ArchiveCommand extends ClientCommand {
     }
     Place series = encoding.place(target, shell());
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {
-      signals.arm();
+      if (!isShared()) {
+        signals.arm();
+      }
       // A wrong address of the cluster or of the store ends the command, and is not retried.
       String cluster = await(client.admin().status()).getCluster();
       series.storage().list();
