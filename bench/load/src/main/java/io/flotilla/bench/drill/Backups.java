@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
- * Takes backups and keeps an archive while money is transferred, shards move and servers are killed.
- * Then it restores each backup and three points in time into another cluster, where the receipts
- * must explain every balance.
+ * Takes backups and keeps an archive while money is transferred, shards move and servers are
+ * killed. Then it restores each backup and three points in time into another cluster, where the
+ * receipts must explain every balance.
  */
 final class Backups {
   private static final long PAUSE_MILLIS = 2_000;
@@ -88,7 +88,11 @@ final class Backups {
   private void backUp(Banks banks) {
     String endpoints = "--endpoints=" + String.join(",", stage.site().endpoints());
     do {
-      taken.add(new Taken(banks.acknowledged(), Instant.now(), tools.flotilla("ctl", "backup", "--into", series, endpoints, TIMEOUT)));
+      taken.add(
+          new Taken(
+              banks.acknowledged(),
+              Instant.now(),
+              tools.flotilla("ctl", "backup", "--into", series, endpoints, TIMEOUT)));
     } while (!isOver.copy().completeOnTimeout(false, PAUSE_MILLIS, TimeUnit.MILLISECONDS).join());
   }
 
@@ -117,7 +121,8 @@ final class Backups {
   private void judgePoints(String spare, Banks banks) {
     int right = 0;
     for (int point = 1; point <= POINTS; point++) {
-      Instant time = began.plus(Duration.between(began, ended).multipliedBy(point).dividedBy(POINTS));
+      Instant time =
+          began.plus(Duration.between(began, ended).multipliedBy(point).dividedBy(POINTS));
       right += isRestored(spare, banks, this::receiptsWellBefore, archive, "--to=" + time) ? 1 : 0;
     }
     stage.note(right + " of " + POINTS + " restores to points in time have the right total");
@@ -138,7 +143,8 @@ final class Backups {
    *
    * @param receipts gives those that must be there, from what the restore has printed
    */
-  private boolean isRestored(String spare, Banks banks, Function<String, List<String>> receipts, String... source) {
+  private boolean isRestored(
+      String spare, Banks banks, Function<String, List<String>> receipts, String... source) {
     List<String> command =
         new ArrayList<>(List.of("ctl", "restore", "--endpoints=" + spare, TIMEOUT));
     command.addAll(List.of(source));

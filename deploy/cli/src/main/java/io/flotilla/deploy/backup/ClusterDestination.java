@@ -39,6 +39,7 @@ final class ClusterDestination implements Destination {
 
   private final Optional<String> whyNotReserved;
   private Optional<ReservedWriter> writer = Optional.empty();
+  private boolean mayBeReserved;
   private UserList usersAtTheEnd = UserList.getDefaultInstance();
 
   ClusterDestination(
@@ -86,15 +87,15 @@ final class ClusterDestination implements Destination {
   public void end(long written) {
     if (writer.isPresent()) {
       Await.end(writer.get().release(0));
-      writer = Optional.empty();
+      mayBeReserved = false;
     }
     SavedUsers.restore(client, usersAtTheEnd, shell);
   }
 
   @Override
   public String unfinished() {
-    return writer.isPresent()
-        ? "the cluster is restored in part and refuses writes, so repeat the command"
+    return mayBeReserved
+        ? "the cluster may be restored in part and then refuses writes, so repeat the command"
         : "the cluster may be restored in part, so repeat the command with --force";
   }
 
@@ -172,6 +173,7 @@ final class ClusterDestination implements Destination {
     long highest = Math.max(backup.highestVersion(), sequel.highestVersion());
     long epoch = Math.max(backup.manifest().highestEpoch(), sequel.highestEpoch());
     long floor = VersionFloor.above(highest, epoch, now);
+    mayBeReserved = true;
     ReservedWriter reserved =
         Await.end(client.reservations().reserve(seen, Purpose.RESTORE, floor));
     boolean isOvertaken =

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** Where a restore writes. Its constructor refuses a cluster that is unfit, and changes nothing. */
 interface Destination {
   /** Prepares the cluster, once the backup is known to be sound. */
-  void begin();
+  default void begin() {}
 
   /** Writes changes of different keys. Any thread. */
   CompletableFuture<?> write(Collection<JsonLine.Change> changes);

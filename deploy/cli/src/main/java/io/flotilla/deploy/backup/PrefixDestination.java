@@ -30,7 +30,7 @@ final class PrefixDestination implements Destination {
   private final boolean force;
   private final SavedBackup backup;
   private final ShardMap map;
-  private Optional<Cut> before = Optional.empty();
+  private final Cut before;
 
   PrefixDestination(
       FlotillaClient client, Shell shell, Restore.Options options, SavedBackup backup) {
@@ -44,11 +44,7 @@ final class PrefixDestination implements Destination {
           "an empty --prefix would replace all keys; add --force to do that");
     }
     this.map = Await.end(client.admin().query(-1));
-  }
-
-  @Override
-  public void begin() {
-    before = Optional.of(Await.end(client.cut()));
+    this.before = Await.end(client.cut());
   }
 
   @Override
@@ -86,10 +82,9 @@ final class PrefixDestination implements Destination {
   }
 
   private long deleteOld(List<ScanPage.Row> rows) {
-    Cut cut = before.orElseThrow();
     List<CompletableFuture<Boolean>> deletions =
         rows.stream()
-            .filter(row -> row.value().version() <= cut.position(map.shardOf(row.key())))
+            .filter(row -> row.value().version() <= before.position(map.shardOf(row.key())))
             .map(row -> client.deleteIfVersion(row.key(), row.value().version()))
             .toList();
     return deletions.stream().filter(Await::end).count();

@@ -83,8 +83,8 @@ public final class Restore {
     check(backup);
     shell.say("restoring %s%s", backup, backup.cut().map(cut -> " of " + cut.time()).orElse(""));
     flaw.ifPresent(what -> shell.warn(backup + ": " + what));
-    destination.begin();
     try {
+      destination.begin();
       destination.end(load(backup, sequel, destination));
     } catch (FlotillaException | IOException failure) {
       throw CommandFailure.of(

@@ -3,6 +3,9 @@ package io.flotilla.deploy.playground;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.flotilla.bench.drill.Toolbox;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Commands;
 import io.flotilla.deploy.command.Shell;
 import java.io.ByteArrayOutputStream;
@@ -11,15 +14,12 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
-import picocli.CommandLine;
-import io.flotilla.client.ClientConfig;
-import io.flotilla.client.FlotillaClient;
-import io.flotilla.deploy.command.ClientCommand;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import picocli.CommandLine;
 
 /** Runs commands and small clusters in the drill's own process. */
 final class DrillToolbox implements Toolbox, AutoCloseable {
@@ -49,7 +49,8 @@ final class DrillToolbox implements Toolbox, AutoCloseable {
     try (FlotillaClient client = FlotillaClient.connect(ClientConfig.of(ground.endpoints()))) {
       return run(
           parser -> {
-            ClientCommand command = Objects.requireNonNull(parser.getSubcommands().get(arguments[0])).getCommand();
+            ClientCommand command =
+                Objects.requireNonNull(parser.getSubcommands().get(arguments[0])).getCommand();
             command.share(client);
           },
           arguments);

@@ -17,7 +17,8 @@ final class BackupLineTest {
   @Test
   void everyChangeIsReadAsItWasWritten() throws BadRecord, IOException {
     List<ByteString> texts = new ArrayList<>(List.of(ByteString.fromHex("ff22")));
-    Stream.of("", "plain", "}", "\"}", "\",\"value\":\"", "a\\", "\n", "\u00e9\ud83d\ude00", "\u202e")
+    Stream.of(
+            "", "plain", "}", "\"}", "\",\"value\":\"", "a\\", "\n", "\u00e9\ud83d\ude00", "\u202e")
         .forEach(text -> texts.add(ByteString.copyFromUtf8(text)));
     for (ByteString key : texts) {
       assertReadsBack(new JsonLine.Change(key, Optional.empty()));

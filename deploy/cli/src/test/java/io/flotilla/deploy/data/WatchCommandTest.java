@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,7 +82,7 @@ final class WatchCommandTest {
   }
 
   @Test
-  void aRestoredClusterRefusesOldTokensAndReportsItsRecordsAsChanges() throws IOException {
+  void aRestoredClusterRefusesTokensFromBeforeTheRestore() throws IOException {
     Path oldToken = temp.resolve("old-token");
     Path newToken = temp.resolve("new-token");
     String backup = temp.resolve("backup").toString();
@@ -99,11 +100,11 @@ final class WatchCommandTest {
       restored
           .run("watch", "--prefix=", "--from", Files.readString(oldToken), "--limit=1")
           .refused("another cluster");
-      assertThat(
-              restored
-                  .run("watch", "--prefix=", "--from", Files.readString(newToken), "--limit=2")
-                  .out())
-          .containsSubsequence("saved", "later");
+      // The versions have jumped, so the watch must report a gap and not skip the records.
+      CommandResult own =
+          restored.run("watch", "--prefix=", "--from", Files.readString(newToken), "--limit=1");
+      assertThat(own.exit()).as(own.err()).isOne();
+      assertThat(own.err()).contains("too old");
     }
   }
 

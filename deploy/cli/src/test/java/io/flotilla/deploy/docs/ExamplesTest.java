@@ -137,7 +137,7 @@ final class ExamplesTest {
   void backupIsRestoredIntoAnotherCluster() throws IOException {
     List<Page> page = List.of(Page.of("docs/run/backups.md"));
     run(List.of("put", "saved", "yes"), "").succeeded();
-    runAll(page, "ctl (verify-)?backup /.*");
+    runAll(page, "ctl backup /.*|ctl verify-backup /backups/monday");
     try (SingleNode empty = new SingleNode(temp.resolve("empty"))) {
       empty.run(adapted(shown(page, "ctl restore /.*").get(0), empty.endpoint())).succeeded();
       assertThat(empty.run("get", "saved").out()).isEqualTo("yes");
