@@ -6,6 +6,7 @@ import io.flotilla.base.runtime.WallClock;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.NodeRole;
+import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
@@ -21,6 +22,7 @@ public final class DataRole implements NodeRole {
   private final StoreSizes store;
   private final long historyBytes;
   private final WallClock clock;
+  private Optional<HistoryLimits> onDisk = Optional.empty();
   private Optional<DataNode> node = Optional.empty();
 
   /** A role with {@code memoryBytes} of memory for tables. */
@@ -41,6 +43,11 @@ public final class DataRole implements NodeRole {
     this.store = store;
   }
 
+  /** Keeps a history of changes on disk too. Call it before the role starts. */
+  public void keepHistory(HistoryLimits limits) {
+    onDisk = Optional.of(limits);
+  }
+
   @Override
   public List<GroupId> groupsOn(Disk disk) throws DiskException {
     return DataNode.groupsOn(disk);
@@ -48,7 +55,7 @@ public final class DataRole implements NodeRole {
 
   @Override
   public void start(NodeAccess access) {
-    node = Optional.of(DataNode.start(access, moves, store, historyBytes, clock));
+    node = Optional.of(DataNode.start(access, moves, store, historyBytes, onDisk, clock));
   }
 
   @Override

@@ -57,6 +57,11 @@ public final class DiskSpace {
   private long handOverNanos;
   private long freeBytes = AMPLE_BYTES;
   private long workBytes;
+
+  /** See {@link #lent}: now, and when the free space was measured. */
+  private long lentBytes;
+
+  private long measuredLentBytes;
   private boolean isMeasuring;
 
   /**
@@ -91,6 +96,16 @@ public final class DiskSpace {
   /** The distance to the quota; negative above it. */
   public long headroomBytes() {
     return rules.headroom(usage());
+  }
+
+  /** Files of this size count as free space, because they stay within {@link #spareBytes}. */
+  public void lent(long bytes) {
+    lentBytes = bytes;
+  }
+
+  /** The space for files that are deleted before the node refuses writes. */
+  public long spareBytes() {
+    return state == DiskState.ROOM ? Math.max(0, headroomBytes() - 2 * rules.marginBytes()) : 0;
   }
 
   /** Says that this node's disk is above its quota or full; empty if it has room. */
@@ -178,7 +193,8 @@ public final class DiskSpace {
   }
 
   private QuotaRules.Usage usage() {
-    return new QuotaRules.Usage(freeBytes, budget.bytes(), workBytes, budget.isDiskFull());
+    return new QuotaRules.Usage(
+        freeBytes + measuredLentBytes, budget.bytes(), workBytes, budget.isDiskFull());
   }
 
   private void survey(long now) {
@@ -189,17 +205,25 @@ public final class DiskSpace {
           rules.workBytes(
               replicas.values().stream().mapToLong(GroupRunner::storedBytes).summaryStatistics());
     }
-    if (!isMeasuring && (isDue || headroomBytes() < MARGINS_NEAR * rules.marginBytes())) {
+    if (!isMeasuring
+        && (isDue || headroomBytes() - lentBytes < MARGINS_NEAR * rules.marginBytes())) {
       isMeasuring = true;
-      seams.readLoop().execute(this::measure);
+      long lentBefore = lentBytes;
+      seams.readLoop().execute(() -> measure(lentBefore));
     }
   }
 
   /** On the read loop, which never waits for writes. */
-  private void measure() {
+  private void measure(long lentBefore) {
     try {
       long measured = Math.min(AMPLE_BYTES, seams.disk().freeSpace());
-      seams.loop().execute(() -> freeBytes = measured);
+      seams
+          .loop()
+          .execute(
+              () -> {
+                freeBytes = measured;
+                measuredLentBytes = Math.min(lentBefore, lentBytes);
+              });
     } catch (DiskException unknown) {
       // The last measurement stays. The next write reports the fault.
     }

@@ -24,7 +24,6 @@ import io.flotilla.shardkv.rules.GroupRules;
 import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
-import io.flotilla.shardkv.rules.LeaseRows;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.PartRules;
@@ -38,7 +37,6 @@ import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.StoreStats;
-import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -68,6 +66,7 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final List<KeyListener> keyListeners = new ArrayList<>();
   private final List<Consumer<List<Outage>>> outageListeners = new ArrayList<>();
   private final List<Runnable> restoreListeners = new ArrayList<>();
+  private final List<Runnable> checkpointListeners = new ArrayList<>();
   private final List<Runnable> applyListeners = new ArrayList<>();
   private final List<TransactionRows.Listener> transactionListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
@@ -121,6 +120,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** Adds a listener that runs after each batch of entries. */
   public void onApplied(Runnable listener) {
     applyListeners.add(listener);
+  }
+
+  /** Adds a listener that runs before a checkpoint gives its first task to the file loop. */
+  public void beforeCheckpoint(Runnable listener) {
+    checkpointListeners.add(listener);
   }
 
   private void keyChanged(
@@ -224,6 +228,7 @@ public final class KvMachine implements StateMachine<KvResult> {
       return;
     }
     Check.that(header.position().equals(applied), "checkpoint is not at the applied position");
+    checkpointListeners.forEach(Runnable::run);
     store.checkpoint(
         header,
         CheckpointMeta.encode(states, rows.chain().value()),
@@ -442,16 +447,6 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** A note of a served shard's only writer. */
   public Optional<ByteString> note(int shard, int number) throws StoreDamage {
     return guard.ask(() -> rules.reservations().note(shard, number));
-  }
-
-  /** When a row that was just written is due, by itself or with its lease; 0 for never. */
-  public long deadlineOf(int shard, Lifetime lifetime) {
-    try {
-      return guard.ask(() -> LeaseRows.deadline(rows, shard(shard).namespace(shard), lifetime));
-    } catch (StoreDamage found) {
-      // Writing the row has read its lease, so the lease is in memory.
-      throw new IllegalStateException("the lease of a written key cannot be read", found);
-    }
   }
 
   /** Whether a key or lease of any shard may have a deadline. */

@@ -209,4 +209,15 @@ public final class ShardReads {
         },
         then);
   }
+
+  /** When a row that was just written is due, by itself or with its lease; 0 for never. */
+  public long deadlineOf(int shard, Lifetime lifetime) {
+    try {
+      return guard.ask(
+          () -> LeaseRows.deadline(rows, states.get().get(shard).namespace(shard), lifetime));
+    } catch (StoreDamage found) {
+      // Writing the row has read its lease, so the lease is in memory.
+      throw new IllegalStateException("the lease of a written key cannot be read", found);
+    }
+  }
 }

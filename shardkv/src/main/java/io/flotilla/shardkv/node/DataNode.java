@@ -17,6 +17,8 @@ import io.flotilla.shardkv.divergence.ChainWatch;
 import io.flotilla.shardkv.divergence.DigestService;
 import io.flotilla.shardkv.expiry.SteadyClock;
 import io.flotilla.shardkv.expiry.VoterClocks;
+import io.flotilla.shardkv.history.DiskHistory;
+import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.move.MoveService;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -53,7 +55,12 @@ public final class DataNode {
   private final TimeCheck time;
 
   private DataNode(
-      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes, WallClock clock) {
+      NodeAccess node,
+      MoveSizes sizes,
+      StoreSizes store,
+      long historyBytes,
+      Optional<HistoryLimits> onDisk,
+      WallClock clock) {
     this.seams = node.seams();
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
@@ -88,7 +95,11 @@ public final class DataNode {
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, controllers);
     this.chains = new ChainWatch(node, operations);
-    this.watches = new WatchService(clientSeams, seams.meter(), operations, watch, historyBytes);
+    Optional<DiskHistory> disk =
+        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, clock, node.host().space()));
+    this.watches =
+        new WatchService(
+            clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
     new KvService(seams.loop(), seams.rpc(), operations, scans).bind(seams.server());
     new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
     new TransferService(seams.loop(), operations).bind(seams.server());
@@ -107,8 +118,13 @@ public final class DataNode {
 
   /** Reopens the groups on disk and starts to follow the map. */
   public static DataNode start(
-      NodeAccess node, MoveSizes sizes, StoreSizes store, long historyBytes, WallClock clock) {
-    DataNode started = new DataNode(node, sizes, store, historyBytes, clock);
+      NodeAccess node,
+      MoveSizes sizes,
+      StoreSizes store,
+      long historyBytes,
+      Optional<HistoryLimits> onDisk,
+      WallClock clock) {
+    DataNode started = new DataNode(node, sizes, store, historyBytes, onDisk, clock);
     started.watch.onMap(started::mapChanged);
     started.memory.recall(map -> started.recalled(map, node));
     started.sessions.start();

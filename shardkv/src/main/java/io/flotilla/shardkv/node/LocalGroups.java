@@ -90,6 +90,11 @@ final class LocalGroups {
     }
   }
 
+  /** Whether a replica that belongs here is not open yet. */
+  boolean isOpening() {
+    return !isRead || !opening.isEmpty();
+  }
+
   void stop() {
     isStopped = true;
   }

@@ -61,6 +61,16 @@ final class History {
     return Optional.empty();
   }
 
+  /** Whether the change after {@code position} is here, or is the next that a replica applies. */
+  boolean reaches(int shard, long position) {
+    for (Segment segment : of(shard)) {
+      if (segment.continues(position) || segment.awaits(position)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   HistoryPage page(long address) {
     return pages.get((int) ((address >>> Integer.SIZE) - firstPage));
   }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.watch;
 
+import io.flotilla.shardkv.history.StoredRun;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollResponse;
 import java.util.Comparator;
@@ -65,6 +66,22 @@ final class HistoryRead {
     }
   }
 
+  /** Compares each change of a run from the disk, if that run continues its shard's position. */
+  void readRun(StoredRun run) {
+    int index = poll.request.getShardsList().indexOf(run.shard());
+    if (run.from() <= poll.positions[index]) {
+      HistoryPage page = new HistoryPage(run.array());
+      int offset = 0;
+      for (long version = run.from() + 1; version <= run.to(); version++) {
+        if (version > poll.positions[index] && matches(page, offset)) {
+          add(page.event(offset, version));
+        }
+        offset = page.endOf(offset);
+      }
+      poll.raise(index, run.to());
+    }
+  }
+
   /** Reads the rest of the log entry at a shard's position, and returns the change after it. */
   private Optional<Next> finishEntry(int index) {
     Optional<Next> next = next(index);
@@ -112,12 +129,19 @@ final class HistoryRead {
   }
 
   private boolean matches(long address) {
+    return matches(history.page(address), (int) address);
+  }
+
+  private boolean matches(HistoryPage page, int offset) {
     stats.evaluations++;
-    return history.page(address).matches((int) address, key, poll.request.getIsPrefix());
+    return page.matches(offset, key, poll.request.getIsPrefix());
   }
 
   private void add(long address, long version) {
-    KeyEvent event = history.page(address).event((int) address, version);
+    add(history.page(address).event((int) address, version));
+  }
+
+  private void add(KeyEvent event) {
     bytes += event.getSerializedSize();
     stats.changesSent++;
     response.addChanges(event);

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.watch.PollLinks;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.group.KvMachine;
+import io.flotilla.shardkv.history.StoredRun;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -13,6 +14,7 @@ import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,6 +24,7 @@ final class Polls {
   private final Operations operations;
   private final Map<Integer, WatchedReplica> replicas;
   private final History history;
+  private final Optional<DiskPolls> disk;
   private final PollLinks links;
   private final WatchStats stats;
 
@@ -30,12 +33,14 @@ final class Polls {
       Operations operations,
       Map<Integer, WatchedReplica> replicas,
       History history,
+      Optional<DiskPolls> disk,
       PollLinks links,
       WatchStats stats) {
     this.cluster = cluster;
     this.operations = operations;
     this.replicas = replicas;
     this.history = history;
+    this.disk = disk;
     this.links = links;
     this.stats = stats;
   }
@@ -63,13 +68,13 @@ final class Polls {
     }
   }
 
-  /** The response to a due poll; empty if the poll now waits for a change. */
+  /** The response to a due poll; empty if the poll now waits for a change or for the disk. */
   Optional<PollResponse> respond(Poll poll) {
+    if (disk.isPresent() && disk.get().read(poll, runs -> poll.answer(responseOf(poll, runs)))) {
+      return Optional.empty();
+    }
     Optional<WatchedReplica> replica = replicaOf(poll);
-    PollResponse.Builder response = PollResponse.newBuilder();
-    replica
-        .map(here -> here.group.raft().status())
-        .ifPresent(status -> response.setIsLeader(status.isLeader()).setLeader(status.leader()));
+    PollResponse.Builder response = responseFrom(replica);
     Optional<Topic> topic =
         replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
     HistoryRead read = new HistoryRead(history, poll, stats, response);
@@ -94,6 +99,24 @@ final class Polls {
     return Optional.of(response.build());
   }
 
+  private PollResponse responseOf(Poll poll, List<StoredRun> runs) {
+    Optional<WatchedReplica> replica = replicaOf(poll);
+    PollResponse.Builder response = responseFrom(replica);
+    runs.forEach(new HistoryRead(history, poll, stats, response)::readRun);
+    for (int i = 0; i < poll.positions.length; i++) {
+      describe(poll.shard(i), poll.positions[i], replica, response);
+    }
+    return response.build();
+  }
+
+  private static PollResponse.Builder responseFrom(Optional<WatchedReplica> replica) {
+    PollResponse.Builder response = PollResponse.newBuilder();
+    replica
+        .map(here -> here.group.raft().status())
+        .ifPresent(status -> response.setIsLeader(status.isLeader()).setLeader(status.leader()));
+    return response;
+  }
+
   /** Adds a shard to a response. Returns whether its position is at the head of its owner. */
   private boolean describe(
       int shard, long position, Optional<WatchedReplica> replica, PollResponse.Builder response) {
@@ -108,7 +131,9 @@ final class Polls {
     // A leader always reports its gap, which starts the client's search.
     boolean isFinal =
         (response.getIsLeader() && head.isPresent()) || !mayStillApply(shard, position);
-    if (isFinal && history.continuing(shard, position).isEmpty()) {
+    if (isFinal
+        && history.continuing(shard, position).isEmpty()
+        && disk.filter(files -> files.continues(shard, position)).isEmpty()) {
       response.addMissing(shard);
       stats.misses += head.isPresent() ? 1 : 0;
     }
@@ -117,9 +142,11 @@ final class Polls {
 
   /** Whether a replica here lags, and may yet apply the change after {@code position}. */
   private boolean mayStillApply(int shard, long position) {
-    return replicas.values().stream()
-        .map(replica -> replica.group.machine().shard(shard))
-        .anyMatch(state -> state.phase() != Phase.ABSENT && state.tally().counter() <= position);
+    return disk.filter(DiskPolls::awaitsReplay).isPresent()
+        || replicas.values().stream()
+            .map(replica -> replica.group.machine().shard(shard))
+            .anyMatch(
+                state -> state.phase() != Phase.ABSENT && state.tally().counter() <= position);
   }
 
   private void readHeads(Poll poll, OpenGroup group) {
@@ -129,9 +156,10 @@ final class Polls {
         .readIndex(result -> poll.answer(heads(poll, group, result instanceof ReadResult.Ready)));
   }
 
-  private static PollResponse heads(Poll poll, OpenGroup group, boolean isConfirmed) {
+  private PollResponse heads(Poll poll, OpenGroup group, boolean isConfirmed) {
     PollResponse.Builder response =
         PollResponse.newBuilder()
+            .setIsDurable(disk.isPresent())
             .setIsLeader(isConfirmed)
             .setLeader(group.raft().status().leader());
     for (int shard : poll.request.getShardsList()) {

@@ -29,6 +29,11 @@ final class Segment {
     return from <= position && position < to();
   }
 
+  /** Whether the change that follows {@code position} is the next one that it gets. */
+  boolean awaits(long position) {
+    return isOpen && position == to();
+  }
+
   /** Where the {@link History} keeps a change. */
   long addressOf(long version) {
     return addresses.get((int) (version - from - 1));

@@ -12,6 +12,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.watch.PollLinks;
 import io.flotilla.client.watch.Watchers;
+import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** The watches of a data node: its history, its gRPC methods and their clock. Owned by the loop. */
 public final class WatchService {
@@ -45,22 +47,37 @@ public final class WatchService {
 
   private final Set<PollConnection> connections = new LinkedHashSet<>();
   private final History history;
+  private final Optional<DiskHistory> disk;
   private final Watchers watchers;
   private final Polls polls;
   private final LeaderProbe probe;
   private long pollBytes;
   private boolean isStopped;
 
-  /** Keeps the latest {@code historyBytes} of changes. */
+  /**
+   * Keeps the latest {@code historyBytes} of changes in memory, and more on {@code disk}.
+   *
+   * @param isOpening whether the node has yet to open one of its replicas
+   */
   public WatchService(
-      ClientSeams seams, Meter meter, Operations operations, MapWatch maps, long historyBytes) {
+      ClientSeams seams,
+      Meter meter,
+      Operations operations,
+      MapWatch maps,
+      long historyBytes,
+      Optional<DiskHistory> disk,
+      BooleanSupplier isOpening) {
+    this.disk = disk;
     this.loop = seams.loop();
     this.meter = meter;
     this.operations = operations;
     this.history =
         new History(historyBytes, () -> replicas.values().forEach(WatchedReplica::wakeOutdated));
     this.watchers = new Watchers(seams, List.of(), maps, WATCH_BYTES_MAX);
-    this.polls = new Polls(maps.cluster(), operations, replicas, history, watchers.links(), stats);
+    Optional<DiskPolls> diskPolls = disk.map(files -> new DiskPolls(files, history, isOpening));
+    this.polls =
+        new Polls(
+            maps.cluster(), operations, replicas, history, diskPolls, watchers.links(), stats);
     this.probe = new LeaderProbe(maps.cluster(), watchers.links());
   }
 
@@ -85,7 +102,10 @@ public final class WatchService {
     tick();
   }
 
-  /** Gives waiting polls their latest positions, because the history ends with this process. */
+  /**
+   * Gives waiting polls their latest positions, because the history in memory ends with this
+   * process.
+   */
   public void stop() {
     isStopped = true;
     replicas.values().forEach(WatchedReplica::wakeAll);
@@ -94,6 +114,7 @@ public final class WatchService {
       connection.fail(RpcFailure.Code.UNAVAILABLE, "the node is stopping");
     }
     watchers.close("the node is stopping");
+    disk.ifPresent(DiskHistory::stop);
   }
 
   /** Adopts a newer map. */
@@ -104,7 +125,7 @@ public final class WatchService {
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     closed(group.raft().id().gid());
-    WatchedReplica replica = new WatchedReplica(group, history, stats, watched::add);
+    WatchedReplica replica = new WatchedReplica(group, history, disk, stats, watched::add);
     replicas.put(group.raft().id().gid(), replica);
     replica.start();
   }
@@ -157,6 +178,7 @@ public final class WatchService {
   private void tick() {
     if (!isStopped) {
       stats.report(meter, history.bytes());
+      disk.ifPresent(DiskHistory::tick);
       List.copyOf(connections).forEach(PollConnection::heartbeat);
       List.copyOf(watched).forEach(WatchedReplica::tick);
       watched.removeIf(replica -> !replica.isWatched());

@@ -2,6 +2,8 @@ package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -21,6 +23,7 @@ final class WatchedReplica {
 
   final OpenGroup group;
   private final History history;
+  private final Optional<DiskHistory> disk;
   private final WatchStats stats;
   private final Consumer<WatchedReplica> onWatched;
   private final Topics topics = new Topics();
@@ -29,9 +32,14 @@ final class WatchedReplica {
   private Segment[] open = new Segment[0];
 
   WatchedReplica(
-      OpenGroup group, History history, WatchStats stats, Consumer<WatchedReplica> onWatched) {
+      OpenGroup group,
+      History history,
+      Optional<DiskHistory> disk,
+      WatchStats stats,
+      Consumer<WatchedReplica> onWatched) {
     this.group = group;
     this.history = history;
+    this.disk = disk;
     this.stats = stats;
     this.onWatched = onWatched;
   }
@@ -42,9 +50,29 @@ final class WatchedReplica {
     // SAFETY snapshot-breaks-history: the replica has not seen the changes that it contains
     group.machine().onRestored(this::alignAll);
     alignAll();
+    disk.ifPresent(this::keepOn);
+  }
+
+  private void keepOn(DiskHistory files) {
+    group.machine().onApplied(files::applied);
+    group.machine().beforeCheckpoint(() -> beforeCheckpoint(files));
+  }
+
+  private void beforeCheckpoint(DiskHistory files) {
+    if (group
+        .machine()
+        .checkpointFailure()
+        .filter(DiskException.Full.class::isInstance)
+        .isPresent()) {
+      files.yieldSpace();
+    }
+    // SAFETY history-before-checkpoint: the log no longer replays what a checkpoint covers
+    files.sync();
   }
 
   void close() {
+    // The replica's log is about to be deleted.
+    disk.ifPresent(DiskHistory::sync);
     wakeAll();
     topics.clear();
     Arrays.stream(open).filter(Objects::nonNull).forEach(history::close);
@@ -114,12 +142,18 @@ final class WatchedReplica {
     }
     Lifetime lifetime = Lifetime.of(after);
     long deadline =
-        lifetime.lease() == 0 ? lifetime.expiresAt() : group.machine().deadlineOf(shard, lifetime);
+        lifetime.lease() == 0
+            ? lifetime.expiresAt()
+            : group.machine().reads().deadlineOf(shard, lifetime);
     // While an entry is applied, the applied index stays at an earlier one and so identifies it.
     boolean isJoined = head.joins(group.machine().applied().index());
     history.append(
         head,
         new AppliedChange(key, previous, after.map(Row::value), deadline, isExpired, isJoined));
+    if (disk.isPresent()) {
+      long address = head.addressOf(version);
+      disk.get().append(shard, version, history.page(address).packed((int) address), isJoined);
+    }
   }
 
   private void alignAll() {

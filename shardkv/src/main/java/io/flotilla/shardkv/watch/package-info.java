@@ -1,5 +1,5 @@
 /**
- * Serves watches. Nothing here is replicated or stored: every replica derives the same changes from
+ * Serves watches and feeds. Nothing here is replicated: every replica derives the same changes from
  * its log, and the client holds the positions.
  *
  * <ul>
@@ -7,9 +7,11 @@
  *       bytes are in {@code HistoryPage}s. A {@code Segment} indexes a run of one shard's changes.
  *   <li>Polls: {@code PollConnection} receives a {@code Poll}, {@code Polls} decides what to do
  *       with it, and {@code HistoryRead} builds the response. Without a change it waits in a {@code
- *       Topic}.
+ *       Topic}. {@code DiskPolls} serves it from {@code shardkv/history} if memory lacks its
+ *       changes.
  *   <li>{@code WatchService} binds the methods and keeps time. {@code LeaderProbe} detects a
- *       cut-off leader, and {@code PlainWatch} runs the client's watcher for a plain gRPC caller.
+ *       cut-off leader, and {@code PlainWatch} and {@code PlainFeed} run the client's code for a
+ *       plain gRPC caller.
  * </ul>
  */
 package io.flotilla.shardkv.watch;

@@ -42,6 +42,8 @@ final class Cluster {
   /** The cluster, called by one client of the library. */
   final Store store;
 
+  private static final String NO_HISTORY = "--no-feed-history";
+
   private final Site site;
   private final int base;
   private int lastGid = GROUPS;
@@ -53,6 +55,10 @@ final class Cluster {
     ProcessBuilder playground = new ProcessBuilder(release.command().toString(), "playground");
     playground.command().addAll(List.of("--dir=" + directory, "--base-port=" + base));
     playground.command().add("--groups=" + GROUPS);
+    // Figures are for a server's default settings. Older releases have no such history or flag.
+    if (site.output(release.command().toString(), "help", "playground").contains(NO_HISTORY)) {
+      playground.command().add(NO_HISTORY);
+    }
     if (isSecure) {
       playground.command().add("--secure");
     }

@@ -19,6 +19,7 @@ import io.flotilla.deploy.data.DeleteCommand;
 import io.flotilla.deploy.data.DeleteManyCommand;
 import io.flotilla.deploy.data.ExistsCommand;
 import io.flotilla.deploy.data.ExportCommand;
+import io.flotilla.deploy.data.FeedCommand;
 import io.flotilla.deploy.data.GetCommand;
 import io.flotilla.deploy.data.GetManyCommand;
 import io.flotilla.deploy.data.ImportCommand;
@@ -117,6 +118,7 @@ public final class CommandTree implements Commands {
     add("delete-many", DeleteManyCommand::new);
     add("scan", ScanCommand::new);
     add("watch", WatchCommand::new);
+    add("feed", FeedCommand::new);
     add("count", CountCommand::new);
     add("import", ImportCommand::new);
     add("export", ExportCommand::new);

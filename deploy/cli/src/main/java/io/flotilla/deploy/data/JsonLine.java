@@ -10,7 +10,9 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.base.text.JsonMistake;
+import io.flotilla.client.feed.FeedChange;
 import io.flotilla.client.watch.KeyChange;
+import io.flotilla.client.watch.WatchToken;
 import io.flotilla.deploy.view.ControlEscapes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -66,6 +68,20 @@ public final class JsonLine {
 
   /** Writes a change that a watch has seen, without an end of line. */
   static void write(OutputStream out, KeyChange change) throws IOException {
+    write(
+        out,
+        new FeedChange(
+            change.key(), change.value(), change.version(), Optional.empty(), change.isExpired()),
+        Optional.of(change.token()));
+  }
+
+  /** Writes a change of a feed, without an end of line. */
+  static void write(OutputStream out, FeedChange change) throws IOException {
+    write(out, change, Optional.empty());
+  }
+
+  private static void write(OutputStream out, FeedChange change, Optional<WatchToken> token)
+      throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try (JsonGenerator json = JSON.createGenerator(line)) {
       json.writeStartObject();
@@ -79,7 +95,12 @@ public final class JsonLine {
         json.writeBooleanField("expired", true);
       }
       json.writeNumberField("version", change.version());
-      json.writeStringField("token", change.token().toString());
+      if (change.deadline().isPresent()) {
+        json.writeNumberField(EXPIRES_AT, change.deadline().get().toEpochMilli());
+      }
+      if (token.isPresent()) {
+        json.writeStringField("token", token.get().toString());
+      }
       json.writeEndObject();
     }
     out.write(ControlEscapes.of(line.toByteArray()));

@@ -57,6 +57,11 @@ public final class PlaygroundCommand extends FlotillaCommand {
   private boolean secure;
 
   @Option(
+      names = "--no-feed-history",
+      description = "Keep no changes on disk for feeds, as a server by default.")
+  private boolean noFeedHistory;
+
+  @Option(
       names = "--demo",
       description =
           "Load 30,000+ keys, then add a group, move shards and kill a leader under load,"
@@ -82,7 +87,16 @@ public final class PlaygroundCommand extends FlotillaCommand {
     if (dir.isPresent() && !ByteText.path(named.toString()).equals(named)) {
       throw CommandFailure.usage("--dir must be a path in UTF-8: configuration files name it");
     }
-    Layout checked = new Layout(nodes, groups, replicas, shards, named, basePort, secure);
+    Layout checked =
+        new Layout(
+            nodes,
+            groups,
+            replicas,
+            shards,
+            named,
+            basePort,
+            secure,
+            noFeedHistory ? "" : Layout.FEED_HISTORY);
     // Made only now: wrong usage must not leave directories behind.
     Path home =
         dir.isPresent() ? named : Files.createTempDirectory("flotilla-playground-").toRealPath();

@@ -32,12 +32,13 @@ public record Bounds(String least, String greatest, String advice) {
           // A leader waits ten timeouts for a silent member, and that must fit a long.
           case ELECTION -> new Bounds("3us", "10000d");
           case UNAPPLIED, CHECKPOINT_LOG -> new Bounds("1B", SIZE_MAX, "; 0 does not turn it off");
-          case LOG_TAIL, WATCH_HISTORY, DISK, DISK_RESERVE -> new Bounds("0B", SIZE_MAX);
+          case LOG_TAIL, WATCH_HISTORY, FEED_HISTORY_SIZE, DISK, DISK_RESERVE ->
+              new Bounds("0B", SIZE_MAX);
           case WAITING_READS, LOGIN_CONNECTIONS -> new Bounds("1", NUMBER_MAX);
           case USER_REQUESTS -> new Bounds("0", NUMBER_MAX);
           case PASSWORD_DELAY -> new Bounds("0s", "1m");
           case LOGIN_BYTES -> new Bounds("16KiB", SIZE_MAX, ", to fit a handshake");
-          case LOGIN_TIMEOUT -> new Bounds("1s", DURATION_MAX);
+          case LOGIN_TIMEOUT, FEED_HISTORY_AGE -> new Bounds("1s", DURATION_MAX);
           case SLOW_OPERATION -> new Bounds("0s", DURATION_MAX);
           case REPLACE_AFTER ->
               new Bounds("1s", DURATION_MAX, "; 'placement.auto: false' turns it off");

@@ -8,9 +8,11 @@ import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
+import io.flotilla.shardkv.history.HistoryLimits;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +26,8 @@ final class ConfigCheck {
   private static final HostPort PEER_DEFAULT = new HostPort("127.0.0.1", 7301);
   private static final HostPort ADMIN_DEFAULT = new HostPort("127.0.0.1", 7201);
   private static final long WATCH_HISTORY_DEFAULT = 32 << 20;
+  private static final long FEED_HISTORY_BYTES_MIN = 16L << 20;
+  private static final long FEED_HISTORY_NANOS_DEFAULT = Duration.ofDays(1).toNanos();
   private static final long DISK_BYTES_MIN = 256L << 20;
   private static final long DISK_RESERVE_DEFAULT = 64L << 20;
   private static final long SLOW_OPERATION_NANOS_DEFAULT = 100_000_000L;
@@ -69,9 +73,21 @@ final class ConfigCheck {
         diskBytes(),
         diskReserve(dir),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
+        feedHistory(),
         LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         settings.number(Keys.FEATURE_LEVEL, FeatureLevel.LATEST));
+  }
+
+  private HistoryLimits feedHistory() throws ConfigException {
+    long bytes = settings.bytes(Keys.FEED_HISTORY_SIZE, 0);
+    if (bytes > 0 && bytes < FEED_HISTORY_BYTES_MIN) {
+      throw settings
+          .need(Keys.FEED_HISTORY_SIZE)
+          .wrong("'feed.history-size' must be at least 16MiB, or 0B to turn it off");
+    }
+    return new HistoryLimits(
+        bytes, Duration.ofNanos(settings.nanos(Keys.FEED_HISTORY_AGE, FEED_HISTORY_NANOS_DEFAULT)));
   }
 
   private long diskBytes() throws ConfigException {

@@ -64,6 +64,8 @@ public final class ConfigReference {
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
       case WAITING_READS -> raft.maxWaitingReads();
       case WATCH_HISTORY -> size(config.watchHistoryBytes());
+      case FEED_HISTORY_SIZE -> size(config.feedHistory().bytes());
+      case FEED_HISTORY_AGE -> Durations.exact(config.feedHistory().age().toNanos());
       case DISK -> size(config.diskBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case LOGIN_CONNECTIONS -> listen.limits().connections();

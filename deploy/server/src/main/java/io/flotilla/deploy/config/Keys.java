@@ -137,6 +137,14 @@ public enum Keys {
       "The connections that one address may have on a port before they log in."),
   LOGIN_BYTES("limits.login-bytes", Kind.SIZE, "64KiB", "What each of them may send."),
   LOGIN_TIMEOUT("limits.login-timeout", Kind.DURATION, "30s", "How long each of them may stay."),
+  FEED_HISTORY_SIZE(
+      "feed.history-size",
+      Kind.SIZE,
+      "0B",
+      "The changes that a node keeps on disk, so that feeds and watches resume after long pauses"
+          + " and restarts. `0B` turns that off and deletes them."),
+  FEED_HISTORY_AGE(
+      "feed.history-age", Kind.DURATION, "24h", "How long a node keeps a change on disk."),
   LOG_LEVEL(
       "log.level",
       Kind.TEXT,

@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
+import io.flotilla.shardkv.history.HistoryLimits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes memory for the recent changes that watches read
+ * @param feedHistory the bounds of the changes that it keeps on disk
  * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
@@ -49,6 +51,7 @@ public record ServerConfig(
     long diskBytes,
     long diskReserveBytes,
     long watchHistoryBytes,
+    HistoryLimits feedHistory,
     LogConfig log,
     long slowOperationNanos,
     int featureLevel) {

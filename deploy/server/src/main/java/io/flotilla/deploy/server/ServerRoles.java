@@ -37,10 +37,13 @@ final class ServerRoles {
 
   private static DataRole dataRole(ServerConfig config) {
     long heap = Runtime.getRuntime().maxMemory();
-    return new DataRole(
-        MoveSizes.DEFAULT,
-        StoreSizes.of(heap / TABLE_SHARE),
-        Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
-        new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
+    DataRole role =
+        new DataRole(
+            MoveSizes.DEFAULT,
+            StoreSizes.of(heap / TABLE_SHARE),
+            Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
+            new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
+    role.keepHistory(config.feedHistory());
+    return role;
   }
 }

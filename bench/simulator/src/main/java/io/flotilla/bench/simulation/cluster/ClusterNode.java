@@ -25,6 +25,7 @@ import io.flotilla.shardctrler.users.PasswordChecks;
 import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
 import io.flotilla.shardkv.service.Operations;
@@ -63,6 +64,7 @@ public final class ClusterNode {
   private Optional<UsersConfig> usersConfig = Optional.empty();
   private Optional<Logins> logins = Optional.empty();
   private Optional<AccessGuard> guard = Optional.empty();
+  private Optional<HistoryLimits> history = Optional.empty();
   private long wallErrorMillis;
   private long sleptMillis;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
@@ -249,6 +251,16 @@ public final class ClusterNode {
     usersConfig = Optional.of(limits);
   }
 
+  /** Keeps a history of changes on disk from the next start on. */
+  public void keepHistory(HistoryLimits limits) {
+    history = Optional.of(limits);
+  }
+
+  /** A number that changes when the node gets another disk. */
+  public int disks() {
+    return disks;
+  }
+
   /** Needs {@link #checkUsers}. */
   public Logins logins() {
     return logins.orElseThrow();
@@ -298,6 +310,7 @@ public final class ClusterNode {
         new ControllerRole(
             config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
     DataRole data = new DataRole(config.moves(), config.store(), new Clock());
+    history.ifPresent(data::keepHistory);
     running = Optional.of(RunningNode.start(seams, nodeConfig, controller, data, new Listener()));
   }
 

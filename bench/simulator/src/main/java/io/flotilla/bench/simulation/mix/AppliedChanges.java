@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Listens to every replica. It fills the {@link Ledger}, shows the locks to the {@link Allowances},
@@ -41,6 +42,7 @@ public final class AppliedChanges {
   private final Set<KvMachine> known = new LinkedHashSet<>();
   private final Map<Place, List<Copy>> copies = new LinkedHashMap<>();
   private final Map<Integer, Progress> furthest = new TreeMap<>();
+  private final List<BiConsumer<ClusterNode, KvMachine>> openListeners = new ArrayList<>();
   private final long[] bytesByNode;
   private final long[] tasksByNode;
 
@@ -59,6 +61,11 @@ public final class AppliedChanges {
 
   public Allowances allowances() {
     return allowances;
+  }
+
+  /** Reports each replica that opens from now on. */
+  void onOpened(BiConsumer<ClusterNode, KvMachine> listener) {
+    openListeners.add(listener);
   }
 
   /** The nodes that have run since they applied a change, and have applied little after it. */
@@ -88,6 +95,7 @@ public final class AppliedChanges {
                     new Place(shard, version),
                     key.size() + after.map(row -> row.value().size()).orElse(0)));
         machine.listenToTransactions(shard -> locksChanged(machine, shard));
+        openListeners.forEach(listener -> listener.accept(node, machine));
       }
     }
   }

@@ -17,6 +17,7 @@ public enum Feature {
   LEASES(50),
   INCREMENTS(50),
   WATCHES(40),
+  FEED(30),
   USERS(25),
   BACKUPS(25),
   PLACEMENT(20),
@@ -63,6 +64,7 @@ public enum Feature {
       case LEASES -> new Leases(random);
       case INCREMENTS -> new Increments(random);
       case WATCHES -> new Watches(random);
+      case FEED -> new Feeds(random);
       case USERS -> new Users(random);
       case BACKUPS -> new Backups(random);
       case PLACEMENT -> new Placement(random);

@@ -1,0 +1,196 @@
+package io.flotilla.bench.simulation.mix;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.workload.WorkloadClient;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Row;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** A consumer that commits at each cut, stops anywhere, and resumes from its last cut. */
+final class JudgedFeed {
+  private static final long PAUSE_NANOS_MAX = 3_000_000_000L;
+  private static final int STOPS_OF = 30;
+  private static final Pattern GAP = Pattern.compile("shard (\\d+) after version (\\d+)");
+
+  private final Run run;
+  private final StoredChanges stored;
+  private final FeedSpec spec;
+  private final FlotillaClient client;
+  private final RandomGenerator random;
+  private final List<FeedChange> uncommitted = new ArrayList<>();
+  private Optional<Cut> committed = Optional.empty();
+  private Optional<Feed> open = Optional.empty();
+  private boolean mayStop = true;
+  private boolean isOver;
+
+  JudgedFeed(Run run, StoredChanges stored, FeedSpec spec, String name) {
+    this.run = run;
+    this.stored = stored;
+    this.spec = spec;
+    // Longer than the faults last, so no unreachable node excuses a TOO_OLD.
+    this.client = run.cluster.client(name, Duration.ofSeconds(30));
+    this.random = run.simulation.random(name);
+  }
+
+  /** Starts after {@code start}, or now. */
+  void start(Optional<Cut> start) {
+    committed = start;
+    resume();
+  }
+
+  /** Waits until it has committed all changes so far, and then ends. */
+  void finish() {
+    mayStop = false;
+    long[] heads =
+        IntStream.range(0, run.cluster.config().shards())
+            .mapToLong(shard -> run.applied.ledger().of(shard).size())
+            .toArray();
+    run.awaitSlowly(
+        "the feed has committed every change",
+        () ->
+            committed.isPresent()
+                && IntStream.range(0, heads.length)
+                    .allMatch(shard -> committed.get().position(shard) >= heads[shard]));
+    isOver = true;
+    open.ifPresent(Feed::close);
+  }
+
+  private void resume() {
+    uncommitted.clear();
+    then(
+        client.feed(committed.map(cut -> spec.from(cut.token())).orElse(spec)),
+        feed -> {
+          Check.that(feed.isDurable(), "feed: the nodes deny their history on disk");
+          open = Optional.of(feed);
+          read(feed);
+        });
+  }
+
+  private void resumeLater() {
+    open.ifPresent(Feed::close);
+    open = Optional.empty();
+    run.simulation.at(random.nextLong(PAUSE_NANOS_MAX), "feed resumes", this::resume);
+  }
+
+  private void read(Feed feed) {
+    then(
+        feed.next(),
+        event -> {
+          if (event instanceof FeedEvent.Changes batch) {
+            uncommitted.addAll(batch.changes());
+          } else if (event instanceof FeedEvent.Resolved resolved) {
+            commit(resolved.cut());
+          }
+          if (mayStop && random.nextInt(STOPS_OF) == 0) {
+            run.reached("feed resumed", 1);
+            resumeLater();
+          } else {
+            read(feed);
+          }
+        });
+  }
+
+  /** With exactly the ledger's changes between two cuts, a replay has the ledger's rows. */
+  private void commit(Cut cut) {
+    for (int shard = 0; shard < cut.shardCount(); shard++) {
+      int wanted = shard;
+      List<FeedChange> got =
+          uncommitted.stream()
+              .filter(change -> KeySlot.shard(change.key(), cut.shardCount()) == wanted)
+              .toList();
+      List<Change> expected =
+          run
+              .applied
+              .ledger()
+              .of(shard)
+              .subList((int) committed.orElse(cut).position(shard), (int) cut.position(shard))
+              .stream()
+              .filter(change -> change.key().startsWith(spec.prefix()))
+              .toList();
+      Check.that(
+          got.size() == expected.size()
+              && IntStream.range(0, got.size()).allMatch(i -> agree(got.get(i), expected.get(i))),
+          "feed: exactly the changes up to each cut, but %s come instead of %s",
+          got,
+          expected);
+    }
+    run.reached("change committed from a feed", uncommitted.size());
+    uncommitted.clear();
+    committed = Optional.of(cut);
+  }
+
+  private static boolean agree(FeedChange got, Change expected) {
+    Lifetime lifetime = Lifetime.of(expected.row());
+    long deadline = got.deadline().map(Instant::toEpochMilli).orElse(0L);
+    return got.version() == expected.version()
+        && got.key().equals(expected.key())
+        && got.value().equals(expected.row().map(Row::value))
+        && got.isExpired() == expected.isExpired()
+        && (lifetime.lease() == 0 ? deadline == lifetime.expiresAt() : deadline > 0);
+  }
+
+  private void failed(Throwable failure) {
+    Code code = WorkloadClient.codeOf(failure);
+    Matcher gap = GAP.matcher(String.valueOf(failure.getMessage()));
+    if (code == Code.TOO_OLD && gap.find()) {
+      requireGone(Integer.parseInt(gap.group(1)), Long.parseLong(gap.group(2)) + 1);
+      run.reached("feed too old", 1);
+      committed = Optional.empty();
+    } else {
+      Check.that(
+          open.isEmpty() && List.of(Code.UNAVAILABLE, Code.UNSUPPORTED, Code.BUSY).contains(code),
+          "feed: it has failed: %s",
+          failure);
+    }
+    resumeLater();
+  }
+
+  private void requireGone(int shard, long version) {
+    long losses =
+        run.simulation.meter().counted("flotilla_feed_history_drops_total")
+            + run.simulation.meter().counted("flotilla_feed_history_damaged_total");
+    List<Integer> holders =
+        run.truth.controller().orElseThrow().map().groups().values().stream()
+            .flatMap(group -> group.nodeIds().stream())
+            .distinct()
+            .filter(stored.holders(shard, version)::contains)
+            .toList();
+    Check.that(
+        version <= run.applied.ledger().of(shard).size() && (losses > 0 || holders.isEmpty()),
+        "feed: version %d of shard %d is too old, but nodes %s have it",
+        version,
+        shard,
+        holders);
+  }
+
+  /** Continues in an event of its own, because a future would swallow a failed check. */
+  private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
+    var unused =
+        call.whenComplete(
+            (result, failure) -> {
+              if (!isOver) {
+                run.simulation.at(
+                    0, "feed", failure == null ? () -> next.accept(result) : () -> failed(failure));
+              }
+            });
+  }
+}

@@ -1,0 +1,166 @@
+package io.flotilla.deploy.data;
+
+import io.flotilla.base.text.TextLines;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.cut.Cut;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedChange;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.WatchToken;
+import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Converters;
+import io.flotilla.deploy.command.Exit;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.command.SignalStop;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Prints changes and cuts until it is stopped. */
+@Command(
+    name = "feed",
+    description =
+        "Print all changes, and the cuts between them, as lines of JSON. Exits with 1 if the changes are no longer kept.")
+public final class FeedCommand extends ClientCommand {
+  @Option(names = "--prefix", paramLabel = "P", description = "Only the keys that start with P.")
+  private String prefix = "";
+
+  @Option(
+      names = "--from",
+      paramLabel = "TOKEN",
+      description = "Start after the cut that gave TOKEN (default: now).")
+  private Optional<String> token = Optional.empty();
+
+  @Option(
+      names = "--position-file",
+      paramLabel = "FILE",
+      description =
+          "Save the token of each printed cut in FILE. If FILE exists, start there and not at --from.")
+  private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--interval",
+      paramLabel = "TIME",
+      converter = Converters.Span.class,
+      description = "The time between two cuts (default 10s).")
+  private Duration interval = FeedSpec.INTERVAL_DEFAULT;
+
+  @Option(names = "--cuts", paramLabel = "N", description = "Exit after N cuts.")
+  private long cuts = Long.MAX_VALUE;
+
+  public FeedCommand(Shell shell) {
+    super(shell);
+  }
+
+  @Override
+  protected int run(FlotillaClient client) throws IOException {
+    if (cuts < 1) {
+      throw CommandFailure.usage("--cuts must be at least 1, not %d", cuts);
+    }
+    FeedSpec spec = new FeedSpec(Arguments.key(prefix), start(), interval);
+    try (SignalStop signals = new SignalStop(shell(), () -> {})) {
+      if (!isShared()) {
+        signals.arm();
+      }
+      // Opening takes a cut and then finds the start, each within the deadline.
+      try (Feed feed = Await.end(client.feed(spec))) {
+        if (!feed.isDurable()) {
+          shell()
+              .warn(
+                  "the feed can resume only from the nodes' memory; set feed.history-size on every node to keep changes on disk");
+        }
+        follow(feed);
+      }
+    } catch (FlotillaException failure) {
+      if (failure.code() == FlotillaException.Code.TOO_OLD) {
+        throw CommandFailure.of(
+            Exit.NO,
+            "%s; copy the keys again, and start a feed from that copy's cut",
+            String.valueOf(failure.getMessage()));
+      }
+      throw failure;
+    }
+    return Exit.DONE;
+  }
+
+  private void follow(Feed feed) throws IOException {
+    for (long left = cuts; left > 0; ) {
+      FeedEvent event = Await.end(feed.next());
+      if (event instanceof FeedEvent.Changes batch) {
+        print(batch.changes());
+      } else if (event instanceof FeedEvent.Resolved resolved) {
+        print(resolved.cut());
+        left--;
+      } else if (event instanceof FeedEvent.Delayed delayed) {
+        shell().warn(delayed.reason() + "; still trying");
+      }
+    }
+  }
+
+  private void print(List<FeedChange> changes) throws IOException {
+    // One write, so that a signal leaves no half line.
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    for (FeedChange change : changes) {
+      JsonLine.write(lines, change);
+      lines.write('\n');
+    }
+    lines.writeTo(shell().out());
+    shell().out().flush();
+  }
+
+  /** Saves the position only after the line has left, so that a restart skips nothing. */
+  private void print(Cut cut) throws IOException {
+    String line = "{\"cut\":\"" + cut.token() + "\",\"time\":\"" + cut.time() + "\"}\n";
+    shell().out().write(line.getBytes(StandardCharsets.UTF_8));
+    shell().out().flush();
+    if (file.isPresent()) {
+      save(cut.token(), file.get());
+    }
+  }
+
+  private Optional<WatchToken> start() throws IOException {
+    if (file.isEmpty()) {
+      return token.map(WatchToken::parse);
+    }
+    Path path = file.get();
+    if (!Files.exists(path)) {
+      if (!Files.isWritable(path.toAbsolutePath().resolveSibling(""))) {
+        throw CommandFailure.usage("%s: its directory is missing or not writable", path);
+      }
+      return token.map(WatchToken::parse);
+    } else if (!Files.isRegularFile(path)) {
+      throw CommandFailure.usage("%s: is not a regular file", path);
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] text = in.readNBytes(TextLines.LINE_BYTES_MAX);
+      return Optional.of(WatchToken.parse(new String(text, StandardCharsets.UTF_8)));
+    } catch (FlotillaException damaged) {
+      throw CommandFailure.usage("%s: holds no position of a feed", path);
+    }
+  }
+
+  private static void save(WatchToken position, Path path) throws IOException {
+    Path part = path.resolveSibling(path.getFileName() + ".part");
+    Files.writeString(
+        part,
+        position + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.DSYNC);
+    Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

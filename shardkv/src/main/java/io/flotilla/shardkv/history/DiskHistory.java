@@ -1,0 +1,254 @@
+package io.flotilla.shardkv.history;
+
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.raft.host.DiskSpace;
+import io.flotilla.raft.host.Seams;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The changes that this node has applied, on disk. It gathers them into runs of one shard, which
+ * the file loop writes in batches. Owned by the loop.
+ */
+public final class DiskHistory {
+  /** A run ends with the log entry that exceeds this. A read may waste that much. */
+  private static final int RUN_BYTES = 64 << 10;
+
+  private static final long BATCH_BYTES = 2 << 20;
+
+  /** The log can supply unwritten changes, but not once a snapshot has replaced it. */
+  private static final int UNWRITTEN_TICKS_MAX = 5;
+
+  /** With more than this waiting for a stuck file loop, batches are dropped. */
+  private static final long WRITING_BYTES_MAX = 64 << 20;
+
+  private final Seams seams;
+  private final HistoryLimits limits;
+  private final WallClock clock;
+  private final DiskSpace space;
+  private final HistoryFiles files;
+  private final Catalog catalog = new Catalog();
+  private final Deque<List<StoredRun>> writing = new ArrayDeque<>();
+  private List<StoredRun> gathered = new ArrayList<>();
+
+  /** The gathered run that takes each shard's next change, or null. */
+  private StoredRun[] growing = new StoredRun[0];
+
+  private long gatheredBytes;
+  private long writingBytes;
+  private long storedBytes;
+  private Optional<Long> oldestMillis = Optional.empty();
+  private int unwrittenTicks;
+  private boolean isTrimming;
+  private boolean isStopped;
+
+  private DiskHistory(Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space) {
+    this.seams = seams;
+    this.limits = limits;
+    this.clock = clock;
+    this.space = space;
+    this.files = new HistoryFiles(seams.disk(), seams.meter(), limits, new Updates());
+  }
+
+  /**
+   * Begins to read the directory, before any later task of the file loop. If the limits turn the
+   * history off, it deletes the files of earlier runs and returns nothing.
+   */
+  public static Optional<DiskHistory> open(
+      Seams seams, HistoryLimits limits, WallClock clock, DiskSpace space) {
+    DiskHistory history = new DiskHistory(seams, limits, clock, space);
+    boolean isOn = limits.bytes() > 0;
+    history.trim(isOn ? limits.bytes() : -1);
+    return isOn ? Optional.of(history) : Optional.empty();
+  }
+
+  /**
+   * Records a change.
+   *
+   * @param isJoined whether the shard's previous change is of the same log entry
+   */
+  public void append(int shard, long version, ByteBuffer change, boolean isJoined) {
+    if (shard >= growing.length) {
+      growing = Arrays.copyOf(growing, shard + 1);
+    }
+    StoredRun run = growing[shard];
+    if (run == null || !takes(run, version, isJoined)) {
+      run = new StoredRun(shard, version - 1);
+      growing[shard] = run;
+      gathered.add(run);
+    }
+    gatheredBytes += change.remaining();
+    run.add(change);
+  }
+
+  /** No log entry is half applied, so the gathered changes may be written. */
+  public void applied() {
+    if (gatheredBytes >= Math.min(BATCH_BYTES, limits.fileBytes())) {
+      write();
+    }
+  }
+
+  /** Makes all changes durable before any later task of the file loop runs. */
+  public void sync() {
+    write();
+    long millis = clock.millis();
+    onFileLoop(() -> files.sync(millis), () -> {});
+  }
+
+  /** Deletes all files, because something more important has found the disk full. */
+  public void yieldSpace() {
+    trim(-1);
+  }
+
+  /** Whether it has the change after {@code position}. */
+  public boolean continues(int shard, long position) {
+    return catalog.continuing(shard, position).isPresent()
+        || Stream.concat(gathered.stream(), writing.stream().flatMap(List::stream))
+            .anyMatch(run -> run.continues(shard, position));
+  }
+
+  /**
+   * Reads changes after the {@code positions} of shards. {@code then} gets each shard's runs in
+   * order. Some may begin before a position, and there may be none.
+   */
+  public void read(Map<Integer, Long> positions, Consumer<List<StoredRun>> then) {
+    if (positions.entrySet().stream()
+        .anyMatch(each -> catalog.continuing(each.getKey(), each.getValue()).isPresent())) {
+      readFiles(positions, then);
+    } else {
+      write();
+      onFileLoop(() -> {}, () -> readFiles(positions, then));
+    }
+  }
+
+  /** Enforces the bounds and reports the metrics. Once a second. */
+  public void tick() {
+    if (++unwrittenTicks >= UNWRITTEN_TICKS_MAX) {
+      write();
+    }
+    if (!isTrimming) {
+      trim(bytesMax());
+    }
+    long now = clock.millis();
+    seams.meter().gauge("flotilla_feed_history_bytes", (double) storedBytes);
+    seams
+        .meter()
+        .gauge(
+            "flotilla_feed_history_age_seconds", Math.max(0, now - oldestMillis.orElse(now)) / 1e3);
+  }
+
+  /** Closes the files. The log's replay supplies what they lack. */
+  public void stop() {
+    onFileLoop(files::close, () -> {});
+    isStopped = true;
+  }
+
+  private static boolean takes(StoredRun run, long version, boolean isJoined) {
+    // SAFETY runs-have-no-gaps: a change's version is its place in the run
+    if (run.to() != version - 1) {
+      return false;
+    }
+    return run.size() < RUN_BYTES || isJoined;
+  }
+
+  private void readFiles(Map<Integer, Long> positions, Consumer<List<StoredRun>> then) {
+    DiskRead read = new DiskRead(catalog, positions);
+    Runnable finish =
+        () -> {
+          // A file that was deleted meanwhile has already left the catalog.
+          read.unreadable.forEach(
+              (extent, parts) -> {
+                if (catalog.narrow(extent, parts)) {
+                  seams.meter().count("flotilla_feed_history_damaged_total", 1);
+                }
+              });
+          then.accept(read.runs);
+        };
+    seams
+        .readLoop()
+        .execute(
+            () -> {
+              read.run(seams.disk());
+              seams.loop().execute(finish);
+            });
+  }
+
+  private void write() {
+    unwrittenTicks = 0;
+    if (gathered.isEmpty()) {
+      return;
+    }
+    List<StoredRun> batch = gathered;
+    long bytes = gatheredBytes;
+    gathered = new ArrayList<>();
+    gatheredBytes = 0;
+    batch.forEach(run -> growing[run.shard] = null);
+    if (writingBytes >= WRITING_BYTES_MAX) {
+      seams.meter().count(HistoryFiles.DROPS, 1);
+      return;
+    }
+    writing.add(batch);
+    writingBytes += bytes;
+    long bytesMax = bytesMax();
+    long millis = clock.millis();
+    onFileLoop(
+        () -> files.append(batch, bytesMax, millis),
+        () -> {
+          writing.removeFirst();
+          writingBytes -= bytes;
+        });
+  }
+
+  private void trim(long bytesMax) {
+    isTrimming = true;
+    long millis = clock.millis();
+    onFileLoop(() -> files.trim(bytesMax, millis), () -> isTrimming = false);
+  }
+
+  private long bytesMax() {
+    return Math.min(limits.bytes(), space.spareBytes());
+  }
+
+  private void onFileLoop(Runnable work, Runnable then) {
+    if (isStopped) {
+      return;
+    }
+    seams
+        .fileLoop()
+        .execute(
+            () -> {
+              work.run();
+              long bytes = files.bytes();
+              Optional<Long> oldest = files.oldestMillis();
+              seams
+                  .loop()
+                  .execute(
+                      () -> {
+                        storedBytes = bytes;
+                        oldestMillis = oldest;
+                        space.lent(bytes);
+                        then.run();
+                      });
+            });
+  }
+
+  private final class Updates implements HistoryFiles.Listener {
+    @Override
+    public void added(List<Extent> extents) {
+      seams.loop().execute(() -> catalog.add(extents));
+    }
+
+    @Override
+    public void replaced(long file, List<Extent> extents) {
+      seams.loop().execute(() -> catalog.replace(file, extents));
+    }
+  }
+}
