@@ -68,7 +68,13 @@ class ClientJarTest {
   @Test
   void itsModuleExportsNoMachinery() {
     assertEquals(
-        List.of("io.flotilla.client", "io.flotilla.client.watch"),
+        List.of(
+            "io.flotilla.client",
+            "io.flotilla.client.blocking",
+            "io.flotilla.client.coordination",
+            "io.flotilla.client.cut",
+            "io.flotilla.client.feed",
+            "io.flotilla.client.watch"),
         module().exports().stream()
             .filter(each -> !each.isQualified())
             .map(ModuleDescriptor.Exports::source)

@@ -8,6 +8,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
@@ -18,7 +19,6 @@ import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
-import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.QueryRequest;
@@ -271,7 +271,7 @@ public final class FlotillaClient implements KeyValueStore {
   public CompletableFuture<View> view() {
     return options.deliver(
         core.views.open(
-            PinOrder.getDefaultInstance(),
+            new PinRequest("", /* isBackup= */ false),
             options.deadlineNanos(),
             opened -> new ClientView(core, options, opened)));
   }
@@ -283,7 +283,7 @@ public final class FlotillaClient implements KeyValueStore {
   public CompletableFuture<BackupView> backupView() {
     return options.deliver(
         core.views.open(
-            PinOrder.newBuilder().setIsBackup(true).build(),
+            new PinRequest("", /* isBackup= */ true),
             options.deadlineNanos(),
             opened -> new BackupView(new ClientView(core, options, opened), opened.groups())));
   }

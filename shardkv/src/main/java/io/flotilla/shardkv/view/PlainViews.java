@@ -15,11 +15,11 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.cut.Cuts;
+import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.view.PinnedView;
 import io.flotilla.client.view.Views;
-import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.TaskLimiter;
@@ -91,7 +91,7 @@ public final class PlainViews {
   private CompletableFuture<OpenViewResponse> open(Call call, long timeoutNanos) {
     String user = call.access().number() == 0 ? "" : call.access().name();
     return views.open(
-        PinOrder.newBuilder().setUser(user).build(),
+        new PinRequest(user, /* isBackup= */ false),
         timeoutNanos,
         opened -> {
           views.handOver(opened.view());

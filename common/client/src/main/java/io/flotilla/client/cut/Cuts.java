@@ -70,7 +70,9 @@ public final class Cuts {
   }
 
   /** Takes a cut, and has every group keep its state at that cut. */
-  public CompletableFuture<PinnedCut> takePinned(PinOrder order, long timeoutNanos) {
+  public CompletableFuture<PinnedCut> takePinned(PinRequest pins, long timeoutNanos) {
+    PinOrder.Builder order =
+        PinOrder.newBuilder().setUser(pins.user()).setIsBackup(pins.isBackup());
     return submit(TakeCutRequest.newBuilder().setPins(order), timeoutNanos);
   }
 

@@ -11,12 +11,12 @@ import io.flotilla.client.GroupBackup;
 import io.flotilla.client.call.Calls;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.cut.Cuts;
+import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.cut.PinnedCut;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.scan.RangeCall;
-import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.internal.v1.ViewToken;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,10 +72,10 @@ public final class Views {
    * or {@link #handOver handed over}. Cancelling the future drops it.
    */
   public <T> CompletableFuture<T> open(
-      PinOrder order, long timeoutNanos, Function<Opened, T> convert) {
+      PinRequest pins, long timeoutNanos, Function<Opened, T> convert) {
     long deadlineNanos = seams.loop().nanoTime() + timeoutNanos;
     CompletableFuture<T> result = seams.loop().newFuture();
-    CompletableFuture<PinnedCut> taken = cuts.takePinned(order, timeoutNanos);
+    CompletableFuture<PinnedCut> taken = cuts.takePinned(pins, timeoutNanos);
     Futures.onFailure(taken, result::completeExceptionally);
     // The cut may be there already, and this thread may not be the loop's.
     var unused =
