@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.EmbeddedCluster;
 import io.flotilla.deploy.storage.SeaweedFs;
+import com.google.common.io.Resources;
+import com.google.common.net.HostAndPort;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +46,7 @@ class PointInTimeTest {
 
       run("put-many", "a/1", "first", "b/1", "first");
       Instant good = archiveWhile(() -> run("put-many", "a/1", "good", "a/2", "good"));
+      assertThat(metrics(old)).containsPattern("\nflotilla_backup_archive_timestamp_seconds [1-9]");
       run("delete", "a/1");
       Instant bad = archiveWhile(() -> run("put-many", "a/3", "bad", "b/1", "bad"));
 
@@ -100,6 +106,13 @@ class PointInTimeTest {
       run("incr", "pulse");
       Thread.sleep(100);
     }
+  }
+
+  /** Those of the first node, whose admin port is 100 above its client port. */
+  private static String metrics(EmbeddedCluster cluster) throws IOException {
+    int port = HostAndPort.fromString(cluster.endpoints().get(0)).getPort() + 100;
+    URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
+    return Resources.toString(page.toURL(), StandardCharsets.UTF_8);
   }
 
   private Optional<Instant> end() {
