@@ -6,6 +6,9 @@ node:
   dir: /var/lib/flotilla/data
   # zone: a # Replicas of a group go to different zones.
 
+feed:
+  history-size: 1GiB # Recent changes on disk, from which `flotilla archive` resumes.
+
 # For three hosts, uncomment the rest and put in your host names or IP addresses.
 # Only the id, the zone and `advertise` differ between hosts.
 

@@ -6,3 +6,5 @@ listen:
   client: 0.0.0.0:7101
   peer: 0.0.0.0:7301
   admin: 0.0.0.0:7201
+feed:
+  history-size: 1GiB # Recent changes on disk, from which `flotilla archive` resumes.

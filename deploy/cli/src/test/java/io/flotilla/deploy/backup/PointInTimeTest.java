@@ -2,11 +2,11 @@ package io.flotilla.deploy.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
+import com.google.common.net.HostAndPort;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.EmbeddedCluster;
 import io.flotilla.deploy.storage.SeaweedFs;
-import com.google.common.io.Resources;
-import com.google.common.net.HostAndPort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
