@@ -153,7 +153,7 @@ public final class ViewPins implements CutPins {
   private HeldView begin(PinOrder order) {
     HeldView view = new HeldView(order, clock.millis(), loop.nanoTime() + UNCLAIMED_NANOS);
     views.put(order.getId(), view);
-    node.seams().meter().gauge("flotilla_views_open", views.size());
+    node.seams().meter().gauge("flotilla_cut_views_open", views.size());
     loop.schedule(REVIEW_NANOS, () -> review(view));
     return view;
   }
@@ -195,7 +195,7 @@ public final class ViewPins implements CutPins {
     HeldView view = views.remove(id);
     if (view != null) {
       view.pinned().forEach(PinnedGroup::close);
-      node.seams().meter().gauge("flotilla_views_open", views.size());
+      node.seams().meter().gauge("flotilla_cut_views_open", views.size());
       endings.put(id, why);
       if (endings.size() > ENDINGS_MAX) {
         endings.remove(endings.keySet().iterator().next());
