@@ -10,6 +10,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.View;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.Tasks;
@@ -173,6 +174,11 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   @Override
+  public CompletableFuture<View> view() {
+    return run(() -> {}, () -> new FakeView(this, rows, expiry), view -> view);
+  }
+
+  @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return run(
         () -> Refusals.requireNo(spec.problem()),
@@ -223,7 +229,7 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   /** A client checks the arguments before it looks whether it is closed. */
-  private <S, T> CompletableFuture<T> run(Runnable check, Supplier<S> call, Function<S, T> result) {
+  <S, T> CompletableFuture<T> run(Runnable check, Supplier<S> call, Function<S, T> result) {
     CompletableFuture<T> future = loop.newFuture();
     Runnable complete;
     try {

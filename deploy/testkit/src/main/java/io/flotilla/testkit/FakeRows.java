@@ -5,15 +5,18 @@ import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.KeyValue;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -23,11 +26,31 @@ final class FakeRows {
   static final int SHARDS = 16;
   private static final int SHARD_CHANGES_MAX = 10_000;
 
-  private final String cluster = UUID.randomUUID().toString();
+  private final String cluster;
   private final NavigableMap<ByteString, KeyValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
   private final long[] counters = new long[SHARDS];
   private final List<TreeMap<Long, KeyEvent>> history =
       Stream.generate(TreeMap<Long, KeyEvent>::new).limit(SHARDS).toList();
+
+  FakeRows() {
+    this(UUID.randomUUID().toString());
+  }
+
+  private FakeRows(String cluster) {
+    this.cluster = cluster;
+  }
+
+  /** A copy without the history, in which {@code change} has altered each row. */
+  FakeRows copy(UnaryOperator<KeyValue> change) {
+    FakeRows copy = new FakeRows(cluster);
+    rows.forEach((key, row) -> copy.rows.put(key, change.apply(row)));
+    System.arraycopy(counters, 0, copy.counters, 0, SHARDS);
+    return copy;
+  }
+
+  Cut cut(Instant time) {
+    return Cut.of(cluster, time, counters);
+  }
 
   /** The row of {@code key}. An absent key has a row with version 0 and nothing else. */
   KeyValue get(ByteString key) {

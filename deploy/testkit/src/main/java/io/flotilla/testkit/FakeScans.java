@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reads the pages of the fake's scans. */
 final class FakeScans {
@@ -49,14 +50,16 @@ final class FakeScans {
 
   /** One row more than the limit shows whether another page follows. */
   private List<KeyValue> candidates(ScanRequest scan) {
+    return selected(scan).limit(scan.getLimit() + 1L).toList();
+  }
+
+  /** The rows of all remaining pages. */
+  Stream<KeyValue> selected(ScanRequest scan) {
     NavigableMap<ByteString, KeyValue> ordered =
         scan.getReverse() ? rows.all().descendingMap() : rows.all();
     Map<ByteString, KeyValue> rest =
         scan.getAfter().isEmpty() ? ordered : ordered.tailMap(scan.getAfter(), false);
-    return rest.values().stream()
-        .filter(row -> selects(scan, row.getKey()))
-        .limit(scan.getLimit() + 1L)
-        .toList();
+    return rest.values().stream().filter(row -> selects(scan, row.getKey()));
   }
 
   private static boolean selects(ScanRequest scan, ByteString key) {

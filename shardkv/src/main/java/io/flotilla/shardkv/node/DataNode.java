@@ -87,7 +87,7 @@ public final class DataNode {
             watch::refresh);
     this.settler =
         new Settler(seams.loop(), seams.rpc(), operations, seams.meter(), watch::refresh);
-    this.pins = new ViewPins(node, clock, store);
+    this.pins = new ViewPins(node, clock);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
     this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());

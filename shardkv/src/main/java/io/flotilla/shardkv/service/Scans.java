@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.group.ScanPage;
 import io.flotilla.shardkv.group.ShardReads;
@@ -35,7 +36,7 @@ public final class Scans {
   private final Pace pace = new Pace(SHARED_BYTES_PER_SECOND);
   private final TaskLimiter limiter;
 
-  Scans(EventLoop loop, Traffic traffic) {
+  public Scans(EventLoop loop, Traffic traffic) {
     this.traffic = traffic;
     this.loop = loop;
     this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
@@ -44,22 +45,36 @@ public final class Scans {
   /** Answers with a page as of one moment during the call, or with a refusal. */
   void read(OpenGroup group, PendingOperation operation, Consumer<Outcome> answer) {
     boolean isTaken =
-        limiter.add(
+        add(
             over ->
                 begin(
                     group,
                     operation,
                     outcome -> {
-                      charge(outcome);
                       answer.accept(outcome);
-                      over.run();
+                      over.accept(outcome);
                     }));
     if (!isTaken) {
       answer.accept(Refusals.busy());
     }
   }
 
-  private void charge(Outcome page) {
+  /**
+   * Queues a read, which must pass its response to the given callback once, on the loop.
+   *
+   * @return false if too many wait; the read then never starts
+   */
+  public boolean add(Consumer<Consumer<MessageLite>> read) {
+    return limiter.add(
+        over ->
+            read.accept(
+                response -> {
+                  charge(response);
+                  over.run();
+                }));
+  }
+
+  private void charge(MessageLite page) {
     if (traffic.isActive()) {
       long now = loop.nanoTime();
       pace.sent(now, page.getSerializedSize());

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.view;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.LoopServer;
@@ -19,7 +20,6 @@ import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
-import io.flotilla.shardkv.service.TaskLimiter;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -28,6 +28,7 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Serves this node's parts of views, and passes on the calls for other nodes. Owned by the loop.
@@ -35,16 +36,13 @@ import java.util.Optional;
 public final class PinService {
   private static final String SERVICE = "flotilla.internal.v1.Pins/";
 
-  /** Checkpoints share the file loop, and wait for at most this many reads between two slices. */
-  private static final int RUNNING_MAX = 4;
-
-  private static final int WAITING_MAX = 1_024;
-
   private final NodeAccess node;
   private final EventLoop loop;
   private final Operations operations;
   private final ViewPins pins;
-  private final TaskLimiter reads;
+
+  /** Not the queue of live scans, which must not wait for the file loop. */
+  private final Scans reads;
 
   private interface Method {
     void serve(PinRequest request, RpcReply reply) throws InvalidProtocolBufferException;
@@ -55,7 +53,7 @@ public final class PinService {
     this.loop = node.seams().loop();
     this.operations = operations;
     this.pins = pins;
-    this.reads = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
+    this.reads = new Scans(loop, operations.traffic());
   }
 
   /** Binds the methods. */
@@ -125,7 +123,8 @@ public final class PinService {
   }
 
   /** The view is looked up only now, because it may have ended while the read waited. */
-  private void begin(PinRequest request, Operation read, RpcReply reply, Runnable over) {
+  private void begin(
+      PinRequest request, Operation read, RpcReply reply, Consumer<MessageLite> over) {
     Optional<HeldView> view = readable(request, reply);
     Optional<PinnedGroup> group =
         view.flatMap(held -> held.groupOf(read.getShard()))
@@ -134,32 +133,37 @@ public final class PinService {
       if (view.isPresent()) {
         reply.fail(new RpcFailure(Code.INVALID_ARGUMENT, "the view has these shards elsewhere"));
       }
-      over.run();
+      over.accept(PinResponse.getDefaultInstance());
       return;
     }
     long timeMillis = view.orElseThrow().timeMillis;
-    node.seams()
-        .fileLoop()
-        .execute(
-            () -> {
-              loop.execute(look(request.getView(), group.get(), read, timeMillis, reply));
-              loop.execute(over);
-            });
+    Consumer<PinResponse> then =
+        response -> {
+          answer(reply, response.toByteString());
+          over.accept(response);
+        };
+    Consumer<StoreDamage> damaged =
+        damage -> {
+          pins.end(request.getView(), String.valueOf(damage.getMessage()));
+          reply.fail(ended(request.getView()));
+          over.accept(PinResponse.getDefaultInstance());
+        };
+    node.seams().fileLoop().execute(() -> look(group.get(), read, timeMillis, then, damaged));
   }
 
-  /** Reads on the file loop, and returns what the main loop must do then. */
-  private Runnable look(
-      long view, PinnedGroup group, Operation read, long timeMillis, RpcReply reply) {
+  /** Reads on the file loop, and continues on the main loop. */
+  private void look(
+      PinnedGroup group,
+      Operation read,
+      long timeMillis,
+      Consumer<PinResponse> then,
+      Consumer<StoreDamage> damaged) {
     try {
       Outcome outcome = read.hasGet() ? get(group, read, timeMillis) : scan(group, read);
-      ByteString response =
-          PinResponse.newBuilder().setOutcome(outcome.toByteString()).build().toByteString();
-      return () -> answer(reply, response);
+      PinResponse response = PinResponse.newBuilder().setOutcome(outcome.toByteString()).build();
+      loop.execute(() -> then.accept(response));
     } catch (StoreDamage damage) {
-      return () -> {
-        pins.end(view, String.valueOf(damage.getMessage()));
-        reply.fail(ended(view));
-      };
+      loop.execute(() -> damaged.accept(damage));
     }
   }
 

@@ -4,12 +4,12 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.WallClock;
 import io.flotilla.internal.v1.PinOrder;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.cut.CutPins;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.group.PinnedGroup;
 import io.flotilla.shardkv.service.OpenGroup;
-import io.flotilla.shardkv.store.StoreSizes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,23 +41,23 @@ public final class ViewPins implements CutPins {
   private static final int PREPARE_TRIES = 20;
   private static final int ENDINGS_MAX = 256;
 
-  /** A disk above its quota tolerates this part of a table file in files that only a view needs. */
-  private static final int TOLERATED_SHARE = 4;
-
   private final NodeAccess node;
   private final EventLoop loop;
   private final WallClock clock;
+
+  /** What a view may hold in replaced files while the disk is above its quota. */
   private final long toleratedBytes;
+
   private final TreeMap<Long, HeldView> views = new TreeMap<>();
 
   /** Why the latest views have ended, oldest first. */
   private final Map<Long, String> endings = new LinkedHashMap<>();
 
-  public ViewPins(NodeAccess node, WallClock clock, StoreSizes sizes) {
+  public ViewPins(NodeAccess node, WallClock clock) {
     this.node = node;
     this.loop = node.seams().loop();
     this.clock = clock;
-    this.toleratedBytes = sizes.fileBytes() / TOLERATED_SHARE;
+    this.toleratedBytes = node.config().quota().map(DiskQuota::marginBytes).orElse(0L);
   }
 
   @Override

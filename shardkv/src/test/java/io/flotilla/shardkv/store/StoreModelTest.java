@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A store against a sorted map: random changes while checkpoints run, fail for want of space or by
- * an error, and processes die.
+ * A store against a sorted map: random changes while checkpoints queue up, fail for want of space
+ * or by an error, and processes die.
  */
 final class StoreModelTest {
   private static final int STEPS = 6_000;
@@ -34,7 +34,7 @@ final class StoreModelTest {
   private final TreeMap<Long, TreeMap<RowKey, Row>> begun = new TreeMap<>();
   private final List<SnapshotSource> pins = new ArrayList<>();
   private TreeMap<RowKey, Row> model = new TreeMap<>();
-  private Optional<Answer> running = Optional.empty();
+  private final TreeMap<Long, Answer> running = new TreeMap<>();
   private long index;
   private long durable;
   private int failures;
@@ -126,7 +126,7 @@ final class StoreModelTest {
   }
 
   private void begin(StoreWorld world, KvStore store, SplittableRandom random) {
-    if (running.isPresent()) {
+    if (running.size() == 3) {
       return;
     }
     switch (random.nextInt(8)) {
@@ -139,21 +139,44 @@ final class StoreModelTest {
     }
     index++;
     begun.put(index, new TreeMap<>(model));
-    running = Optional.of(StoreWorld.begin(store, index, "meta " + index));
+    long at = index;
+    running.put(at, StoreWorld.begin(store, at, "meta " + at, () -> requireWritten(store, at)));
+  }
+
+  /** A checkpoint that has waited for others has none of the changes that came meanwhile. */
+  private void requireWritten(KvStore store, long at) {
+    TreeMap<RowKey, Row> rows = new TreeMap<>();
+    try (PinnedRows pinned = store.pin()) {
+      assertThat(pinned.header().position().index()).isEqualTo(at);
+      for (Namespace namespace : namespaces) {
+        for (RowKind kind : RowKind.values()) {
+          RowCursor cursor = pinned.scan(namespace, kind, ByteString.EMPTY);
+          while (cursor.next()) {
+            rows.put(new RowKey(namespace, kind, cursor.key()), cursor.row());
+          }
+        }
+      }
+    } catch (StoreDamage damage) {
+      throw new AssertionError(damage);
+    }
+    assertThat(rows.equals(begun.get(at))).as("the rows of checkpoint %d", at).isTrue();
   }
 
   /** Takes note of how a checkpoint ended. */
   private void settled(StoreWorld world) {
-    if (running.isEmpty() || !(running.get().isDurable || running.get().failure.isPresent())) {
+    if (running.isEmpty()) {
       return;
     }
-    if (running.get().isDurable) {
+    Answer oldest = running.firstEntry().getValue();
+    if (oldest.isDurable) {
       successes++;
-      durable = index;
-    } else {
+      durable = running.firstKey();
+    } else if (oldest.failure.isPresent()) {
       failures++;
+    } else {
+      return;
     }
-    running = Optional.empty();
+    running.pollFirstEntry();
     world.disk().capacity(1L << 40);
     for (IoKind kind : IoKind.values()) {
       world.disk().fail(kind, 0);
@@ -183,7 +206,7 @@ final class StoreModelTest {
       store.close();
       world.settle();
     }
-    running = Optional.empty();
+    running.clear();
     SortedFileStore next = StoreScript.open(world, "s");
     long found = next.recovered().position().index();
     assertThat(found).isBetween(durable, index);

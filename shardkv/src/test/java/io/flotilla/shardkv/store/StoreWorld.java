@@ -75,7 +75,13 @@ public final class StoreWorld {
 
   /** Begins a checkpoint; what it answers shows after {@link #settle}. */
   static Answer begin(KvStore store, long index, String meta) {
+    return begin(store, index, meta, () -> {});
+  }
+
+  /** The same, and runs {@code onDurable} in the step in which it succeeds. */
+  static Answer begin(KvStore store, long index, String meta, Runnable onDurable) {
     Answer answer = new Answer();
+    answer.onDurable = onDurable;
     store.checkpoint(header(index), bytes(meta), answer);
     return answer;
   }
@@ -120,12 +126,14 @@ public final class StoreWorld {
 
   /** What a checkpoint answered. */
   static final class Answer implements StateMachine.CheckpointDone {
+    private Runnable onDurable = () -> {};
     boolean isDurable;
     Optional<DiskException> failure = Optional.empty();
 
     @Override
     public void durable() {
       isDurable = true;
+      onDurable.run();
     }
 
     @Override

@@ -32,6 +32,9 @@ public final class Cuts {
   /** The method that a client calls. */
   public static final String TAKE = "flotilla.internal.v1.Cuts/Take";
 
+  /** Begins the message of a failure if no node has answered, so that no group is to blame. */
+  public static final String NO_NODE = "deadline exceeded: ";
+
   /** A silent node is left after this time. It doubles when a call has needed most of it. */
   private static final long CALL_NANOS = 3_000_000_000L;
 
@@ -147,8 +150,11 @@ public final class Cuts {
       if (result.isDone()) {
         pending.remove(this);
       } else if (now >= deadlineNanos) {
-        String cause = obstacle.orElseGet(endpoints::cause);
-        fail(new FlotillaException(code, "no cut before the deadline: " + cause));
+        String why =
+            obstacle
+                .map("no cut before the deadline: "::concat)
+                .orElseGet(() -> NO_NODE + endpoints.cause());
+        fail(new FlotillaException(code, why));
       } else {
         String address = endpoints.current();
         seams

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends calls to the nodes that keep a view, again and again until their timeout. Any thread may
- * ask; the rest is owned by the loop.
+ * ask; the rest is owned by the loop. The stages of its futures run inside the loop's tasks, so
+ * they may use its state, and no application may get them.
  */
 final class PinCalls {
   private static final String SERVICE = "flotilla.internal.v1.Pins/";
@@ -74,7 +75,7 @@ final class PinCalls {
   }
 
   private final class PinCall {
-    private final CompletableFuture<PinResponse> result = loop.newFuture();
+    private final CompletableFuture<PinResponse> result = new CompletableFuture<>();
     private final Keeper keeper;
     private final String method;
     private final ByteString request;

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The pins of one view. Any thread may call, and the futures are completed on the loop. A read with
@@ -49,7 +50,9 @@ public final class PinnedView {
   private final int[] parts;
 
   private final AtomicBoolean isDropped = new AtomicBoolean();
-  private final CompletableFuture<Void> dropped;
+
+  /** Completes in a task of the loop, at the end of {@link #drop}. */
+  final CompletableFuture<Void> dropped = new CompletableFuture<>();
 
   /**
    * @param token has each shard once
@@ -60,7 +63,6 @@ public final class PinnedView {
     this.cluster = cluster;
     this.token = token;
     this.keepers = keepers;
-    this.dropped = views.seams.loop().newFuture();
     this.parts =
         new int[token.getPartsList().stream().mapToInt(ViewToken.Part::getShardsCount).sum()];
     for (int part = 0; part < token.getPartsCount(); part++) {
@@ -79,7 +81,7 @@ public final class PinnedView {
   public CompletableFuture<GetResponse> get(GetRequest get, long timeoutNanos) {
     Requests.checkKey(get.getKey());
     int shard = KeySlot.shard(get.getKey(), parts.length);
-    return Futures.map(
+    return forCaller(
         read(shard, Operation.newBuilder().setGet(get), timeoutNanos), Outcome::getGet);
   }
 
@@ -105,7 +107,7 @@ public final class PinnedView {
 
   /** Keeps the view for another minute, once it can be read. The result is the rows by shard. */
   public CompletableFuture<Map<Integer, Long>> keep(long timeoutNanos) {
-    CompletableFuture<Map<Integer, Long>> kept = views.seams.loop().newFuture();
+    CompletableFuture<Map<Integer, Long>> kept = new CompletableFuture<>();
     Map<Integer, Long> rows = new TreeMap<>();
     List<CompletableFuture<PinResponse>> answers = askAll("Keep", timeoutNanos);
     for (CompletableFuture<PinResponse> answer : answers) {
@@ -129,16 +131,21 @@ public final class PinnedView {
       var unused =
           allOf(askAll("Drop", DROP_NANOS)).whenComplete((all, failure) -> dropped.complete(null));
     }
-    return dropped();
+    return forCaller(dropped.copy(), done -> null);
   }
 
   boolean isDropped() {
     return isDropped.get();
   }
 
-  /** Completes at the end of {@link #drop}. */
-  CompletableFuture<Void> dropped() {
-    return dropped.copy();
+  /** Only a future of the loop keeps an application's stages out of the loop's tasks. */
+  private <S, T> CompletableFuture<T> forCaller(
+      CompletableFuture<S> inner, Function<S, T> convert) {
+    CompletableFuture<T> outer = views.seams.loop().newFuture();
+    Futures.onFailure(inner, outer::completeExceptionally);
+    Futures.onCancel(outer, () -> inner.cancel(false));
+    var unused = inner.thenAccept(value -> outer.complete(convert.apply(value)));
+    return outer;
   }
 
   private List<CompletableFuture<PinResponse>> askAll(String method, long timeoutNanos) {
@@ -152,7 +159,7 @@ public final class PinnedView {
   }
 
   private CompletableFuture<Outcome> read(int shard, Operation.Builder read, long timeoutNanos) {
-    CompletableFuture<Outcome> outcome = views.seams.loop().newFuture();
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     if (isDropped()) {
       outcome.completeExceptionally(new FlotillaException(Code.TOO_OLD, "the view is closed"));
       return outcome;

@@ -117,10 +117,10 @@ public final class Views {
   /** Drops the open views, fails all reads, and then runs {@code then}. */
   public void close(Runnable then) {
     inbox.close();
+    List<PinnedView> open = List.copyOf(held.keySet());
+    open.forEach(Views::drop);
     CompletableFuture<?>[] drops =
-        List.copyOf(held.keySet()).stream()
-            .map(PinnedView::drop)
-            .toArray(CompletableFuture<?>[]::new);
+        open.stream().map(view -> view.dropped).toArray(CompletableFuture<?>[]::new);
     var unused =
         CompletableFuture.allOf(drops)
             .thenRun(
@@ -145,7 +145,7 @@ public final class Views {
       PinnedCut cut, long deadlineNanos, Function<Opened, T> convert, CompletableFuture<T> result) {
     PinnedView view = viewOf(cut);
     renewLater(view);
-    var unusedEnd = view.dropped().thenRun(() -> handOver(view));
+    var unusedEnd = view.dropped.thenRun(() -> handOver(view));
     var unused =
         view.keep(deadlineNanos - seams.loop().nanoTime())
             .whenComplete(
@@ -156,11 +156,11 @@ public final class Views {
                     result.complete(convert.apply(new Opened(view, cut.cut(), groups(cut, rows))));
                   }
                 });
-    Futures.onFailure(
-        result,
-        failure -> {
-          var unusedDrop = view.drop();
-        });
+    Futures.onFailure(result, failure -> drop(view));
+  }
+
+  private static void drop(PinnedView view) {
+    var unused = view.drop();
   }
 
   /** A caller that never had the view has nothing to start again. */

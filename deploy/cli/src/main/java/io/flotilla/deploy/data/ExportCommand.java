@@ -1,6 +1,8 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Destination;
@@ -8,6 +10,7 @@ import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Progress;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.command.TypedPath;
+import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -29,8 +32,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description =
-        "Write every record as a line of JSON, sorted by the unsigned bytes of the key;"
-            + " import reads this format.")
+        "Write every record of one moment as a line of JSON, sorted by the unsigned bytes of the"
+            + " key; import reads this format.")
 public final class ExportCommand extends ClientCommand {
   private static final int PAGE_ROWS = 1_000;
 
@@ -42,6 +45,11 @@ public final class ExportCommand extends ClientCommand {
       paramLabel = "FILE",
       description = "Write to FILE, which only you can read. It is replaced when all is written.")
   private String file = "-";
+
+  @Option(
+      names = "--no-consistent",
+      description = "Read each page at its own moment. The export may then split transactions.")
+  private boolean isLive;
 
   public ExportCommand(Shell shell) {
     super(shell);
@@ -84,17 +92,37 @@ public final class ExportCommand extends ClientCommand {
 
   private long write(FlotillaClient client, OutputStream out, Progress progress)
       throws IOException {
-    ScanRequest.Builder scan =
-        ScanRequest.newBuilder().setPrefix(Arguments.key(prefix)).setLimit(PAGE_ROWS);
+    Range range = Range.prefix(Arguments.key(prefix)).limit(PAGE_ROWS);
+    try (RangeSource source = open(client, range)) {
+      return write(source, range.request().toBuilder(), out, progress);
+    }
+  }
+
+  /** Scripts must be able to export a cluster that is not yet upgraded. */
+  private RangeSource open(FlotillaClient client, Range range) {
+    try {
+      return RangeSource.open(client, range, !isLive);
+    } catch (FlotillaException refused) {
+      if (refused.code() != FlotillaException.Code.UNSUPPORTED) {
+        throw refused;
+      }
+      shell().warn("this export may split transactions, because " + Reasons.of(refused));
+      return RangeSource.open(client, range, false);
+    }
+  }
+
+  private static long write(
+      RangeSource source, ScanRequest.Builder scan, OutputStream out, Progress progress)
+      throws IOException {
     long records = 0;
-    CompletableFuture<ScanResponse> next = client.scan(scan.build());
+    CompletableFuture<ScanResponse> next = source.scan(scan.build());
     boolean more = true;
     while (more) {
-      ScanResponse page = await(next);
+      ScanResponse page = source.await(next);
       more = page.getMore();
       if (more) {
         // Fetch the next page while this one is written.
-        next = client.scan(scan.setAfter(page.getRows(page.getRowsCount() - 1).getKey()).build());
+        next = source.scan(scan.setAfter(page.getRows(page.getRowsCount() - 1).getKey()).build());
       }
       for (KeyValue row : page.getRowsList()) {
         JsonLine.write(

@@ -67,6 +67,9 @@ public final class ScanCommand extends ClientCommand {
           "Write a token to FILE, from which 'watch --from' gets the changes after this scan.")
   private Optional<Path> tokenFile = Optional.empty();
 
+  @Option(names = "--consistent", description = "List the keys as they were at one moment.")
+  private boolean isConsistent;
+
   public ScanCommand(Shell shell) {
     super(shell);
   }
@@ -84,8 +87,10 @@ public final class ScanCommand extends ClientCommand {
     }
     Range range = isReverse ? keys.range().reverse() : keys.range();
     RowPrinter printer = new RowPrinter(shell(), format);
-    print(client, isKeysOnly ? range.keysOnly() : range, printer);
-    printer.end();
+    try (RangeSource source = RangeSource.open(client, range, isConsistent)) {
+      print(source, isKeysOnly ? range.keysOnly() : range, printer);
+      printer.end();
+    }
     return Exit.DONE;
   }
 
@@ -101,7 +106,7 @@ public final class ScanCommand extends ClientCommand {
     }
   }
 
-  private void print(FlotillaClient client, Range range, RowPrinter printer) throws IOException {
+  private void print(RangeSource source, Range range, RowPrinter printer) throws IOException {
     long rows = 0;
     long bytes = 0;
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
@@ -111,7 +116,7 @@ public final class ScanCommand extends ClientCommand {
               .after(token.get())
               .limit((int) Math.min(limit - rows, PAGE_ROWS))
               .limitBytes((int) Math.min(limitBytes - bytes, Integer.MAX_VALUE));
-      ScanResponse response = await(client.scan(next.request()));
+      ScanResponse response = source.await(source.scan(next.request()));
       if (rows == 0 && tokenFile.isPresent()) {
         saveToken(response, tokenFile.get());
       }

@@ -39,6 +39,10 @@ final class RecoverCommandTest {
       String before = expect(0, "export");
       servers.kill(4);
       servers.kill(5);
+      Path good = Files.writeString(temp.resolve("good.jsonl"), before);
+      expect(1, "export", "--timeout", "2s", "--file", good.toString());
+      assertThat(err.toString(StandardCharsets.UTF_8)).contains("no cut", "group");
+      assertThat(good).hasContent(before);
       String save = temp.resolve("save").toString();
 
       expect(2, "ctl", "recover", "--force", "all,2", "--save", save);

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -20,6 +21,7 @@ import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.View;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.certs.CertificateDirectory;
@@ -349,6 +351,30 @@ final class UsersTest {
                       .map(outcome -> outcome.getRefusal().getCode())
                       .containsExactly(
                           Refusal.Code.CODE_UNSPECIFIED, Refusal.Code.PERMISSION_DENIED));
+    }
+  }
+
+  @Test
+  void aUserReadsViewsWithItsOwnRightsAndWithinItsOwnLimit() {
+    ClientConfig config = writer("vic");
+    try (FlotillaClient vic = FlotillaClient.connect(config)) {
+      vic.put("vic/k", "v").join();
+      List<CompletableFuture<View>> views = Stream.generate(vic::view).limit(16).toList();
+      views.forEach(CompletableFuture::join);
+      View view = views.get(0).join();
+
+      assertThat(view.get("vic/k").join()).contains("v");
+      assertThat(view.count(Range.prefix("vic/")).join()).isEqualTo(1);
+      assertThatThrownBy(view.get("other")::join).hasMessageContaining("role read on 'other'");
+      assertThatThrownBy(view.scan(Range.all())::join).hasMessageContaining("on all keys");
+      assertThatThrownBy(vic.backupView()::join).hasMessageContaining("backup right");
+      assertThatThrownBy(vic.view()::join).hasMessageContaining("16 views of user:vic");
+      try (GrpcRpc plain = new GrpcRpc(RpcLimits.DEFAULT, config.tls())) {
+        assertThat(ask(plain, "flotilla.v1.Views/Open", ByteString.EMPTY))
+            .isEqualTo(RpcFailure.Code.BUSY);
+      }
+      assertThat(run(byCertificate(admin), "count --consistent --prefix vic/").out().strip())
+          .isEqualTo("1");
     }
   }
 

@@ -3,33 +3,53 @@ package io.flotilla.bench.simulation.mix;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.Moment;
 import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.BackupView;
 import io.flotilla.client.ChangePage;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.GroupBackup;
+import io.flotilla.client.Range;
 import io.flotilla.client.ReplicaClient;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.VersionedValue;
+import io.flotilla.client.View;
+import io.flotilla.client.cut.Cut;
 import io.flotilla.shardkv.store.row.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * Backs up one group after another. Each shard of a backup must be that shard at one version, with
- * every write that had taken effect when the backup began.
+ * Backs up the cluster through views, and single groups as older tools do. Each shard of a backup
+ * must be that shard at one version, with every write that had taken effect when the backup began.
+ * In a view, that version is the one of its cut, however late the shard is read.
  */
 final class Backups implements Activity {
   private static final long PAUSE_NANOS_MAX = 1_500_000_000L;
 
-  private record Saved(Moment begin, GroupBackup backup, int shard, ChangePage page) {}
+  /** One in this many backups is of a single group. */
+  private static final int SINGLE_OF = 3;
+
+  private record Saved(
+      Moment begin, GroupBackup backup, int shard, ChangePage page, Optional<Cut> cut) {}
+
+  /** A page that begins at one end of all keys, and the number of all keys. */
+  private record Scanned(Cut cut, Range range, ScanPage page, long count) {}
 
   private final RandomGenerator random;
   private final List<Saved> saved = new ArrayList<>();
+  private final List<Scanned> scanned = new ArrayList<>();
   private long endNanos;
 
   Backups(RandomGenerator random) {
@@ -39,10 +59,10 @@ final class Backups implements Activity {
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
-    later(run, run.cluster.client("backup", Duration.ofSeconds(6)).replicas());
+    later(run, run.cluster.client("backup", Duration.ofSeconds(6)));
   }
 
-  private void later(Run run, ReplicaClient client) {
+  private void later(Run run, FlotillaClient client) {
     long pause = random.nextLong(PAUSE_NANOS_MAX);
     if (run.simulation.now() + pause < endNanos) {
       run.simulation.at(
@@ -50,34 +70,78 @@ final class Backups implements Activity {
     }
   }
 
-  private CompletableFuture<?> save(Run run, ReplicaClient client) {
+  private CompletableFuture<?> save(Run run, FlotillaClient client) {
+    if (random.nextInt(SINGLE_OF) == 0) {
+      return saveGroup(run, client.replicas());
+    }
+    Moment begin = run.applied.ledger().now();
+    // The next backup does not wait for the reads, so several views may be open.
+    return client.backupView().thenAccept(view -> readLater(run, client, begin, view));
+  }
+
+  /** Meanwhile keys change, shards move and nodes fail. */
+  private void readLater(Run run, FlotillaClient client, Moment begin, BackupView backup) {
+    run.simulation.at(
+        random.nextLong(PAUSE_NANOS_MAX),
+        "view is read",
+        () -> {
+          Optional<Cut> cut = Optional.of(backup.view().cut());
+          Stream<CompletableFuture<?>> groups =
+              backup.groups().values().stream()
+                  .map(group -> read(client.replicas(), begin, group, cut));
+          run.then(
+              CompletableFuture.allOf(
+                  Stream.concat(groups, Stream.of(scan(backup.view())))
+                      .toArray(CompletableFuture<?>[]::new)),
+              done -> backup.view().close());
+        });
+  }
+
+  private CompletableFuture<?> scan(View view) {
+    Range all = Range.all().limit(random.nextInt(1, 40));
+    Range range = random.nextBoolean() ? all : all.reverse();
+    return view.scan(range)
+        .thenAcceptBoth(
+            view.count(range),
+            (page, count) -> scanned.add(new Scanned(view.cut(), range, page, count)));
+  }
+
+  private CompletableFuture<?> saveGroup(Run run, ReplicaClient client) {
     List<GroupMembers> groups =
         List.copyOf(run.truth.controller().orElseThrow().map().groups().values());
     Moment begin = run.applied.ledger().now();
     return client
         .openBackup(groups.get(random.nextInt(groups.size())))
-        .thenCompose(backup -> read(client, begin, backup));
+        .thenCompose(
+            backup ->
+                read(client, begin, backup, Optional.empty())
+                    .handle((done, failure) -> backup)
+                    .thenCompose(client::closeBackup));
   }
 
   /** The rows of a shard fit in one page. */
-  private CompletableFuture<?> read(ReplicaClient client, Moment begin, GroupBackup backup) {
+  private CompletableFuture<?> read(
+      ReplicaClient client, Moment begin, GroupBackup backup, Optional<Cut> cut) {
     CompletableFuture<?>[] pages =
         backup.rows().keySet().stream()
             .map(
                 shard ->
                     client
                         .changes(backup, shard, ByteString.EMPTY, 0)
-                        .thenAccept(page -> saved.add(new Saved(begin, backup, shard, page))))
+                        .thenAccept(page -> saved.add(new Saved(begin, backup, shard, page, cut))))
             .toArray(CompletableFuture<?>[]::new);
-    return CompletableFuture.allOf(pages)
-        .handle((done, failure) -> backup)
-        .thenCompose(client::closeBackup);
+    return CompletableFuture.allOf(pages);
   }
 
   @Override
   public void judge(Run run, ReferenceModel model) {
     Ledger ledger = run.applied.ledger();
     for (Saved one : saved) {
+      Check.that(
+          one.cut().stream().allMatch(cut -> cut.position(one.shard()) == one.page().version()),
+          "views: shard %d is at version %d, and not at its cut",
+          one.shard(),
+          one.page().version());
       requireRows(one, ledger.rows(one.shard(), one.page().version()));
       List<Change> changes = ledger.of(one.shard());
       for (Change later : changes.subList((int) one.page().version(), changes.size())) {
@@ -89,6 +153,29 @@ final class Backups implements Activity {
       }
     }
     run.reached("shard backed up", saved.size());
+    scanned.forEach(one -> requirePage(one, ledger));
+    run.reached("view scanned", scanned.size());
+  }
+
+  private static void requirePage(Scanned one, Ledger ledger) {
+    TreeMap<ByteString, Row> rows = new TreeMap<>(KeyOrder.UNSIGNED);
+    for (int shard = 0; shard < one.cut().shardCount(); shard++) {
+      rows.putAll(ledger.rows(shard, one.cut().position(shard)));
+    }
+    List<ScanPage.Row> expected =
+        (one.range().request().getReverse() ? rows.descendingMap() : rows)
+            .entrySet().stream()
+                .limit(one.page().next().isPresent() ? one.page().rows().size() : rows.size())
+                .map(
+                    row ->
+                        new ScanPage.Row(
+                            row.getKey(),
+                            new VersionedValue(row.getValue().value(), row.getValue().counter())))
+                .toList();
+    Check.that(
+        one.page().rows().equals(expected) && one.count() == rows.size(),
+        "views: a page or a count differs from the rows at the %s",
+        one.cut());
   }
 
   private static void requireRows(Saved one, SortedMap<ByteString, Row> rows) {

@@ -29,5 +29,6 @@ final class ListTransactions implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("transaction on lists", run.recorder.transactions());
+    run.reached("view of all lists", lists.orElseThrow().views());
   }
 }

@@ -4,19 +4,25 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.View;
 import io.flotilla.sim.history.serial.Effect;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Makes random calls on {@link ListKeys}, and describes their effects for the history. */
 final class ListCalls {
@@ -60,6 +66,44 @@ final class ListCalls {
 
   Call snapshot(Sender sender, List<String> read) {
     return send(sender, Transaction.always(), read, NOTHING, NOTHING);
+  }
+
+  /** Reads all lists through a view, some by pages and some by gets, as one transaction. */
+  Call view(KeyValueStore store) {
+    return new Call(
+        store
+            .view()
+            .thenCompose(view -> readAll(view).whenComplete((effect, failure) -> view.close())),
+        List.of());
+  }
+
+  private CompletableFuture<List<Effect>> readAll(View view) {
+    Map<ByteString, VersionedValue> found = new TreeMap<>(KeyOrder.UNSIGNED);
+    Range range = Range.prefix(ListKeys.PREFIX).limit(random.nextInt(1, 6));
+    CompletableFuture<?> reads = pages(view, random.nextBoolean() ? range : range.reverse(), found);
+    for (String place : ListKeys.PLACES) {
+      ByteString key = copyFromUtf8(place);
+      reads =
+          reads
+              .thenCompose(done -> view.getVersioned(key))
+              .thenAccept(row -> row.ifPresent(value -> found.put(key, value)));
+    }
+    List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
+    return reads.thenApply(
+        done ->
+            List.of(NOTHING.reading(keys.saw(all, key -> Optional.ofNullable(found.get(key))))));
+  }
+
+  private static CompletableFuture<Void> pages(
+      View view, Range range, Map<ByteString, VersionedValue> found) {
+    return view.scan(range)
+        .thenCompose(
+            page -> {
+              page.rows().forEach(row -> found.put(row.key(), row.value()));
+              return page.next()
+                  .map(next -> pages(view, range.after(next), found))
+                  .orElseGet(CompletableFuture::allOf);
+            });
   }
 
   /** Compares, reads and writes random subsets of {@code among}, in both branches. */
@@ -115,7 +159,7 @@ final class ListCalls {
                       result.succeeded() || !otherwise.outdated().isEmpty(),
                       "a transaction without compares failed");
                   return List.of(
-                      (result.succeeded() ? then : otherwise).reading(keys.saw(read, result)));
+                      (result.succeeded() ? then : otherwise).reading(keys.saw(read, result::get)));
                 }),
         List.of(then, otherwise));
   }

@@ -1,7 +1,6 @@
 package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.TransactionResult;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.sim.history.serial.Effect;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -64,12 +64,12 @@ final class ListKeys {
     return read(key, found.map(VersionedValue::value));
   }
 
-  /** The same for a transaction that read {@code keys}, with all places or none. */
-  List<Effect.Read> saw(List<String> keys, TransactionResult result) {
+  /** The same for a transaction or a view that read {@code keys}, with all places or none. */
+  List<Effect.Read> saw(List<String> keys, Function<ByteString, Optional<VersionedValue>> result) {
     List<Effect.Read> reads = new ArrayList<>();
     List<String> moving = new ArrayList<>();
     for (String key : keys) {
-      Effect.Read read = saw(key, result.get(ByteString.copyFromUtf8(key)));
+      Effect.Read read = saw(key, result.apply(ByteString.copyFromUtf8(key)));
       if (PLACES.contains(key)) {
         // A list that is in two places shows its elements twice.
         moving.addAll(read.elements());

@@ -54,6 +54,7 @@ public final class TransactionWorkload {
   private final LateSteps lateSteps;
   private final int callers;
   private long endNanos;
+  private long views;
 
   public TransactionWorkload(SimCluster cluster, Recorder recorder, int callersMax) {
     this.cluster = cluster;
@@ -94,6 +95,7 @@ public final class TransactionWorkload {
     for (int caller = 0; caller < callers; caller++) {
       next(clients.get(caller % MACHINES), 0);
     }
+    nextView();
   }
 
   /**
@@ -146,6 +148,26 @@ public final class TransactionWorkload {
     List<String> all = Stream.concat(keys.names().stream(), ListKeys.PLACES.stream()).toList();
     last.record(calls.snapshot(last.store()::transact, all), TransactionWorkload::requireAnswer);
     awaitCalls();
+  }
+
+  /** A view begins at a beat, while the transactions of that beat are under way. */
+  private void nextView() {
+    TransactionClient client = clients.get(random.nextInt(MACHINES));
+    after(
+        BEAT_NANOS - simulation.now() % BEAT_NANOS + random.nextLong(4 * CALL_NANOS),
+        "view of all lists",
+        () ->
+            client.record(
+                calls.view(client.store()),
+                failure -> {
+                  views += failure.isEmpty() ? 1 : 0;
+                  nextView();
+                }));
+  }
+
+  /** How many views have read all lists beside the transactions. */
+  public long views() {
+    return views;
   }
 
   private static void requireAnswer(Optional<Throwable> failure) {

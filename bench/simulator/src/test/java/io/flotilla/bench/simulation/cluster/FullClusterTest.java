@@ -2,11 +2,14 @@ package io.flotilla.bench.simulation.cluster;
 
 import static io.flotilla.bench.simulation.cluster.PlacedCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import io.flotilla.client.View;
 import io.flotilla.raft.DiskState;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.raft.host.RaftHost;
@@ -19,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -83,6 +87,24 @@ final class FullClusterTest {
     awaitRoom();
 
     writeMore(stored.size() / 10);
+  }
+
+  @Test
+  void aFullClusterGivesAViewAndEndsItForItsSpace() {
+    start(1);
+    fill();
+    View view = scene.await(client.view());
+    scene.pass(STAYS_FULL_NANOS);
+    assertThat(scene.await(view.count(Range.all()))).isEqualTo(stored.size());
+
+    stored.forEach(key -> scene.await(client.delete(key(key))));
+    int capacity = stored.size();
+    stored.clear();
+    awaitRoom();
+    writeMore(capacity * 9 / 10);
+
+    assertThatThrownBy(() -> scene.await(view.count(Range.all())))
+        .hasMessageContaining("needs the space of the view's files");
   }
 
   private void start(long seed) {

@@ -11,6 +11,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
@@ -57,6 +58,15 @@ final class PortForwardTest {
         .hasSize(KEYS)
         .containsOnly(ROUNDS);
     scene.end();
+  }
+
+  @Test
+  void aViewIsReadThroughTheOneNode() {
+    FlotillaClient client = client(1);
+    scene.cluster().awaitLatestLevel();
+    IntStream.range(0, KEYS).forEach(i -> scene.await(client.put(key(i), X)));
+
+    assertThat(scene.await(scene.await(client.view()).count(Range.all()))).isEqualTo(KEYS);
   }
 
   @Test
