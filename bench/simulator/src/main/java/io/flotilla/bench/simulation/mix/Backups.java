@@ -41,6 +41,9 @@ final class Backups implements Activity {
   /** One in this many backups is of a single group. */
   private static final int SINGLE_OF = 3;
 
+  /** Longer than the rest after the longest pause of a cut. */
+  private static final Duration LAST_DEADLINE = Duration.ofSeconds(40);
+
   private record Saved(
       Moment begin, GroupBackup backup, int shard, ChangePage page, Optional<Cut> cut) {}
 
@@ -59,42 +62,54 @@ final class Backups implements Activity {
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
-    later(run, run.cluster.client("backup", Duration.ofSeconds(6)));
+    FlotillaClient client = run.cluster.client("backup", Duration.ofSeconds(6));
+    // Later views need a moment at which all groups serve, which few runs have.
+    saveView(run, client, nanos);
+    later(run, client);
   }
 
+  /** A backup does not wait for the one before, so several views may be open. */
   private void later(Run run, FlotillaClient client) {
     long pause = random.nextLong(PAUSE_NANOS_MAX);
     if (run.simulation.now() + pause < endNanos) {
       run.simulation.at(
-          pause, "backup", () -> run.then(save(run, client), done -> later(run, client)));
+          pause,
+          "backup",
+          () -> {
+            if (random.nextInt(SINGLE_OF) == 0) {
+              var unused = saveGroup(run, client.replicas());
+            } else {
+              saveView(run, client, PAUSE_NANOS_MAX);
+            }
+            later(run, client);
+          });
     }
   }
 
-  private CompletableFuture<?> save(Run run, FlotillaClient client) {
-    if (random.nextInt(SINGLE_OF) == 0) {
-      return saveGroup(run, client.replicas());
-    }
+  /** Reads the view at once, and again after keys have changed, shards moved and nodes failed. */
+  private void saveView(Run run, FlotillaClient client, long againNanosMax) {
     Moment begin = run.applied.ledger().now();
-    // The next backup does not wait for the reads, so several views may be open.
-    return client.backupView().thenAccept(view -> readLater(run, client, begin, view));
+    long againNanos = random.nextLong(againNanosMax);
+    run.then(
+        client.backupView(),
+        opened ->
+            opened.ifPresent(
+                backup -> {
+                  var unused = readView(client, begin, backup);
+                  run.simulation.at(
+                      againNanos,
+                      "view is read again",
+                      () ->
+                          run.then(readView(client, begin, backup), done -> backup.view().close()));
+                }));
   }
 
-  /** Meanwhile keys change, shards move and nodes fail. */
-  private void readLater(Run run, FlotillaClient client, Moment begin, BackupView backup) {
-    run.simulation.at(
-        random.nextLong(PAUSE_NANOS_MAX),
-        "view is read",
-        () -> {
-          Optional<Cut> cut = Optional.of(backup.view().cut());
-          Stream<CompletableFuture<?>> groups =
-              backup.groups().values().stream()
-                  .map(group -> read(client.replicas(), begin, group, cut));
-          run.then(
-              CompletableFuture.allOf(
-                  Stream.concat(groups, Stream.of(scan(backup.view())))
-                      .toArray(CompletableFuture<?>[]::new)),
-              done -> backup.view().close());
-        });
+  private CompletableFuture<?> readView(FlotillaClient client, Moment begin, BackupView backup) {
+    Optional<Cut> cut = Optional.of(backup.view().cut());
+    Stream<CompletableFuture<?>> groups =
+        backup.groups().values().stream().map(group -> read(client.replicas(), begin, group, cut));
+    return CompletableFuture.allOf(
+        Stream.concat(groups, Stream.of(scan(backup.view()))).toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<?> scan(View view) {
@@ -104,6 +119,15 @@ final class Backups implements Activity {
         .thenAcceptBoth(
             view.count(range),
             (page, count) -> scanned.add(new Scanned(view.cut(), range, page, count)));
+  }
+
+  /** After the repair, a view must succeed. */
+  @Override
+  public void finish(Run run) {
+    run.cluster.awaitLatestLevel();
+    try (View view = run.await(run.cluster.client("last view", LAST_DEADLINE).view())) {
+      run.await(scan(view));
+    }
   }
 
   private CompletableFuture<?> saveGroup(Run run, ReplicaClient client) {

@@ -135,8 +135,10 @@ public final class TransactionWorkload {
 
   /** On a healthy cluster: conflicting calls must all be answered. Then reads all keys at once. */
   public void finish() {
+    cluster.awaitLatestLevel();
     TransactionClient last = addClient("txn-last", Duration.ofSeconds(20), rpc -> rpc);
     for (int round = 0; round < CALM_ROUNDS; round++) {
+      last.record(calls.view(last.store()), TransactionWorkload::requireAnswer);
       for (int caller = 0; caller < callers; caller++) {
         last.record(
             calls.any(last.store(), last.store()::transact), TransactionWorkload::requireAnswer);
@@ -156,13 +158,10 @@ public final class TransactionWorkload {
     after(
         BEAT_NANOS - simulation.now() % BEAT_NANOS + random.nextLong(4 * CALL_NANOS),
         "view of all lists",
-        () ->
-            client.record(
-                calls.view(client.store()),
-                failure -> {
-                  views += failure.isEmpty() ? 1 : 0;
-                  nextView();
-                }));
+        () -> {
+          client.record(calls.view(client.store()), failure -> views += failure.isEmpty() ? 1 : 0);
+          nextView();
+        });
   }
 
   /** How many views have read all lists beside the transactions. */
