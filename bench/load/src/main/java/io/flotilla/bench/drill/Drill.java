@@ -66,6 +66,11 @@ public enum Drill {
     return this == FULL_DISK;
   }
 
+  /** Whether the nodes must keep the history of the feed on disk. */
+  public boolean needsHistory() {
+    return this == BACKUP;
+  }
+
   /** Whether it needs a node more than a group has replicas. */
   public boolean needsSpareNode() {
     return this == WIPE_NODE || this == REPLACE_NODE;

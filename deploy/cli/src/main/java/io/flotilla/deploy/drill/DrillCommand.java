@@ -168,12 +168,7 @@ public final class DrillCommand extends TlsCommand {
       DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(drill.word()));
       DrillScript script = DrillScript.of(drill);
       if (endpoints.isEmpty()) {
-        DrillGround ground =
-            drill.needsSmallDisks()
-                ? DrillGround.withSmallDisks(
-                    emptyDirectory(plan), freeBasePort(), progress(drill.word()))
-                : ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
-        reports.add(onOwnCluster(script, ground, plan));
+        reports.add(onOwnCluster(script, ground(drill, plan), plan));
       } else {
         reports.add(onGiven(script, plan));
       }
@@ -230,6 +225,16 @@ public final class DrillCommand extends TlsCommand {
     } catch (IOException unusable) {
       throw CommandFailure.usage("cannot use --report %s: %s", named, Reasons.of(unusable));
     }
+  }
+
+  private DrillGround ground(Drill drill, DrillRun.Plan plan) throws IOException {
+    if (drill.needsSmallDisks()) {
+      return DrillGround.withSmallDisks(
+          emptyDirectory(plan), freeBasePort(), progress(drill.word()));
+    }
+    return drill.needsHistory()
+        ? DrillGround.withHistory(emptyDirectory(plan), freeBasePort(), progress(drill.word()))
+        : ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
   }
 
   private DrillGround ground(String word, DrillRun.Plan plan, boolean withCuts, boolean withSpare)

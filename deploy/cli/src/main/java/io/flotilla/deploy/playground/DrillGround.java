@@ -82,6 +82,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
         progress);
   }
 
+  /** The same for three nodes that keep the history of the feed on disk. */
+  public static DrillGround withHistory(Path dir, int basePort, Consumer<String> progress) {
+    return new DrillGround(
+        new Layout(REPLICAS, GROUPS, REPLICAS, SHARDS, dir, basePort, false, Layout.FEED_HISTORY),
+        Optional.empty(),
+        progress);
+  }
+
   /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
     return Playground.portInUse(layout(Path.of("/"), basePort, true)).isEmpty();
