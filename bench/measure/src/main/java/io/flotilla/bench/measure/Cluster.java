@@ -49,6 +49,11 @@ final class Cluster {
   private int lastGid = GROUPS;
 
   Cluster(Site site, String name, Release release, boolean isSecure) throws Exception {
+    this(site, name, release, isSecure, /* keepsHistory= */ false);
+  }
+
+  Cluster(Site site, String name, Release release, boolean isSecure, boolean keepsHistory)
+      throws Exception {
     this.site = site;
     directory = site.directory(name);
     base = Site.freeBase(1, 2, 3, 101, 102, 103, 201, 202, 203);
@@ -56,7 +61,8 @@ final class Cluster {
     playground.command().addAll(List.of("--dir=" + directory, "--base-port=" + base));
     playground.command().add("--groups=" + GROUPS);
     // Figures are for a server's default settings. Older releases have no such history or flag.
-    if (site.output(release.command().toString(), "help", "playground").contains(NO_HISTORY)) {
+    if (!keepsHistory
+        && site.output(release.command().toString(), "help", "playground").contains(NO_HISTORY)) {
       playground.command().add(NO_HISTORY);
     }
     if (isSecure) {

@@ -1,19 +1,27 @@
 package io.flotilla.bench.measure;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** How long cuts pause the writers of a cluster under full load, and how often they succeed. */
 final class CutsPart {
   private static final Load TRANSFERS = Load.of(Workload.TRANSFER, 64).over(1_000, 0);
-  private static final int CUTS = 40;
+  private static final int CUTS = 30;
 
   /** Longer than the rest after a pause of 50 ms, so that no call includes that rest. */
   private static final long BETWEEN_MILLIS = 500;
+
+  /** Each turn opens a feed, which begins with a cut. */
+  private static final int FEED_TURN_MILLIS = 3_000;
 
   private static final String PAUSE = "flotilla_cut_pause_seconds";
 
@@ -43,8 +51,49 @@ final class CutsPart {
     part.underLoad(Load.PUT_MANY, table);
     part.underLoad(TRANSFERS, table);
     section.add(table);
+    section.add(part.withFeeds());
     if (lab.previous.isPresent()) {
       RatioParts.compareWithPrevious(lab, section, List.of(Load.PUT_MANY));
+    }
+  }
+
+  /** Compares puts on a cluster that keeps its history on disk with those on the shared one. */
+  private Table withFeeds() throws Exception {
+    Cluster feeding = new Cluster(lab.site(), "feed", lab.release, false, /* keepsHistory= */ true);
+    lab.driver.warm(feeding.store, List.of(Load.PUT_MANY));
+    FlotillaClient reader = lab.site().own(FlotillaClient.connect(feeding.config));
+    FeedSpec quiet = FeedSpec.prefix(ByteString.copyFromUtf8("quiet/"));
+    Turns plain = new Turns(new ArrayList<>());
+    Turns onlyCuts = new Turns(new ArrayList<>());
+    Turns allChanges = new Turns(new ArrayList<>());
+    for (int round = 0; round < lab.rounds; round++) {
+      turn(cluster, () -> Thread.sleep(lab.sized(FEED_TURN_MILLIS)), plain);
+      turn(feeding, () -> consume(reader, quiet), onlyCuts);
+      turn(feeding, () -> consume(reader, FeedSpec.all()), allChanges);
+    }
+    Table table = new Table("the cluster", "puts a second", "share");
+    table.row("keeps no history", plain.rate(), 1.0);
+    table.row(
+        "keeps it, and a feed reads only cuts", onlyCuts.rate(), onlyCuts.rate() / plain.rate());
+    table.row(
+        "keeps it, and a feed reads all changes",
+        allChanges.rate(),
+        allChanges.rate() / plain.rate());
+    return table;
+  }
+
+  private void turn(Cluster loaded, Driver.Event event, Turns turns) throws Exception {
+    turns.reports().addAll(lab.driver.during(event, loaded.store, Load.PUT_MANY).reports());
+  }
+
+  private void consume(FlotillaClient reader, FeedSpec spec) throws Exception {
+    long end = System.nanoTime() + lab.sized(FEED_TURN_MILLIS) * 1_000_000L;
+    try (Feed feed = reader.feed(spec).get()) {
+      while (System.nanoTime() - end < 0) {
+        feed.next().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (TimeoutException over) {
+      // The turn has ended without another event.
     }
   }
 
