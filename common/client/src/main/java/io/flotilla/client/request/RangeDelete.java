@@ -31,6 +31,11 @@ public final class RangeDelete {
   /** More would delay other callers, because a step occupies the main loop of each replica. */
   private static final int SHARDS_AT_ONCE = 2;
 
+  /** Steps that remove few keys cost little, so each shard that has so few adds a lane. */
+  private static final int FEW_KEYS = 100;
+
+  private static final int SPARSE_SHARDS_AT_ONCE = 16;
+
   /** After the first conflict, the leader delays other writers of the range. */
   private static final int CONFLICTS_MAX = 100;
 
@@ -162,6 +167,9 @@ public final class RangeDelete {
           step.setFrom(answer.getNext()).clearAll();
         }
       } else {
+        if (step.getStep().getIfUnchanged() && answer.getDeleted() <= FEW_KEYS) {
+          addLane(SPARSE_SHARDS_AT_ONCE);
+        }
         route = Optional.ofNullable(waiting.poll());
         step = first.toBuilder();
         conflicts = 0;
@@ -173,11 +181,18 @@ public final class RangeDelete {
         waiting.add(KeySlot.keyIn(shard * (KeySlot.SLOTS / shardCount)));
       }
       for (int i = 1; i < SHARDS_AT_ONCE; i++) {
-        ByteString next = waiting.poll();
-        if (next != null) {
-          lanes.incrementAndGet();
-          new Lane(first, next, false).run();
-        }
+        addLane(SHARDS_AT_ONCE);
+      }
+    }
+
+    private void addLane(int lanesMax) {
+      if (lanes.get() >= lanesMax) {
+        return;
+      }
+      ByteString next = waiting.poll();
+      if (next != null) {
+        lanes.incrementAndGet();
+        new Lane(first, next, false).run();
       }
     }
 
