@@ -418,11 +418,13 @@ final class UsersTest {
 
     run(nightly, "ctl backup " + temp.resolve("nightly")).succeeded();
     assertThat(run(nightly, "ctl user whoami").out()).contains("backup");
+    run(nightly, "feed --cuts 1").succeeded();
     run(nightly, "put k v").refused("role write");
     run(nightly, "ctl user list").refused("role admin");
     run(nightly, "ctl user backup-right admin").refused("role admin");
     user("backup-right nightly --remove").succeeded();
     run(nightly, "ctl backup " + temp.resolve("later")).refused("or the backup right");
+    run(nightly, "feed --cuts 1").refused("permission denied");
   }
 
   private static Path secret(String text) throws IOException {

@@ -10,7 +10,6 @@ import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
-import io.flotilla.client.watch.Watch;
 import io.flotilla.raft.host.DiskQuota;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -152,9 +151,8 @@ final class FeedHistoryTest extends WatchScene {
   }
 
   @Test
-  void noBatchEndsInsideATransactionInMemoryOrOnDisk() {
+  void noBatchFromTheDiskEndsInsideATransaction() {
     Cut start = begin(new HistoryLimits(16 << 20, AMPLE.age()));
-    Watch live = scene.await(client.watch(OF_ALL));
     ByteString value = copyFromUtf8("x".repeat(10_000));
     for (int i = 0; i < 8; i++) {
       scene.await(
@@ -164,7 +162,6 @@ final class FeedHistoryTest extends WatchScene {
                       IntStream.range(0, 5)
                           .mapToObj(key -> Transaction.put(copyFromUtf8(KEY + key), value))
                           .toList())));
-      assertThat(scene.await(live.next())).hasSize(5);
     }
     Feed feed = scene.await(client.feed(OFTEN.from(start.token())));
     List<Integer> sizes = new ArrayList<>();

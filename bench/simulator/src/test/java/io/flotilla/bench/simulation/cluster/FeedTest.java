@@ -4,10 +4,18 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.client.ClientConfig;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.cut.Cuts;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
@@ -15,6 +23,7 @@ import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +63,21 @@ final class FeedTest extends WatchScene {
     reader.awaitFreshCut(scene);
     assertThat((long) reader.changesAtCut.get(0))
         .isEqualTo(reader.cuts.get(0).position(SHARD) - start.position(SHARD));
+  }
+
+  @Test
+  void changesWaitWhileTheAnswerWithTheCutIsOnItsWay() {
+    FlotillaClient late =
+        FlotillaClient.over(
+            new ClientSeams(machine.loop("late"), new LateCuts(), machine.random("late")),
+            ClientConfig.of(List.of(ClusterNode.clientAddress(1))));
+    keepWriting(KEY);
+    FeedReader reader = new FeedReader(scene.await(late.feed(OFTEN)));
+    scene.until("three cuts come", () -> reader.cuts.size() >= 3);
+
+    long start = reader.cuts.get(0).position(SHARD);
+    assertThat(reader.changesAtCut)
+        .isEqualTo(reader.cuts.stream().map(cut -> (int) (cut.position(SHARD) - start)).toList());
   }
 
   @Test
@@ -153,6 +177,35 @@ final class FeedTest extends WatchScene {
         client.feed(OFTEN.from(WatchToken.of("other", 0, future))),
         FlotillaException.Code.INVALID_ARGUMENT);
     expectFailure(client.feed(OFTEN.every(Duration.ZERO)), FlotillaException.Code.INVALID_ARGUMENT);
+  }
+
+  private final class LateCuts implements Rpc {
+    @Override
+    public void ask(
+        String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+      long delay = method.equals(Cuts.TAKE) ? SECOND / 25 : 0;
+      rpc.ask(
+          address,
+          method,
+          request,
+          timeoutNanos,
+          new RpcReply() {
+            @Override
+            public void answer(ByteString response) {
+              scene.simulation().at(delay, "late answer", () -> reply.answer(response));
+            }
+
+            @Override
+            public void fail(RpcFailure failure) {
+              reply.fail(failure);
+            }
+          });
+    }
+
+    @Override
+    public RpcStream open(String address, String method, RpcStream.Listener listener) {
+      return rpc.open(address, method, listener);
+    }
   }
 
   private FeedReader follow(FeedSpec spec) {

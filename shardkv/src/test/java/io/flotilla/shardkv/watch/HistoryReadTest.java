@@ -1,0 +1,41 @@
+package io.flotilla.shardkv.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.v1.PollRequest;
+import io.flotilla.v1.PollResponse;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class HistoryReadTest {
+  private final History history = new History(4 << 20, () -> {});
+
+  @Test
+  void aFullResponseStillEndsWithAWholeLogEntryOfEachShard() {
+    List<Segment> segments = List.of(history.open(0, 0), history.open(1, 0));
+    ByteString value = ByteString.copyFrom(new byte[10_000]);
+    for (int change = 0; change < 20; change++) {
+      for (Segment segment : segments) {
+        history.append(
+            segment,
+            new AppliedChange(
+                value.substring(0, 1), 0, Optional.of(value), 0, false, segment.joins(change / 5)));
+      }
+    }
+    PollRequest request =
+        PollRequest.newBuilder()
+            .setIsPrefix(true)
+            .addAllShards(List.of(0, 1))
+            .addAllPositions(List.of(0L, 0L))
+            .build();
+    Poll poll = new Poll(request, due -> {});
+    PollResponse.Builder response = PollResponse.newBuilder();
+
+    new HistoryRead(history, poll, new WatchStats(), response).readAll();
+
+    assertThat(poll.positions).containsExactly(10, 5);
+    assertThat(response.getChangesCount()).isEqualTo(15);
+  }
+}
