@@ -140,6 +140,7 @@
         <disallow pkg="io.flotilla.shardkv"/>
       </subpackage>
       <subpackage name="table">
+        <allow pkg="net.jpountz.lz4"/>
         <allow pkg="org.mapdb"/>
         <allow pkg="io.flotilla.shardkv.store.table"/>
       </subpackage>

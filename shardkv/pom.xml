@@ -37,11 +37,9 @@
       <groupId>org.mapdb</groupId>
       <artifactId>mapdb</artifactId>
     </dependency>
-    <!-- MapDB loads its hash function at the start. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>

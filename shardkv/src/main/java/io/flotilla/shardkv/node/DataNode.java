@@ -35,6 +35,7 @@ import io.flotilla.shardkv.watch.WatchService;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /** A running data node: follows the map and serves the groups assigned to it. Owned by the loop. */
 public final class DataNode {
@@ -90,7 +91,8 @@ public final class DataNode {
     this.pins = new ViewPins(node, clock);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
-    this.groups = new LocalGroups(node, sizes, storeSeams(store), new Replicas());
+    this.groups =
+        new LocalGroups(node, sizes, storeSeams(store, node.level()::value), new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, controllers);
@@ -216,9 +218,15 @@ public final class DataNode {
     return operations.map().map(ShardMap::version).orElse(-1L) < map.version();
   }
 
-  private StoreSeams storeSeams(StoreSizes sizes) {
+  private StoreSeams storeSeams(StoreSizes sizes, IntSupplier level) {
     return new StoreSeams(
-        seams.disk(), seams.loop(), seams.fileLoop(), seams.readLoop(), sizes, seams.meter());
+        seams.disk(),
+        seams.loop(),
+        seams.fileLoop(),
+        seams.readLoop(),
+        sizes,
+        level,
+        seams.meter());
   }
 
   /**

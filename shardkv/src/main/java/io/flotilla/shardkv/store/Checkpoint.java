@@ -76,11 +76,10 @@ final class Checkpoint {
     byte[] tableKey = TableKey.of(namespace, kind, key);
     long fingerprint = KeyFilter.fingerprint(tableKey);
     for (Layer layer : layers) {
-      Optional<TableFile> table = layer.tableFor(tableKey);
-      Optional<byte[]> record =
-          table.isPresent() ? table.get().find(tableKey, fingerprint) : Optional.empty();
-      if (record.isPresent()) {
-        return table.get().row(tableKey, record.get());
+      Optional<TableFile.Found> found =
+          layer.find(tableKey, fingerprint, layer == layers.get(layers.size() - 1));
+      if (found.isPresent()) {
+        return found.get().row;
       }
       if (layer.hidesBelow(namespace)) {
         break;
@@ -107,14 +106,12 @@ final class Checkpoint {
     return false;
   }
 
-  /**
-   * The layers with {@code merged} replaced by {@code by}, which goes on top if none were merged.
-   */
-  List<Layer> replaced(List<Layer> merged, Optional<Layer> by) {
+  /** The layers with {@code merged} replaced by {@code by}, which go on top if none were merged. */
+  List<Layer> replaced(List<Layer> merged, List<Layer> by) {
     List<Layer> result = new ArrayList<>(layers);
     int at = merged.isEmpty() ? 0 : result.indexOf(merged.get(0));
     result.subList(at, at + merged.size()).clear();
-    by.ifPresent(layer -> result.add(at, layer));
+    result.addAll(at, by);
     return result;
   }
 

@@ -7,16 +7,20 @@ import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.AppendFile;
 import io.flotilla.shardkv.store.table.BadSectors;
+import io.flotilla.shardkv.store.table.TableCache;
 import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * The files of one store. The manifest is the only commit point: files that it does not list are
@@ -29,9 +33,14 @@ final class CheckpointDirectory {
 
   private final Disk disk;
   private final MappedFiles mapped;
+  private final TableCache cache;
   private final String path;
   private final AtomicLong diskBytes = new AtomicLong();
   private final TreeMap<String, Integer> uses = new TreeMap<>();
+
+  /** The tables that were opened or written, and whose files are not discarded. */
+  private final TreeMap<Long, TableFile> opened = new TreeMap<>();
+
   private final List<Long> doubtful = new ArrayList<>();
   private Checkpoint current = Checkpoint.NONE;
   private long lastNumber;
@@ -41,6 +50,7 @@ final class CheckpointDirectory {
   CheckpointDirectory(StoreSeams seams, String path) {
     this.disk = seams.disk();
     this.mapped = seams.mapped();
+    this.cache = seams.cache();
     this.path = path;
   }
 
@@ -55,18 +65,22 @@ final class CheckpointDirectory {
     disk.dirSync("");
     Manifest manifest = readManifest();
     deleteLeftovers(manifest.fileNames());
-    current = openTables(manifest);
+    current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
     return current;
   }
 
-  /** Opens the tables a manifest names, reading all of them once. */
-  Checkpoint openTables(Manifest manifest) throws DiskException, StoreDamage {
+  /** Opens the tables that a manifest names, and reads those that {@code needsCheck} selects. */
+  Checkpoint openTables(Manifest manifest, Predicate<TableEntry> needsCheck)
+      throws DiskException, StoreDamage {
     List<Layer> layers = new ArrayList<>();
     for (LayerEntry layer : manifest.layers()) {
       List<TableFile> tables = new ArrayList<>();
       for (TableEntry entry : layer.tables()) {
-        tables.add(TableFile.open(disk, path, entry));
+        if (needsCheck.test(entry)) {
+          TableFile.verify(disk, path, entry);
+        }
+        tables.add(register(TableFile.open(disk, path, entry, cache)));
       }
       layers.add(new Layer(layer, tables));
     }
@@ -102,6 +116,7 @@ final class CheckpointDirectory {
 
   void close() {
     isClosed = true;
+    opened.values().forEach(TableFile::dropFilter);
   }
 
   /** Bytes of the tables of all retained checkpoints. Any loop. */
@@ -109,8 +124,20 @@ final class CheckpointDirectory {
     return diskBytes.get();
   }
 
-  TableWriter createTable(long number) throws DiskException {
-    return new TableWriter(disk, path, number);
+  TableWriter createTable(long number, TableFormat format) throws DiskException {
+    return new TableWriter(disk, path, number, format, cache);
+  }
+
+  /** Finishes a new table. Its filter is loaded now, while that needs no read from the disk. */
+  TableFile finishTable(TableWriter writer, boolean isOldest) throws DiskException, StoreDamage {
+    TableFile table = register(writer.finish());
+    table.loadFilter(isOldest);
+    return table;
+  }
+
+  private TableFile register(TableFile table) {
+    opened.put(table.entry().number(), table);
+    return table;
   }
 
   AppendFile create(String name) throws DiskException {
@@ -179,6 +206,11 @@ final class CheckpointDirectory {
     return disk.freeSpace();
   }
 
+  /** Whether a retained checkpoint has the table. */
+  boolean keeps(TableEntry table) {
+    return uses.containsKey(table.tableName());
+  }
+
   /** Keeps the files of a checkpoint until it is released. */
   void retain(Checkpoint checkpoint) {
     for (TableEntry table : checkpoint.manifest().tables()) {
@@ -205,6 +237,7 @@ final class CheckpointDirectory {
 
   /** Deletes a table's files, best effort. The next {@link #open} removes any leftovers. */
   void discard(long number) {
+    Optional.ofNullable(opened.remove(number)).ifPresent(TableFile::dropFilter);
     for (String name : List.of(TableEntry.tableName(number), TableEntry.valuesName(number))) {
       try {
         mapped.deleteUnread(path + "/" + name);
@@ -227,14 +260,15 @@ final class CheckpointDirectory {
       BadSectors.read(manifestPath, file, 0, bytes);
       ByteString whole = ByteString.copyFrom(bytes.flip());
       int version = ManifestCodec.versionOf(whole).orElse(ManifestCodec.VERSION);
-      if (version != ManifestCodec.VERSION) {
+      if (!ManifestCodec.reads(version)) {
         // Not reported as damage, which would discard files that another release can read.
         throw new DiskException.Broken(
             String.format(
                 Locale.ROOT,
-                "%s is of format version %d, and this program reads version %d",
+                "%s is of format version %d, and this program reads versions %d and %d",
                 manifestPath,
                 version,
+                ManifestCodec.PLAIN_VERSION,
                 ManifestCodec.VERSION));
       }
       return ManifestCodec.decode(whole)

@@ -70,7 +70,7 @@ final class CheckpointSink implements SnapshotSink {
     Manifest staged = manifest.get();
     Checkpoint checkpoint;
     try {
-      checkpoint = directory.openTables(staged);
+      checkpoint = directory.openTables(staged, table -> true);
       directory.draft(staged);
     } catch (StoreDamage e) {
       abort();

@@ -5,12 +5,13 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes a layer and commits it, as a new checkpoint or as a merge. Two writers may run on one
- * store if they merge different layers. Works in slices, on the file loop.
+ * Writes a layer and commits it, as a new checkpoint or as one step of a merge. Several writers may
+ * run on one store if they merge different layers. Works in slices, on the file loop.
  */
 final class CheckpointWriter {
   /**
@@ -19,6 +20,7 @@ final class CheckpointWriter {
    * @param heading the new checkpoint's position and metadata; empty for a merge
    * @param base the checkpoint that holds the layers to merge
    * @param sources the inputs of the new layer; its older layers are left out if space is short
+   * @param step what a merge takes now, or all namespaces of a checkpoint
    * @param freshBytes the size of the changes from memory
    * @param begunAfter the restore count at the start; another restore cancels the plan
    */
@@ -26,6 +28,7 @@ final class CheckpointWriter {
       Optional<Heading> heading,
       Checkpoint base,
       LayerWriter.Sources sources,
+      MergeRules.Step step,
       long freshBytes,
       long begunAfter) {}
 
@@ -34,8 +37,8 @@ final class CheckpointWriter {
 
   /** Receives the result once, on the file loop; never if the store was closed. */
   interface Listener {
-    /** The checkpoint is committed and retained. */
-    void written(Checkpoint checkpoint);
+    /** The checkpoint is committed and retained. It has {@code layers} in place of the inputs. */
+    void written(Checkpoint checkpoint, List<Layer> layers);
 
     /** The previous checkpoint is still current. After Broken, either one may be. */
     void failed(DiskException failure);
@@ -47,8 +50,10 @@ final class CheckpointWriter {
   private final CheckpointDirectory directory;
   private final EventLoop fileLoop;
   private final MergeSpace space;
+  private final MergeTurns turns;
   private final Plan plan;
   private final LayerWriter.Sources sources;
+  private final long inputBytes;
   private final long promisedBytes;
   private final Listener listener;
   private final LayerWriter writer;
@@ -58,12 +63,14 @@ final class CheckpointWriter {
     this.directory = directory;
     this.fileLoop = seams.fileLoop();
     this.space = seams.space();
+    this.turns = seams.turns();
     this.plan = plan;
     this.sources = plan.sources().newest(layers);
+    this.inputBytes = sources.layers().stream().mapToLong(each -> each.entry().size()).sum();
     this.promisedBytes =
-        plan.freshBytes() + sources.layers().stream().mapToLong(each -> each.entry().size()).sum();
+        plan.heading().isPresent() ? plan.freshBytes() + inputBytes : plan.step().bytes();
     this.listener = listener;
-    this.writer = new LayerWriter(directory, sources);
+    this.writer = new LayerWriter(directory, sources, plan.step().namespaces());
   }
 
   /** Begins to write; called on the loop that knows {@code plan.base()} to be retained. */
@@ -86,18 +93,33 @@ final class CheckpointWriter {
    */
   private static int fitting(Plan plan, long roomBytes) throws DiskException {
     int wanted = plan.sources().layers().size();
-    int count =
-        MergeRules.fitting(plan.base().manifest().layers(), wanted, roomBytes - plan.freshBytes());
-    if (plan.heading().isEmpty() && count < Math.min(wanted, MergeRules.DELTAS_MAX - 1)) {
+    if (plan.heading().isPresent()) {
+      return MergeRules.fitting(
+          plan.base().manifest().layers(), wanted, roomBytes - plan.freshBytes());
+    }
+    if (plan.step().bytes() > roomBytes) {
       throw new DiskException.Full("no space to merge " + wanted + " layers");
     }
-    return count;
+    return wanted;
   }
 
   private void start() {
     directory.retain(plan.base());
     space.promise(promisedBytes);
-    run();
+    if (plan.heading().isPresent()) {
+      run();
+    } else {
+      later();
+    }
+  }
+
+  private void later() {
+    if (plan.heading().isPresent()) {
+      fileLoop.execute(this::run);
+    } else {
+      turns.add(
+          inputBytes, directory.current().layers().size() >= MergeRules.LAYERS_BEHIND, this::run);
+    }
   }
 
   /** Writes one slice and schedules the next. */
@@ -111,12 +133,13 @@ final class CheckpointWriter {
       fail(new DiskException.Full("a restored checkpoint took the place of the one being written"));
       return;
     }
-    long startNanos = fileLoop.nanoTime();
+    List<Layer> layers = List.of();
     Optional<Checkpoint> next = Optional.empty();
     try {
       directory.settle();
       if (writer.writeSlice()) {
-        next = Optional.of(next());
+        layers = replacements();
+        next = Optional.of(next(layers));
         directory.draft(next.get().manifest());
       }
     } catch (DiskException e) {
@@ -128,24 +151,35 @@ final class CheckpointWriter {
       return;
     }
     if (next.isPresent()) {
-      commit(next.get());
-    } else if (plan.heading().isPresent()) {
-      fileLoop.execute(this::run);
+      commit(next.get(), layers);
     } else {
-      // A merge is not urgent, so it uses at most half of the loop's time.
-      fileLoop.schedule(fileLoop.nanoTime() - startNanos, this::run);
+      later();
     }
   }
 
-  /** The current checkpoint with the new layer replacing its inputs. */
-  private Checkpoint next() {
+  /** What is left of the inputs. The new rows go into the oldest of them. */
+  private List<Layer> replacements() {
+    List<Layer> inputs = sources.layers();
+    if (inputs.isEmpty()) {
+      return writer.layer().stream().toList();
+    }
+    List<Layer> layers = new ArrayList<>();
+    for (int i = 0; i < inputs.size(); i++) {
+      Optional<Layer> merged = i == inputs.size() - 1 ? writer.layer() : Optional.empty();
+      inputs.get(i).after(plan.step(), merged).ifPresent(layers::add);
+    }
+    return layers;
+  }
+
+  /** The current checkpoint with {@code replacements} in place of the inputs. */
+  private Checkpoint next(List<Layer> replacements) {
     Manifest now = directory.current().manifest();
     Heading heading = plan.heading().orElse(new Heading(now.header(), now.meta()));
-    List<Layer> layers = directory.current().replaced(sources.layers(), writer.layer());
+    List<Layer> layers = directory.current().replaced(sources.layers(), replacements);
     return new Checkpoint(heading.header(), heading.meta(), layers);
   }
 
-  private void commit(Checkpoint next) {
+  private void commit(Checkpoint next, List<Layer> layers) {
     try {
       directory.commitDraft(next, writer.numbers());
     } catch (DiskException e) {
@@ -154,7 +188,7 @@ final class CheckpointWriter {
       return;
     }
     release();
-    listener.written(next);
+    listener.written(next, layers);
   }
 
   private void fail(DiskException failure) {

@@ -39,7 +39,7 @@ final class FiledRows {
 
   private boolean isClosed;
 
-  /** Reads all files once. Blocks: on the file loop. */
+  /** Blocks: on the file loop. */
   FiledRows(StoreSeams seams, String path) throws DiskException, StoreDamage {
     this.seams = seams;
     this.directory = new CheckpointDirectory(seams, path);
@@ -51,7 +51,7 @@ final class FiledRows {
   /** Starts the scrubber and sets the listener for all damage found. */
   void onDamage(Consumer<StoreDamage> listener) {
     onDamage = listener;
-    new Scrubber(seams, directory, () -> newest, this::damaged).start();
+    new Scrubber(seams, directory, this::damaged).start();
   }
 
   SnapshotHeader header() {
@@ -228,7 +228,10 @@ final class FiledRows {
   SnapshotSource openSnapshot() {
     Checkpoint pinned = newest;
     return new CheckpointSource(
-        pinned, damage -> seams.loop().execute(() -> damaged(damage)), pin(pinned));
+        directory.path(),
+        pinned,
+        damage -> seams.loop().execute(() -> damaged(damage)),
+        pin(pinned));
   }
 
   PinnedRows pin() {

@@ -10,18 +10,14 @@ import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.StoredRow;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /** One immutable layer of a checkpoint: sorted tables with the entries of some keys. Any loop. */
 final class Layer {
-  /** A long walk reads several pairs at a time, because each mapped read calls into the JVM. */
-  private static final int AHEAD_PAIRS_MAX = 16;
-
   private final LayerEntry entry;
   private final List<TableFile> tables;
   private final TreeSet<Namespace> hidden = new TreeSet<>();
@@ -76,10 +72,15 @@ final class Layer {
     return !hidden.isEmpty() && hidden.contains(namespace);
   }
 
-  /** The only table that can have a key. */
-  Optional<TableFile> tableFor(byte[] tableKey) {
-    int table = tableOf(tableKey);
-    return table < 0 ? Optional.empty() : Optional.of(tables.get(table));
+  /** The layer's row or removal marker for a key. */
+  Optional<TableFile.Found> find(byte[] tableKey, long fingerprint, boolean isOldest)
+      throws StoreDamage {
+    int at = tableOf(tableKey);
+    if (at < 0) {
+      return Optional.empty();
+    }
+    tables.get(at).loadFilter(isOldest);
+    return tables.get(at).find(tableKey, fingerprint);
   }
 
   /** Whether the layer may have the key. Reads no files. */
@@ -90,8 +91,45 @@ final class Layer {
 
   /** Whether the layer has a row or a removal marker for the key. */
   boolean has(byte[] tableKey, long fingerprint) throws StoreDamage {
-    int table = tableOf(tableKey);
-    return table >= 0 && tables.get(table).find(tableKey, fingerprint).isPresent();
+    return find(tableKey, fingerprint, false).isPresent();
+  }
+
+  /**
+   * This layer with {@code merged} in place of the namespaces of a step. The merge's earlier steps
+   * have left no table that has keys on both sides of this one's start.
+   */
+  Optional<Layer> after(MergeRules.Step step, Optional<Layer> merged) {
+    Optional<Namespace> next = step.next();
+    byte[] from = step.first().map(TableKey::startOf).orElse(new byte[0]);
+    List<TableFile> kept = new ArrayList<>();
+    List<NamespaceEntry> namespaces = new ArrayList<>();
+    tables.stream()
+        .filter(table -> Arrays.compareUnsigned(table.firstKey(), from) < 0)
+        .forEach(kept::add);
+    entry.namespaces().stream()
+        .filter(each -> Arrays.compareUnsigned(TableKey.startOf(each.namespace()), from) < 0)
+        .forEach(namespaces::add);
+    merged.ifPresent(layer -> kept.addAll(layer.tables));
+    merged.ifPresent(layer -> namespaces.addAll(layer.entry.namespaces()));
+    List<NamespaceEntry> later =
+        entry.namespaces().stream()
+            .filter(each -> next.isPresent() && each.namespace().compareTo(next.get()) >= 0)
+            .toList();
+    if (!later.isEmpty()) {
+      kept.addAll(tablesFrom(TableKey.startOf(next.orElseThrow())));
+      namespaces.addAll(later);
+    }
+    // The overhead of the parts that stay is unknown, so a sweep may have to measure it.
+    return of(kept, namespaces, merged.map(Layer::overheadBytes).orElse(0L));
+  }
+
+  private List<TableFile> tablesFrom(byte[] key) {
+    int at = tableOf(key);
+    List<TableFile> rest = new ArrayList<>(tables.subList(Math.max(0, at), tables.size()));
+    if (at >= 0) {
+      rest.set(0, rest.get(0).startingAt(key));
+    }
+    return rest;
   }
 
   /** Walks the entries of a namespace and kind, from a {@link Direction#start}. */
@@ -126,9 +164,7 @@ final class Layer {
     private final byte[] to;
     private final boolean isForward;
     private int table;
-    private Optional<Iterator<Map.Entry<byte[], byte[]>>> pairs = Optional.empty();
-    private List<Map.Entry<byte[], byte[]>> ahead = List.of();
-    private int taken;
+    private Optional<TableFile.Cursor> cursor = Optional.empty();
     private ByteString key = ByteString.EMPTY;
     private Optional<StoredRow> row = Optional.empty();
 
@@ -158,20 +194,17 @@ final class Layer {
     public void advance() throws StoreDamage {
       while (!atEnd()) {
         TableFile file = tables.get(table);
-        if (pairs.isEmpty()) {
-          pairs = Optional.of(isForward ? file.walk(from, to) : file.walkBack(from, to));
+        if (cursor.isEmpty()) {
+          cursor =
+              Optional.of(file.walk(from, to, isForward ? Direction.FORWARD : Direction.BACKWARD));
         }
-        if (taken == ahead.size()) {
-          ahead = file.next(pairs.get(), isForward ? Math.min(taken + 1, AHEAD_PAIRS_MAX) : 1);
-          taken = 0;
-        }
-        if (!ahead.isEmpty()) {
-          Map.Entry<byte[], byte[]> pair = ahead.get(taken++);
-          key = TableKey.keyOf(pair.getKey());
-          row = file.row(pair.getKey(), pair.getValue());
+        Optional<TableFile.Found> found = cursor.get().next();
+        if (found.isPresent()) {
+          key = TableKey.keyOf(found.get().key);
+          row = found.get().row;
           return;
         }
-        pairs = Optional.empty();
+        cursor = Optional.empty();
         if (isForward) {
           table = Arrays.compareUnsigned(file.firstKey(), to) >= 0 ? tables.size() : table + 1;
         } else {

@@ -9,6 +9,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.table.TableWriter;
 import io.flotilla.shardkv.store.walk.LayerWalk;
@@ -16,6 +17,7 @@ import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -50,7 +52,12 @@ final class LayerWriter {
    * @param isOldest whether no layer remains below, so that removal markers can be dropped
    * @param tableBytesMax the size at which a new table is started
    */
-  record Sources(Overlay overlay, List<Layer> layers, boolean isOldest, long tableBytesMax) {
+  record Sources(
+      Overlay overlay,
+      List<Layer> layers,
+      boolean isOldest,
+      long tableBytesMax,
+      TableFormat format) {
     Sources {
       layers = List.copyOf(layers);
     }
@@ -58,7 +65,20 @@ final class LayerWriter {
     /** The same with only the newest {@code count} layers. */
     Sources newest(int count) {
       return new Sources(
-          overlay, layers.subList(0, count), isOldest && count == layers.size(), tableBytesMax);
+          overlay,
+          layers.subList(0, count),
+          isOldest && count == layers.size(),
+          tableBytesMax,
+          format);
+    }
+
+    /** The namespaces of all inputs. */
+    TreeSet<Namespace> namespaces() {
+      TreeSet<Namespace> known = new TreeSet<>(overlay.namespaces());
+      layers.stream()
+          .flatMap(layer -> layer.entry().namespaces().stream())
+          .forEach(entry -> known.add(entry.namespace()));
+      return known;
     }
 
     private boolean hidesBelow(Namespace namespace) {
@@ -82,14 +102,11 @@ final class LayerWriter {
   /** One table of one namespace. */
   private record Part(Namespace namespace, RowKind kind) {}
 
-  LayerWriter(CheckpointDirectory directory, Sources sources) {
+  /** Writes only the namespaces of {@code wanted}, which ascend. */
+  LayerWriter(CheckpointDirectory directory, Sources sources, Collection<Namespace> wanted) {
     this.directory = directory;
     this.sources = sources;
-    TreeSet<Namespace> known = new TreeSet<>(sources.overlay().namespaces());
-    sources.layers().stream()
-        .flatMap(layer -> layer.entry().namespaces().stream())
-        .forEach(entry -> known.add(entry.namespace()));
-    for (Namespace namespace : known) {
+    for (Namespace namespace : wanted) {
       for (RowKind kind : RowKind.values()) {
         parts.add(new Part(namespace, kind));
       }
@@ -149,14 +166,14 @@ final class LayerWriter {
     if (slot.row().isEmpty() && sources.isOldest()) {
       return 0;
     }
-    if (writer.isPresent() && writer.get().bytes() >= tableBytesMax) {
+    if (writer.isPresent() && writer.get().isFull(tableBytesMax)) {
       finishTable();
     }
     if (writer.isEmpty()) {
       tableBytesMax = MergeRules.tableBytes(sources.tableBytesMax(), directory.freeBytes());
       long number = directory.nextNumber();
       numbers.add(number);
-      writer = Optional.of(directory.createTable(number));
+      writer = Optional.of(directory.createTable(number, sources.format()));
     }
     writer.get().put(TableKey.of(part.namespace(), part.kind(), key), slot);
     return count(part.kind(), key, slot);
@@ -175,7 +192,7 @@ final class LayerWriter {
   private void finishTable() throws DiskException, StoreDamage {
     if (writer.isPresent()) {
       TableWriter done = writer.get();
-      tables.add(done.finish());
+      tables.add(directory.finishTable(done, sources.isOldest()));
       done.close();
       writer = Optional.empty();
     }

@@ -25,6 +25,11 @@ record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers)
     return layers.stream().flatMap(layer -> layer.tables().stream()).toList();
   }
 
+  /** Whether it has tables that nodes below feature level 4 cannot read. */
+  boolean needsFourthLevel() {
+    return tables().stream().anyMatch(table -> !table.start().isEmpty());
+  }
+
   /** Bytes of all files it names. */
   long fileBytes() {
     return tables().stream().mapToLong(TableEntry::bytes).sum();

@@ -5,6 +5,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableFile;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,8 +22,11 @@ final class ManifestCodec {
   /** Magic, version, length of the body, CRC32C of version, length and body. */
   static final int HEAD_BYTES = 8 + 4 + 4 + 4;
 
-  /** The only format version that this release reads and writes. */
-  static final int VERSION = 3;
+  /** The version that nodes below feature level 4 read. It is written whenever it suffices. */
+  static final int PLAIN_VERSION = 3;
+
+  /** Tables may have blocks and a start. */
+  static final int VERSION = 4;
 
   private static final long MAGIC = 0x464c_4f54_434b_5054L;
   private static final int BODY_BYTES_MAX = KvStore.META_BYTES_MAX + (32 << 20);
@@ -33,10 +37,11 @@ final class ManifestCodec {
   private ManifestCodec() {}
 
   static ByteString encode(Manifest manifest) {
-    ByteString body = body(manifest);
+    int version = manifest.needsFourthLevel() ? VERSION : PLAIN_VERSION;
+    ByteString body = body(manifest, version);
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
-    head.putLong(MAGIC).putInt(VERSION).putInt(body.size());
-    return ByteString.copyFrom(head.putInt(crc(VERSION, body)).flip()).concat(body);
+    head.putLong(MAGIC).putInt(version).putInt(body.size());
+    return ByteString.copyFrom(head.putInt(crc(version, body)).flip()).concat(body);
   }
 
   /**
@@ -44,7 +49,7 @@ final class ManifestCodec {
    */
   static OptionalInt lengthOf(ByteString head) {
     ByteBuffer in = head.asReadOnlyByteBuffer();
-    if (in.getLong() != MAGIC || in.getInt() != VERSION) {
+    if (in.getLong() != MAGIC || !reads(in.getInt())) {
       return OptionalInt.empty();
     }
     int length = in.getInt();
@@ -73,24 +78,29 @@ final class ManifestCodec {
 
   /** Decodes a manifest; empty if it is corrupt or of another version. */
   static Optional<Manifest> decode(ByteString bytes) {
-    if (versionOf(bytes).orElse(0) != VERSION) {
+    int version = versionOf(bytes).orElse(0);
+    if (!reads(version)) {
       return Optional.empty();
     }
     try (DataInputStream in = new DataInputStream(bytes.substring(HEAD_BYTES).newInput())) {
-      return Optional.of(readBody(in));
+      return Optional.of(readBody(in, version));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  private static ByteString body(Manifest manifest) {
+  static boolean reads(int version) {
+    return version == PLAIN_VERSION || version == VERSION;
+  }
+
+  private static ByteString body(Manifest manifest, int version) {
     ByteString.Output bytes = ByteString.newOutput();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       HeaderCodec.write(out, manifest.header());
       HeaderCodec.writeBytes(out, manifest.meta());
       out.writeInt(manifest.layers().size());
       for (LayerEntry layer : manifest.layers()) {
-        writeLayer(out, layer);
+        writeLayer(out, layer, version);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("a buffer in memory failed", e);
@@ -98,12 +108,12 @@ final class ManifestCodec {
     return bytes.toByteString();
   }
 
-  private static Manifest readBody(DataInputStream in) throws IOException {
+  private static Manifest readBody(DataInputStream in, int version) throws IOException {
     SnapshotHeader header = HeaderCodec.read(in);
     ByteString meta = HeaderCodec.readBytes(in, KvStore.META_BYTES_MAX);
     List<LayerEntry> layers = new ArrayList<>();
     for (int left = bounded(in.readInt(), LAYERS_MAX); left > 0; left--) {
-      layers.add(readLayer(in));
+      layers.add(readLayer(in, version));
     }
     if (in.read() >= 0) {
       throw new IOException("bytes behind the end");
@@ -111,7 +121,8 @@ final class ManifestCodec {
     return new Manifest(header, meta, layers);
   }
 
-  private static void writeLayer(DataOutputStream out, LayerEntry layer) throws IOException {
+  private static void writeLayer(DataOutputStream out, LayerEntry layer, int version)
+      throws IOException {
     out.writeInt(layer.tables().size());
     for (TableEntry table : layer.tables()) {
       out.writeLong(table.number());
@@ -121,6 +132,10 @@ final class ManifestCodec {
       out.writeLong(table.valuesBytes());
       out.writeInt(table.valuesCrc());
       out.writeLong(table.keys());
+      if (version == VERSION) {
+        out.writeBoolean(table.hasBlocks());
+        HeaderCodec.writeBytes(out, table.start());
+      }
     }
     out.writeInt(layer.namespaces().size());
     for (NamespaceEntry entry : layer.namespaces()) {
@@ -133,7 +148,7 @@ final class ManifestCodec {
     }
   }
 
-  private static LayerEntry readLayer(DataInputStream in) throws IOException {
+  private static LayerEntry readLayer(DataInputStream in, int version) throws IOException {
     List<TableEntry> tables = new ArrayList<>();
     for (int left = bounded(in.readInt(), TABLES_MAX); left > 0; left--) {
       tables.add(
@@ -144,7 +159,11 @@ final class ManifestCodec {
               in.readInt(),
               in.readLong(),
               in.readInt(),
-              in.readLong()));
+              in.readLong(),
+              version == VERSION && in.readBoolean(),
+              version == VERSION
+                  ? HeaderCodec.readBytes(in, TableFile.PAGE_BYTES)
+                  : ByteString.EMPTY));
     }
     List<NamespaceEntry> namespaces = new ArrayList<>();
     for (int left = bounded(in.readInt(), NAMESPACES_MAX); left > 0; left--) {

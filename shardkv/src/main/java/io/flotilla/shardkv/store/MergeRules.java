@@ -2,29 +2,41 @@ package io.flotilla.shardkv.store;
 
 import io.flotilla.raft.StateMachine.Thrift;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.TableFile;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Decides when layers are merged, balancing read, space and write amplification. Pure. */
 final class MergeRules {
-  /** The maximum number of delta layers above the oldest layer. */
-  static final int DELTAS_MAX = 4;
+  /**
+   * A merge combines at least this many layers, so a row is rewritten once for each such factor.
+   */
+  private static final int WIDTH = 4;
+
+  /** From this many layers on, merges do not rest. */
+  static final int LAYERS_BEHIND = 9;
 
   /**
-   * A checkpoint absorbs layers of up to this multiple of its own size; more would take too long.
+   * A checkpoint absorbs a small oldest layer of up to this multiple of its size, to save a merge.
    */
-  private static final int TIMES_LARGER = 5;
-
-  /** The same for the oldest layer, if absorbing it saves a merge. */
   private static final int OLDEST_TIMES_LARGER = 7;
+
+  /** One step of a merge takes whole namespaces, until it has the size of this many tables. */
+  private static final int STEP_TABLES = 4;
 
   /** A smaller delta wastes much of its file, which consists of whole pages. */
   private static final int DELTA_BYTES_MIN = 16 * TableFile.PAGE_BYTES;
 
-  /** All layers are merged when one in this many rows of the oldest may be stale. */
+  /** A small store is merged whole when one in this many rows of the oldest may be stale. */
   private static final int STALE_SHARE = 4;
 
-  /** A disk that is too full for merges leaves up to this many layers. */
+  /**
+   * If merges are too slow or have no space, checkpoints absorb layers to stay at this many. They
+   * then take longer, which slows the writers.
+   */
   static final int LAYERS_WITHOUT_SPACE_MAX = 12;
 
   /** What a table takes for an entry, beside its key and value. */
@@ -35,6 +47,22 @@ final class MergeRules {
 
   /** When space is short, dead entries are worth copying this multiple of live ones. */
   private static final int COPIED_PER_DEAD_MAX = 32;
+
+  /** Neighbouring layers, from the index of the newest to before that of the next older. */
+  record Run(int from, int to) {}
+
+  /**
+   * The namespaces that one step of a merge takes.
+   *
+   * @param first the one that the step before has left; empty for the first step
+   * @param next the first one that it leaves
+   * @param bytes their size in all inputs
+   */
+  record Step(
+      Optional<Namespace> first,
+      List<Namespace> namespaces,
+      Optional<Namespace> next,
+      long bytes) {}
 
   private MergeRules() {}
 
@@ -91,33 +119,26 @@ final class MergeRules {
    * How many of {@code layers}, newest first, the next checkpoint absorbs.
    *
    * @param freshBytes the size of the checkpoint's own changes
-   * @param merging the number of oldest layers reserved by a running merge
+   * @param free the number of newest layers that no merge or sweep has reserved
    */
-  static int absorbed(List<LayerEntry> layers, long freshBytes, int merging) {
+  static int absorbed(List<LayerEntry> layers, long freshBytes, int free, StoreSizes sizes) {
     if (layers.isEmpty()) {
       return 0;
     }
     LayerEntry oldest = layers.get(layers.size() - 1);
     long deltaBytes = layers.stream().mapToLong(LayerEntry::rowBytes).sum() - oldest.rowBytes();
-    if (merging == 0
-        && oldest.fileBytes() <= OLDEST_TIMES_LARGER * freshBytes
+    if (free == layers.size()
+        && oldest.size() <= Math.min(sizes.fileBytes(), OLDEST_TIMES_LARGER * freshBytes)
         && isMuch(deltaBytes + freshBytes, oldest.rowBytes())) {
       // A new delta would be merged at once.
       return layers.size();
     }
-    // Each checkpoint rewrites what it absorbs, but more layers cause more merges of all deltas.
-    // The sum of both costs is least near the geometric mean of their sizes.
-    double rowBytesMax = Math.max(DELTA_BYTES_MIN, Math.sqrt((double) freshBytes * deltaBytes));
-    // One layer is reserved for checkpoints written during a merge.
-    int placesMax = merging > 0 ? DELTAS_MAX + 1 : DELTAS_MAX;
+    long bytesMax = Math.max(Math.min(DELTA_BYTES_MIN, WIDTH * freshBytes), freshBytes / 2);
     long bytes = 0;
-    long rowBytes = 0;
     int count = 0;
-    while (count < layers.size() - merging) {
-      bytes += layers.get(count).fileBytes();
-      rowBytes += layers.get(count).rowBytes();
-      boolean isTooLarge = bytes > TIMES_LARGER * freshBytes || rowBytes > rowBytesMax;
-      if (isTooLarge && layers.size() - count < placesMax) {
+    while (count < free) {
+      bytes += layers.get(count).size();
+      if (bytes > bytesMax && layers.size() - count < LAYERS_WITHOUT_SPACE_MAX) {
         break;
       }
       count++;
@@ -126,18 +147,59 @@ final class MergeRules {
   }
 
   /**
-   * How many of {@code layers}, newest first, to merge in the background: all if much of the oldest
-   * is stale, the deltas if they are near their limit, otherwise none.
+   * The layers to merge in the background, among the {@code free} newest: all if much may be stale,
+   * and otherwise the newest run of layers of about the same size.
    */
-  static int due(List<LayerEntry> layers) {
-    if (isStale(layers)) {
-      return layers.size();
+  static Optional<Run> due(List<LayerEntry> layers, int free, StoreSizes sizes) {
+    if (free == layers.size() && isStale(layers, sizes)) {
+      return Optional.of(new Run(0, free));
     }
-    int deltas = layers.size() - 1;
-    return deltas >= DELTAS_MAX - 1 ? deltas : 0;
+    for (int from = 0; from + WIDTH <= free; from++) {
+      long sum = layers.get(from).size();
+      long largest = sum;
+      int to = from + 1;
+      while (to < free && layers.get(to).size() <= Math.max(sum, 2 * largest)) {
+        sum += layers.get(to).size();
+        largest = Math.max(largest, layers.get(to++).size());
+      }
+      if (to - from >= WIDTH) {
+        return Optional.of(new Run(from, to));
+      }
+    }
+    return Optional.empty();
   }
 
-  private static boolean isStale(List<LayerEntry> layers) {
+  /**
+   * The next step of a merge.
+   *
+   * @param first the step's first namespace; empty for the first step
+   * @param tableBytes the size of a table; no limit makes it the only step
+   */
+  static Step step(List<LayerEntry> inputs, Optional<Namespace> first, long tableBytes) {
+    TreeMap<Namespace, Long> sizes = new TreeMap<>();
+    for (LayerEntry layer : inputs) {
+      for (NamespaceEntry entry : layer.namespaces()) {
+        sizes.merge(
+            entry.namespace(), size(entry.rows() + entry.removed(), entry.bytes()), Long::sum);
+      }
+    }
+    List<Namespace> taken = new ArrayList<>();
+    long bytes = 0;
+    for (var each : first.map(sizes::tailMap).orElse(sizes).entrySet()) {
+      if (!taken.isEmpty() && (bytes + each.getValue()) / STEP_TABLES > tableBytes) {
+        return new Step(first, taken, Optional.of(each.getKey()), bytes);
+      }
+      taken.add(each.getKey());
+      bytes += each.getValue();
+    }
+    return new Step(first, taken, Optional.empty(), bytes);
+  }
+
+  /**
+   * New keys look like replaced ones. So a large store waits until it may have doubled, or each of
+   * its rows would be rewritten five times. Sweeps know what is really dead.
+   */
+  private static boolean isStale(List<LayerEntry> layers, StoreSizes sizes) {
     long staleRows = 0;
     long staleBytes = 0;
     long rows = 0;
@@ -154,7 +216,8 @@ final class MergeRules {
         }
       }
     }
-    return isMuch(staleRows, rows) || (staleRows > 0 && staleBytes * STALE_SHARE >= bytes);
+    int share = size(rows, bytes) <= sizes.fileBytes() ? STALE_SHARE : 1;
+    return staleRows > 0 && (staleRows * share >= rows || staleBytes * share >= bytes);
   }
 
   /** Whether enough is stale to justify rewriting the rest. */

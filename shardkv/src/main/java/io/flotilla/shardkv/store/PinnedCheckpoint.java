@@ -61,9 +61,9 @@ final class PinnedCheckpoint implements PinnedRows {
 
   @Override
   public long replacedBytes() {
-    Set<TableEntry> current = new LinkedHashSet<>(newest.get().manifest().tables());
+    Set<String> current = new LinkedHashSet<>(newest.get().manifest().fileNames());
     return checkpoint.manifest().tables().stream()
-        .filter(table -> !current.contains(table))
+        .filter(table -> !current.contains(table.tableName()))
         .mapToLong(TableEntry::bytes)
         .sum();
   }

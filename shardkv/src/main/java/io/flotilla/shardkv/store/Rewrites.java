@@ -1,16 +1,21 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.memory.Overlay;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Starts the work that replaces a store's checkpoint: a new checkpoint, and beside it at most one
- * merge or sweep. On the group's loop.
+ * Starts the work that replaces a store's checkpoint: a new checkpoint, and beside it merges of
+ * different layers, or one sweep. On the group's loop.
  */
 final class Rewrites {
   private final StoreSeams seams;
@@ -18,8 +23,10 @@ final class Rewrites {
   private final FiledRows files;
   private long restores;
 
-  /** The number of oldest layers that a running merge or sweep has reserved. */
-  private int reserved;
+  private final List<Merge> merges = new ArrayList<>();
+
+  /** The number of oldest layers that a running sweep has reserved. */
+  private int swept;
 
   Rewrites(StoreSeams seams, CheckpointDirectory directory, FiledRows files) {
     this.seams = seams;
@@ -29,25 +36,48 @@ final class Rewrites {
 
   /** Writes a checkpoint of the changes, merged with the smallest layers. */
   void checkpoint(Heading heading, Overlay changes, Consumer<Optional<DiskException>> ended) {
+    Checkpoint base = files.newest();
     long bytes = changes.liveBytes() + seams.sizes().smallBytes();
     int absorbed =
         changes.namespaces().isEmpty()
             ? 0
-            : MergeRules.absorbed(files.newest().manifest().layers(), bytes, reserved);
-    write(Optional.of(heading), changes, absorbed, new Writing("flotilla_store_checkpoint", ended));
+            : MergeRules.absorbed(base.manifest().layers(), bytes, free(), seams.sizes());
+    LayerWriter.Sources sources = sources(changes, base.layers().subList(0, absorbed));
+    MergeRules.Step all =
+        new MergeRules.Step(
+            Optional.empty(), List.copyOf(sources.namespaces()), Optional.empty(), bytes);
+    CheckpointWriter.begin(
+        directory,
+        seams,
+        new CheckpointWriter.Plan(
+            Optional.of(heading), base, sources, all, changes.liveBytes(), restores),
+        new Writing("flotilla_store_checkpoint", ended));
   }
 
   /**
    * Starts a merge if one is due, and calls {@code then} after it. Concurrent checkpoints add their
-   * layers on top. A failed merge is retried after the next checkpoint. No checkpoint may be
-   * running.
+   * layers on top, and those can be merged meanwhile. A failed merge is retried after the next
+   * checkpoint. No checkpoint may be running.
    */
-  void maybeMerge(Runnable then) {
-    int due = isMerging() ? 0 : MergeRules.due(files.newest().manifest().layers());
-    if (due > 0 && MergeRules.mayReserve(files.newest().layers().size())) {
-      Writing writing = reserving("flotilla_store_merge", failure -> then.run());
-      write(Optional.empty(), new Overlay(seams.memory()), due, writing);
+  void maybeMerge(Consumer<Optional<DiskException>> then) {
+    Manifest manifest = files.newest().manifest();
+    int free = free();
+    if (swept > 0 || !MergeRules.mayReserve(manifest.layers().size())) {
+      return;
     }
+    boolean hasOldTables =
+        format() != TableFormat.PLAIN
+            && !manifest.tables().stream().allMatch(TableEntry::hasBlocks);
+    Optional<MergeRules.Run> due =
+        hasOldTables && merges.isEmpty()
+            ? Optional.of(new MergeRules.Run(0, free))
+            : MergeRules.due(manifest.layers(), free, seams.sizes());
+    due.ifPresent(
+        run -> {
+          Merge merge = new Merge(files.newest().layers().subList(run.from(), run.to()), then);
+          merges.add(merge);
+          merge.step(Optional.empty());
+        });
   }
 
   /** Starts a {@link Sweeper}. No checkpoint, merge or sweep may be running. */
@@ -57,49 +87,104 @@ final class Rewrites {
       ended.accept(Optional.of(new DiskException.Full("no space to merge the newest layers")));
       return;
     }
-    Writing writing = reserving("flotilla_store_sweep", ended);
-    seams.fileLoop().execute(new Sweeper(seams, directory, layers, restores, writing)::run);
+    swept = layers.size();
+    long begunAfter = restores;
+    Writing writing =
+        new Writing(
+            "flotilla_store_sweep",
+            failure -> {
+              swept = restores == begunAfter ? 0 : swept;
+              ended.accept(failure);
+            });
+    seams
+        .fileLoop()
+        .execute(new Sweeper(seams, directory, layers, format(), restores, writing)::run);
   }
 
   /** Whether a merge or sweep is running. */
   boolean isMerging() {
-    return reserved > 0;
+    return swept > 0 || !merges.isEmpty();
   }
 
   /** A snapshot has replaced the checkpoint, which cancels all running work. */
   void restored() {
     restores++;
-    reserved = 0;
+    swept = 0;
+    merges.clear();
   }
 
-  private Writing reserving(String metric, Consumer<Optional<DiskException>> ended) {
-    reserved = files.newest().layers().size();
-    long begunAfter = restores;
-    return new Writing(
-        metric,
-        failure -> {
-          reserved = restores == begunAfter ? 0 : reserved;
-          ended.accept(failure);
-        });
+  /** The number of newest layers above all that are reserved. */
+  private int free() {
+    List<Layer> layers = files.newest().layers();
+    return merges.stream()
+        .mapToInt(merge -> layers.indexOf(merge.inputs.get(0)))
+        .min()
+        .orElse(Math.max(0, layers.size() - swept));
   }
 
-  private void write(Optional<Heading> heading, Overlay changes, int count, Writing writing) {
-    Checkpoint base = files.newest();
-    LayerWriter.Sources sources =
-        new LayerWriter.Sources(
-            changes,
-            base.layers().subList(0, count),
-            count == base.layers().size(),
-            seams.sizes().fileBytes());
-    CheckpointWriter.begin(
-        directory,
-        seams,
-        new CheckpointWriter.Plan(heading, base, sources, changes.liveBytes(), restores),
-        writing);
+  /** A node learns the level only some time after its start, but its tables may prove it. */
+  private TableFormat format() {
+    boolean isAtLevel = seams.level().getAsInt() >= FeatureLevel.FOURTH;
+    // SAFETY blocks-need-their-level: an older node could not read a snapshot of these tables
+    if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
+      return TableFormat.PLAIN;
+    }
+    return seams.sizes().compresses() ? TableFormat.COMPRESSED : TableFormat.BLOCKS;
+  }
+
+  private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {
+    List<Layer> all = files.newest().layers();
+    boolean isOldest = all.isEmpty() || inputs.contains(all.get(all.size() - 1));
+    return new LayerWriter.Sources(changes, inputs, isOldest, seams.sizes().fileBytes(), format());
+  }
+
+  /**
+   * A merge that commits a few namespaces at a time, so that it needs spare space only for those.
+   * Every step leaves a valid checkpoint, so nothing must resume it after a crash.
+   */
+  private final class Merge extends Writing {
+    private List<Layer> inputs;
+    private Optional<Namespace> next = Optional.empty();
+
+    Merge(List<Layer> inputs, Consumer<Optional<DiskException>> ended) {
+      super("flotilla_store_merge", ended);
+      this.inputs = inputs;
+    }
+
+    void step(Optional<Namespace> first) {
+      LayerWriter.Sources sources = sources(new Overlay(seams.memory()), inputs);
+      // The old manifest cannot say that a part of a table is gone.
+      long tableBytes =
+          sources.format() == TableFormat.PLAIN ? Long.MAX_VALUE : sources.tableBytesMax();
+      MergeRules.Step step =
+          MergeRules.step(inputs.stream().map(Layer::entry).toList(), first, tableBytes);
+      next = step.next();
+      CheckpointWriter.begin(
+          directory,
+          seams,
+          new CheckpointWriter.Plan(Optional.empty(), files.newest(), sources, step, 0, restores),
+          this);
+    }
+
+    @Override
+    void adopted(List<Layer> layers) {
+      if (next.isPresent() && merges.contains(this) && !files.isClosed()) {
+        inputs = layers;
+        step(next);
+      } else {
+        end(Optional.empty());
+      }
+    }
+
+    @Override
+    void end(Optional<DiskException> failure) {
+      merges.remove(this);
+      super.end(failure);
+    }
   }
 
   /** Adopts a written checkpoint, unless a restore superseded it, and reports the result. */
-  private final class Writing implements CheckpointWriter.Listener, Sweeper.Listener {
+  private class Writing implements CheckpointWriter.Listener, Sweeper.Listener {
     private final long startNanos = seams.loop().nanoTime();
     private final long begunAfter = restores;
     private final String metric;
@@ -111,14 +196,19 @@ final class Rewrites {
     }
 
     @Override
-    public void written(Checkpoint checkpoint) {
+    public void written(Checkpoint checkpoint, List<Layer> layers) {
       seams
           .loop()
           .execute(
               () -> {
                 adopt(checkpoint);
-                end(Optional.empty());
+                adopted(layers);
               });
+    }
+
+    /** The store now has {@code layers} in place of the inputs. */
+    void adopted(List<Layer> layers) {
+      end(Optional.empty());
     }
 
     @Override
@@ -157,7 +247,7 @@ final class Rewrites {
       }
     }
 
-    private void end(Optional<DiskException> failure) {
+    void end(Optional<DiskException> failure) {
       if (failure.isPresent()) {
         seams.meter().count(metric + "_failures_total", 1);
       } else {

@@ -81,8 +81,9 @@ public final class SortedFileStore implements KvStore {
   }
 
   /**
-   * Opens the store in {@code path}, creating the directory if needed, and verifies the whole
-   * checkpoint. The store needs exclusive use of the directory. Blocks; on the file loop.
+   * Opens the store in {@code path}, creating the directory if needed. Tables with blocks are
+   * verified later, and all others now. The store needs exclusive use of the directory. Blocks; on
+   * the file loop.
    *
    * @throws StoreDamage if the checkpoint is corrupt; nothing has changed
    */
@@ -369,6 +370,14 @@ public final class SortedFileStore implements KvStore {
     maybeSweep();
   }
 
+  /** The merge's layer may complete a run of the next size. */
+  private void merged(Optional<DiskException> failure) {
+    maybeSweep();
+    if (failure.isEmpty() && !isCheckpointing) {
+      files.rewrites().maybeMerge(this::merged);
+    }
+  }
+
   private void maybeSweep() {
     // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
     if (!isCheckpointing && !files.rewrites().isMerging()) {
@@ -414,7 +423,7 @@ public final class SortedFileStore implements KvStore {
       recent.notWritten();
     } else {
       recent.written();
-      files.rewrites().maybeMerge(this::maybeSweep);
+      files.rewrites().maybeMerge(this::merged);
     }
     goneBytes = muchGoneBytes();
     maybeSweep();

@@ -1,9 +1,12 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.shardkv.store.memory.TableMemory;
+import io.flotilla.shardkv.store.table.TableCache;
+import java.util.function.IntSupplier;
 
 /**
  * The resources that a node's stores share.
@@ -17,6 +20,9 @@ import io.flotilla.shardkv.store.memory.TableMemory;
  * @param backlog bounds the rows between the read loop and {@code loop}
  * @param space shares the disk's free space among merges
  * @param mapped deletes files
+ * @param cache bounds the memory of filters and blocks
+ * @param turns shares the file loop among merges
+ * @param level the cluster's feature level; on {@code loop}
  * @param meter receives metrics
  */
 public record StoreSeams(
@@ -29,14 +35,29 @@ public record StoreSeams(
     ReadBacklog backlog,
     MergeSpace space,
     MappedFiles mapped,
+    TableCache cache,
+    MergeTurns turns,
+    IntSupplier level,
     Meter meter) {
-  /** Creates the memory budget from {@code sizes}. */
+  /** The same for a cluster at the latest feature level. */
   public StoreSeams(
       Disk disk,
       EventLoop loop,
       EventLoop fileLoop,
       EventLoop readLoop,
       StoreSizes sizes,
+      Meter meter) {
+    this(disk, loop, fileLoop, readLoop, sizes, () -> FeatureLevel.LATEST, meter);
+  }
+
+  /** Creates the memory budgets from {@code sizes}. */
+  public StoreSeams(
+      Disk disk,
+      EventLoop loop,
+      EventLoop fileLoop,
+      EventLoop readLoop,
+      StoreSizes sizes,
+      IntSupplier level,
       Meter meter) {
     this(
         disk,
@@ -48,6 +69,9 @@ public record StoreSeams(
         new ReadBacklog(loop),
         new MergeSpace(disk),
         new MappedFiles(disk),
+        new TableCache(sizes.filterBytes(), sizes.blockBytes()),
+        new MergeTurns(fileLoop),
+        level,
         meter);
   }
 }

@@ -10,13 +10,34 @@ import io.flotilla.shardkv.store.table.TableFile;
  * @param fileBytes the size at which a new table file is started
  * @param smallBytes layers up to a few times this size are always merged into the next one, to save
  *     a file
+ * @param compresses whether new tables are compressed
  */
-public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
+public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, boolean compresses) {
   /** For a heap of a gigabyte. */
   public static final StoreSizes DEFAULT = of(256L << 20);
 
   public StoreSizes {
     Check.that(memoryBytes > 0 && fileBytes > 0 && smallBytes >= 0, "store sizes");
+  }
+
+  /** Sizes with compression. */
+  public StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
+    this(memoryBytes, fileBytes, smallBytes, true);
+  }
+
+  /** The same with or without compression. */
+  public StoreSizes compressing(boolean isOn) {
+    return new StoreSizes(memoryBytes, fileBytes, smallBytes, isOn);
+  }
+
+  /** The budget for the filters of all tables, beside that of the rows. */
+  long filterBytes() {
+    return memoryBytes / 2;
+  }
+
+  /** The budget for unpacked blocks, beside that of the rows. */
+  long blockBytes() {
+    return memoryBytes / 8;
   }
 
   /** The default file sizes with the given memory. */

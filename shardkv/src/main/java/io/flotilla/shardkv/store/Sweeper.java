@@ -3,6 +3,7 @@ package io.flotilla.shardkv.store;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class Sweeper {
 
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
+  private final TableFormat format;
   private final long begunAfter;
   private final Listener listener;
   private final List<Layer> layers;
@@ -58,12 +60,14 @@ final class Sweeper {
       StoreSeams seams,
       CheckpointDirectory directory,
       List<Layer> layers,
+      TableFormat format,
       long begunAfter,
       Listener listener) {
     this.seams = seams;
     this.directory = directory;
     this.layers = new ArrayList<>(layers);
     this.at = layers.size();
+    this.format = format;
     this.begunAfter = begunAfter;
     this.listener = listener;
   }
@@ -130,7 +134,7 @@ final class Sweeper {
     if (table.keptBytes() == 0) {
       return true;
     }
-    long neededBytes = table.keptBytes() + 2L * TableFile.PAGE_BYTES;
+    long neededBytes = table.copyBytes() + 2L * TableFile.PAGE_BYTES;
     if (!MergeRules.isWorthACopy(table.deadBytes(), table.keptBytes())) {
       finishTable(table, table.deadBytes());
     } else if (seams.disk().freeSpace() < neededBytes) {
@@ -140,7 +144,7 @@ final class Sweeper {
       finishTable(table, 0);
     } else {
       long number = directory.nextNumber();
-      copy = Optional.of(new Copy(number, directory.createTable(number)));
+      copy = Optional.of(new Copy(number, directory.createTable(number, format)));
     }
     return false;
   }
@@ -148,13 +152,15 @@ final class Sweeper {
   private void commit(TableSweep table) throws DiskException, StoreDamage {
     Optional<Layer> swept =
         table.layerWith(
-            copy.isPresent() ? Optional.of(copy.get().writer().finish()) : Optional.empty());
+            copy.isPresent()
+                ? Optional.of(directory.finishTable(copy.get().writer(), at == layers.size() - 1))
+                : Optional.empty());
     Checkpoint current = directory.current();
     Checkpoint next =
         new Checkpoint(
             current.manifest().header(),
             current.manifest().meta(),
-            current.replaced(List.of(layers.get(at)), swept));
+            current.replaced(List.of(layers.get(at)), swept.stream().toList()));
     directory.draft(next.manifest());
     List<Long> numbers = copy.stream().map(Copy::number).toList();
     copy.ifPresent(done -> done.writer().close());

@@ -12,9 +12,7 @@ import io.flotilla.shardkv.store.table.TableWriter;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -29,14 +27,12 @@ final class TableSweep {
   /** The estimated cost of looking at a key, for sizing slices. */
   private static final int KEY_COST_BYTES = 256;
 
-  private static final int PAIRS_AT_ONCE = 16;
-
   private final List<Layer> newer;
   private final Layer layer;
   private final List<Layer> older;
   private final TableFile table;
   private final TreeMap<Namespace, NamespaceEntry> dead = new TreeMap<>();
-  private Optional<Iterator<Map.Entry<byte[], byte[]>>> pairs = Optional.empty();
+  private Optional<TableFile.Cursor> pairs = Optional.empty();
   private long deadBytes;
   private long keptBytes;
   private long keptDataBytes;
@@ -76,6 +72,12 @@ final class TableSweep {
     return keptBytes;
   }
 
+  /** The estimated size of their copy, if they compress as the whole table did. */
+  long copyBytes() {
+    double keptShare = (double) keptBytes / (keptBytes + deadBytes);
+    return Math.min(keptBytes, (long) (keptShare * table.entry().bytes()));
+  }
+
   /** The part of {@link #keptBytes} that is the data of clients. */
   long keptDataBytes() {
     return keptDataBytes;
@@ -104,15 +106,12 @@ final class TableSweep {
     }
     long budget = SLICE_BYTES;
     while (budget > 0) {
-      List<Map.Entry<byte[], byte[]>> next = table.next(pairs.get(), PAIRS_AT_ONCE);
+      Optional<TableFile.Found> next = pairs.get().next();
       if (next.isEmpty()) {
         pairs = Optional.empty();
         return true;
       }
-      for (Map.Entry<byte[], byte[]> pair : next) {
-        Optional<StoredRow> row = table.row(pair.getKey(), pair.getValue());
-        budget -= KEY_COST_BYTES + visitor.visit(pair.getKey(), row);
-      }
+      budget -= KEY_COST_BYTES + visitor.visit(next.get().key, next.get().row);
     }
     return false;
   }

@@ -17,6 +17,7 @@
  * │ ├ Rewrites                             starts checkpoints, merges and sweeps
  * │ │ ├ CheckpointWriter, LayerWriter      write a checkpoint; write its layer
  * │ │ ├ Sweeper, TableSweep                take dead entries out of all tables; of one
+ * │ │ ├ MergeTurns                         shares the file loop among merges
  * │ │ └ MergeRules, MergeSpace             when layers merge; the free space for that
  * │ ├ CheckpointDirectory                  the files of one store
  * │ │ ├ MappedFiles                        deletes files so that their space returns

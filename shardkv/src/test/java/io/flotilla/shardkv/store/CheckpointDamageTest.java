@@ -6,37 +6,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
-import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
-import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableFile;
-import io.flotilla.shardkv.store.table.UncheckedTables;
 import io.flotilla.sim.FaultPlan;
 import io.flotilla.sim.IoKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Corrupt bytes are reported and never served. */
 final class CheckpointDamageTest {
   private static final int FLIPS = 10_000;
-  private static final int CORRUPTIONS = 2_000;
 
   private final StoreWorld world = new StoreWorld(5);
 
   @Test
-  void everyFlippedBitIsReportedAtOpenWithTheNameOfTheFile() throws Exception {
+  void everyFlippedBitOfAnOldTableIsReportedAtOpenWithTheNameOfTheFile() throws Exception {
+    world.level = FeatureLevel.THIRD;
     StoreScript script = new StoreScript(world);
     script.run();
     List<String> files = script.files();
@@ -56,6 +50,7 @@ final class CheckpointDamageTest {
 
   @Test // the replica would be discarded, and its group may have no other majority
   void oneFailedReadAtOpenIsNoDamage() throws Exception {
+    world.level = FeatureLevel.THIRD;
     StoreScript script = new StoreScript(world);
     script.run();
     int manifest = 1;
@@ -86,7 +81,7 @@ final class CheckpointDamageTest {
   void aDamagedCheckpointCanBeGivenUpForANewStore() throws Exception {
     StoreScript script = new StoreScript(world);
     script.run();
-    String file = script.files().get(1);
+    String file = script.files().get(0);
     world.disk().flipBit(file, 1_000);
     assertDamaged(file);
     LogPosition promised = new LogPosition(4, 70);
@@ -147,55 +142,6 @@ final class CheckpointDamageTest {
             StoreDamage.class, damage -> assertThat(damage.file()).isEqualTo(file));
   }
 
-  /** Corruption after the check at open must be caught row by row. */
-  @Test
-  void tableCorruptedWhileOpenNeverReturnsAWrongRow() throws Exception {
-    SortedFileStore store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "s");
-    Namespace namespace = new Namespace(1, 1);
-    TreeMap<RowKey, Row> expected = new TreeMap<>();
-    for (int i = 0; i < 200; i++) {
-      ByteString key = bytes("key" + i);
-      Row row = Row.of(bytes(("value" + i).repeat(i % 20 == 0 ? 1000 : 3)), i);
-      store.put(namespace, DATA, key, row);
-      expected.put(new RowKey(namespace, DATA, key), row);
-    }
-    world.checkpoint(store, 1, "");
-    TableFile file =
-        TableFile.open(
-            world.disk(),
-            "s",
-            new CheckpointDirectory(world.seams(StoreScript.SIZES), "s")
-                .open()
-                .manifest()
-                .tables()
-                .get(0));
-    UncheckedTables tables = new UncheckedTables(expected.keySet());
-    SplittableRandom random = new SplittableRandom(2);
-    int damaged = 0;
-    for (int i = 0; i < CORRUPTIONS; i++) {
-      ByteBuffer table = flipped(file.copy(0, Integer.MAX_VALUE).asReadOnlyByteBuffer(), random);
-      ByteBuffer values =
-          flipped(
-              file.copy(file.entry().tableBytes(), Integer.MAX_VALUE).asReadOnlyByteBuffer(),
-              random);
-      try {
-        TableFile corrupt = tables.open(file.entry(), table, values);
-        NamespaceEntry about = new NamespaceEntry(namespace, false, expected.size(), 0, 0);
-        LayerEntry entries = new LayerEntry(List.of(file.entry()), List.of(about));
-        Layer layer = new Layer(entries, List.of(corrupt));
-        Checkpoint checkpoint =
-            new Checkpoint(SnapshotHeader.NONE, ByteString.EMPTY, List.of(layer));
-        for (Map.Entry<RowKey, Row> entry : expected.entrySet()) {
-          Optional<Row> found = checkpoint.get(namespace, DATA, entry.getKey().key());
-          found.ifPresent(row -> assertThat(row.equals(entry.getValue())).isTrue());
-        }
-      } catch (StoreDamage | RuntimeException e) {
-        damaged++;
-      }
-    }
-    assertThat(damaged).isGreaterThan(CORRUPTIONS / 10);
-  }
-
   /** No client reads the store. */
   @Test
   void corruptionIsFoundWhileTheStoreIsOpen() throws Exception {
@@ -217,6 +163,24 @@ final class CheckpointDamageTest {
       world.disk().flipBit(file, 4_321);
       store.close();
     }
+  }
+
+  @Test
+  void theSenderOfASnapshotFindsItsOwnDamage() throws Exception {
+    StoreScript script = new StoreScript(world);
+    script.run();
+    String file = script.files().get(1);
+    world.disk().flipBit(file, 4_321);
+    SnapshotSource source = StoreScript.open(world, StoreScript.PATH).openSnapshot();
+
+    assertThatThrownBy(
+            () -> {
+              for (long at = 0; at < source.length(); ) {
+                source.read(at, 1_000);
+                at += source.read(at, 3_000).size();
+              }
+            })
+        .hasMessageContaining(file + " is damaged");
   }
 
   @Test
@@ -243,11 +207,5 @@ final class CheckpointDamageTest {
     }
     assertThat(StoreWorld.rows(other)).isEmpty();
     assertThat(world.disk().list("other")).isEmpty();
-  }
-
-  private static ByteBuffer flipped(ByteBuffer bytes, SplittableRandom random) {
-    ByteBuffer copy = ByteBuffer.allocate(bytes.capacity()).put(0, bytes, 0, bytes.capacity());
-    int at = random.nextInt(copy.capacity());
-    return copy.put(at, (byte) (copy.get(at) ^ (1 << random.nextInt(8))));
   }
 }

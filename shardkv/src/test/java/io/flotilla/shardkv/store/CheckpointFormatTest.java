@@ -6,6 +6,7 @@ import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -17,14 +18,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The files match docs/formats/checkpoint.md. After an intended change, raise the version and
  * rewrite them: {@code -Dflotilla.checkpoint.rewrite=true}.
  */
 final class CheckpointFormatTest {
-  private static final Path GOLDEN =
-      Path.of("src/test/resources/checkpoint-" + ManifestCodec.VERSION);
   private static final List<String> FILES =
       List.of("MANIFEST", "sorted-1.sdb", "values-1.dat", "sorted-2.sdb");
   private static final Namespace ONE = new Namespace(1, 5);
@@ -54,8 +55,10 @@ final class CheckpointFormatTest {
     world.checkpoint(store, 2, "second");
   }
 
-  @Test
-  void writtenFilesMatchTheGoldenFiles() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH})
+  void writtenFilesMatchTheGoldenFiles(int level) throws Exception {
+    world.level = level;
     write();
     if (Boolean.getBoolean("flotilla.checkpoint.rewrite")) {
       rewrite();
@@ -65,8 +68,10 @@ final class CheckpointFormatTest {
     }
   }
 
-  @Test
-  void goldenFilesAreReadable() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.THIRD, FeatureLevel.FOURTH})
+  void goldenFilesAreReadable(int level) throws Exception {
+    world.level = level;
     restoreGolden();
     SortedFileStore store = open();
     assertThat(store.recovered()).isEqualTo(StoreWorld.header(2));
@@ -97,10 +102,31 @@ final class CheckpointFormatTest {
     assertThat(world.disk().files()).isEqualTo(files);
   }
 
+  @Test
+  void oldTablesAreRewrittenOnceTheLevelAllowsIt() throws Exception {
+    world.level = FeatureLevel.THIRD;
+    restoreGolden();
+    SortedFileStore store = open();
+    var rows = StoreWorld.rows(store);
+    world.checkpoint(store, 3, "");
+    assertThat(world.disk().list("s")).containsAll(FILES);
+
+    world.level = FeatureLevel.FOURTH;
+    world.checkpoint(store, 4, "");
+
+    assertThat(world.disk().list("s")).doesNotContain("sorted-1.sdb", "sorted-2.sdb");
+    assertThat(StoreWorld.rows(open())).isEqualTo(rows);
+  }
+
+  /** The version of the manifest is that of the feature level. */
+  private Path goldenDirectory() {
+    return Path.of("src/test/resources/checkpoint-" + world.level);
+  }
+
   private void rewrite() throws Exception {
-    Files.createDirectories(GOLDEN);
+    Files.createDirectories(goldenDirectory());
     for (String name : FILES) {
-      Files.write(GOLDEN.resolve(name), read("s/" + name));
+      Files.write(goldenDirectory().resolve(name), read("s/" + name));
     }
   }
 
@@ -126,7 +152,7 @@ final class CheckpointFormatTest {
     }
   }
 
-  private static byte[] golden(String name) throws IOException {
-    return Files.readAllBytes(GOLDEN.resolve(name));
+  private byte[] golden(String name) throws IOException {
+    return Files.readAllBytes(goldenDirectory().resolve(name));
   }
 }

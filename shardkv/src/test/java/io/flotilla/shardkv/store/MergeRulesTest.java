@@ -2,18 +2,24 @@ package io.flotilla.shardkv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.MergeRules.Run;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which layers are merged when. */
 final class MergeRulesTest {
   private static final Namespace ONE = new Namespace(1, 1);
   private static final Namespace TWO = new Namespace(2, 1);
+  private static final StoreSizes SIZES = StoreSizes.DEFAULT;
   private static final long MEGA = 1 << 20;
 
   private static LayerEntry layer(long megas) {
@@ -21,80 +27,89 @@ final class MergeRulesTest {
   }
 
   private static LayerEntry layer(Namespace namespace, boolean hidesBelow, long megas) {
-    TableEntry table = new TableEntry(1, megas * MEGA, 0, 0, 0, 0, megas);
+    TableEntry table = new TableEntry(1, megas * MEGA, 0, 0, 0, 0, megas, false, ByteString.EMPTY);
     return new LayerEntry(
         List.of(table), List.of(new NamespaceEntry(namespace, hidesBelow, megas, 0, megas * MEGA)));
   }
 
-  @Test
-  void checkpointAbsorbsLayersOfAFewTimesItsSize() {
-    List<LayerEntry> layers = List.of(layer(2), layer(10), layer(1_000));
-    assertThat(MergeRules.absorbed(layers, MEGA / 10, 0)).isZero();
-    assertThat(MergeRules.absorbed(layers, MEGA, 0)).isEqualTo(1);
-    assertThat(MergeRules.absorbed(layers, 3 * MEGA, 0)).isEqualTo(1);
-    assertThat(MergeRules.absorbed(layers, 12 * MEGA, 0)).isEqualTo(2);
-    assertThat(MergeRules.absorbed(layers, 230 * MEGA, 0)).as("too little is stale").isEqualTo(2);
-    assertThat(MergeRules.absorbed(layers, 300 * MEGA, 0)).isEqualTo(3);
-    assertThat(MergeRules.absorbed(layers, 300 * MEGA, 3)).as("all are being merged").isZero();
+  private static List<LayerEntry> layers(long... megas) {
+    return LongStream.of(megas).mapToObj(MergeRulesTest::layer).toList();
+  }
+
+  private static Optional<Run> due(List<LayerEntry> layers) {
+    return MergeRules.due(layers, layers.size(), SIZES);
   }
 
   @Test
-  void allAreMergedWhenAQuarterIsStale() {
-    assertThat(MergeRules.due(List.of())).isZero();
-    assertThat(MergeRules.due(List.of(layer(100)))).isZero();
-    assertThat(MergeRules.due(List.of(layer(10), layer(10), layer(100)))).isZero();
-    assertThat(MergeRules.due(List.of(layer(10), layer(15), layer(100)))).isEqualTo(3);
+  void aCheckpointAbsorbsOnlyMuchSmallerLayersOrASmallStore() {
+    assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 3 * MEGA, 3, SIZES)).isZero();
+    assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 12 * MEGA, 3, SIZES)).isEqualTo(1);
+    assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 300 * MEGA, 3, SIZES)).isEqualTo(2);
+    assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 2, SIZES)).isEqualTo(2);
+    assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 0, SIZES)).as("reserved").isZero();
   }
 
   @Test
-  void deltasAreMergedNearTheirLimit() {
-    assertThat(MergeRules.due(List.of(layer(1), layer(5), layer(5), layer(100)))).isEqualTo(3);
+  void aSmallStoreIsMergedWhenAQuarterMayBeStaleAndALargeOneWhenAllMayBe() {
+    assertThat(due(layers())).isEmpty();
+    assertThat(due(layers(5, 5, 50))).isEmpty();
+    assertThat(due(layers(5, 10, 50))).contains(new Run(0, 3));
+    assertThat(due(layers(100, 800, 1_000))).isEmpty();
+    assertThat(due(layers(200, 800, 1_000))).contains(new Run(0, 3));
+  }
+
+  @Test
+  void fourLayersOfAboutOneSizeAreMergedAlsoAboveARunningMerge() {
+    assertThat(due(layers(10, 10, 10, 40, 1_000))).isEmpty();
+    assertThat(due(layers(1, 10, 12, 9, 10, 160, 1_000))).contains(new Run(1, 5));
+    assertThat(MergeRules.due(layers(5, 5, 5, 5, 5, 9), 4, SIZES)).contains(new Run(0, 4));
   }
 
   @Test
   void aDroppedNamespaceIsStale() {
     LayerEntry two = layer(TWO, false, 30);
-    LayerEntry oldest = new LayerEntry(two.tables(), both(layer(100), two));
+    LayerEntry oldest = new LayerEntry(two.tables(), both(layer(30), two));
     LayerEntry drop = new LayerEntry(List.of(), List.of(new NamespaceEntry(TWO, true, 0, 0, 0)));
-    assertThat(MergeRules.due(List.of(drop, oldest))).isEqualTo(2);
+    assertThat(due(List.of(drop, oldest))).contains(new Run(0, 2));
   }
 
   private static List<NamespaceEntry> both(LayerEntry one, LayerEntry two) {
     return List.of(one.namespaces().get(0), two.namespaces().get(0));
   }
 
-  /**
-   * A merge may take as long as any number of checkpoints, and none writes much more than it must.
-   */
-  @Test
-  void thereAreNeverMoreThanFourDeltas() {
-    SplittableRandom random = new SplittableRandom(1);
+  /** Each checkpoint adds new keys. Sixteen times the data costs at most two more rewrites. */
+  @ParameterizedTest
+  @CsvSource({"16, 3.5", "256, 6", "4096, 8"})
+  void theRewritesOfARowGrowWithTheLogarithmOfTheStore(int checkpoints, double bound) {
     List<LayerEntry> layers = new ArrayList<>();
-    int merging = 0;
-    int merged = 0;
-    for (int i = 0; i < 100_000; i++) {
-      long fresh = 1L << random.nextInt(12);
-      int absorbed = MergeRules.absorbed(layers, fresh * MEGA, merging);
-      replace(layers, 0, absorbed, fresh);
-      assertThat(layers).hasSizeLessThanOrEqualTo(1 + MergeRules.DELTAS_MAX);
-      if (merging == 0) {
-        merged = MergeRules.due(layers);
-        merging = merged > 0 ? layers.size() : 0;
-      } else if (random.nextInt(5) == 0) {
-        replace(layers, layers.size() - merging, merged, 0);
-        merging = 0;
+    long written = 0;
+    for (int i = 0; i < checkpoints; i++) {
+      written +=
+          replace(
+              layers, new Run(0, MergeRules.absorbed(layers, 20 * MEGA, layers.size(), SIZES)), 20);
+      for (Optional<Run> run = due(layers); run.isPresent(); run = due(layers)) {
+        written += replace(layers, run.get(), 0);
       }
     }
+    assertThat(written / 20.0 / checkpoints).isLessThan(bound);
   }
 
-  /** Replaces some layers with one, which is never larger than the whole data set. */
-  private static void replace(List<LayerEntry> layers, int from, int count, long more) {
-    long sum = more;
-    List<LayerEntry> taken = layers.subList(from, from + count);
-    for (LayerEntry each : taken) {
-      sum += each.fileBytes() / MEGA;
+  @Test
+  void aMergeThatNeverEndsDoesNotLetTheLayersGrow() {
+    List<LayerEntry> layers = new ArrayList<>(layers(9, 9, 9, 9));
+    for (int i = 0; i < 100; i++) {
+      replace(
+          layers, new Run(0, MergeRules.absorbed(layers, 9 * MEGA, layers.size() - 4, SIZES)), 9);
     }
+    assertThat(layers).hasSize(MergeRules.LAYERS_WITHOUT_SPACE_MAX);
+  }
+
+  /** Replaces some layers with one, and returns its size. */
+  private static long replace(List<LayerEntry> layers, Run run, long more) {
+    List<LayerEntry> taken = layers.subList(run.from(), run.to());
+    long sum = more + taken.stream().mapToLong(LayerEntry::fileBytes).sum() / MEGA;
     taken.clear();
-    layers.add(from, layer(Math.min(sum, 1 << 14)));
+    layers.add(run.from(), layer(sum));
+    return sum;
   }
 }

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 
 /**
  * A script that exercises everything in a store once: checkpoints of several tables, small ones on
- * large ones, one without changes, a dropped namespace, merges and a restore. After any
+ * large ones, one without changes, a dropped namespace, merges in steps and a restore. After any
  * interruption the store must hold one complete state of the script, no older than the last durable
  * one.
  */
@@ -51,12 +51,14 @@ final class StoreScript {
   void run() throws Exception {
     try {
       SortedFileStore store = open(world, PATH);
-      fill(store, ONE, 200);
-      fill(store, TWO, 30);
+      fill(store, ONE, 80);
+      fill(store, TWO, 80);
       if (!checkpoint(store, 1)) {
         return;
       }
-      fill(store, ONE, 10);
+      // The merge that follows takes one step for each namespace.
+      fill(store, ONE, 70);
+      fill(store, TWO, 70);
       if (!checkpoint(store, 2)) {
         return;
       }
@@ -126,6 +128,7 @@ final class StoreScript {
 
   private boolean restore(KvStore store, long index) throws Exception {
     StoreWorld elsewhere = new StoreWorld(1);
+    elsewhere.level = world.level;
     SortedFileStore leader = open(elsewhere, "leader");
     fill(leader, ONE, 50);
     fill(leader, TWO, 50);

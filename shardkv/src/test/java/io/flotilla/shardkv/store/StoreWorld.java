@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.store;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.LogPosition;
@@ -20,10 +21,16 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** One simulated node with the two loops of a store, and what tests do with stores. */
 public final class StoreWorld {
+  /** The feature level of the cluster. */
+  int level = FeatureLevel.LATEST;
+
+  private final SplittableRandom random = new SplittableRandom(1);
+
   private static final long LONG_NANOS = 3_600_000_000_000L;
 
   final Simulation simulation;
@@ -46,7 +53,7 @@ public final class StoreWorld {
 
   /** The seams for a store on this node. */
   StoreSeams seams(StoreSizes sizes) {
-    return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, simulation.meter());
+    return new StoreSeams(disk(), loop, fileLoop, readLoop, sizes, () -> level, simulation.meter());
   }
 
   /** Runs all pending work. */
@@ -62,6 +69,13 @@ public final class StoreWorld {
           fileLoop = node.loop("files");
           readLoop = node.loop("reads");
         });
+  }
+
+  /** Bytes that do not compress. */
+  ByteString noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return ByteString.copyFrom(bytes);
   }
 
   public static ByteString bytes(String text) {

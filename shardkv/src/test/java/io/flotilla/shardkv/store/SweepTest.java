@@ -5,7 +5,6 @@ import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static io.flotilla.shardkv.store.row.RowKind.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.raft.StateMachine.Thrift;
@@ -261,7 +260,7 @@ final class SweepTest {
   }
 
   private void put(RowKey key, int valueBytes) {
-    Row row = Row.of(ByteString.copyFrom(new byte[valueBytes]), ++index);
+    Row row = Row.of(world.noise(valueBytes), ++index);
     store.put(key.namespace(), key.kind(), key.key(), row);
     model.put(key, row);
   }

@@ -33,17 +33,16 @@ final class WriteAmplificationTest {
       stores.add(SortedFileStore.open(seams, "s" + i));
     }
     world.settle();
-    ByteString value = ByteString.copyFrom(new byte[valueBytes]);
     int keys = timesMemory * MEMORY_BYTES / valueBytes;
     for (int key = 0; key < keys; key++) {
-      put(key, value);
+      put(key, world.noise(valueBytes));
     }
 
     long before = world.disk().written();
     SplittableRandom random = new SplittableRandom(1);
     int puts = 6 * MEMORY_BYTES / valueBytes;
     for (int i = 0; i < puts; i++) {
-      put(random.nextInt(keys), value);
+      put(random.nextInt(keys), world.noise(valueBytes));
     }
 
     assertThat((double) (world.disk().written() - before) / puts / valueBytes)

@@ -5,7 +5,6 @@ import io.flotilla.client.Range;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -15,7 +14,6 @@ final class BackupPart {
 
   private static final int KEY_BYTES = 16;
   private static final int RECORD_BYTES = 1_000;
-  private static final int TEXT_BYTES = 1 << 20;
   private static final int OUTSTANDING = 1_024;
   private static final long POLL_MILLIS = 50;
   private static final Duration CALL_MAX = Duration.ofMinutes(1);
@@ -51,9 +49,6 @@ final class BackupPart {
 
   private void load() throws Exception {
     var client = lab.cluster().client.withDeadline(CALL_MAX);
-    ByteString text =
-        ByteString.copyFrom(
-            Base64.getEncoder().encode(Driver.randomBytes(TEXT_BYTES).toByteArray()));
     long start = System.nanoTime();
     Driver.fill(
         records,
@@ -61,7 +56,7 @@ final class BackupPart {
         i ->
             client.put(
                 ByteString.copyFromUtf8(Long.toHexString(Long.MIN_VALUE + i)),
-                text.substring(i % TEXT_BYTES, i % TEXT_BYTES + RECORD_BYTES - KEY_BYTES)));
+                Driver.value(RECORD_BYTES - KEY_BYTES, i)));
     row("loading with puts", start, "");
   }
 

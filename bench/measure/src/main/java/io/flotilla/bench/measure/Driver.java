@@ -11,6 +11,7 @@ import io.flotilla.bench.load.Target;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,8 @@ import java.util.stream.Collectors;
  * Puts loads on stores with the loop of {@code flotilla bench}. Any failed call is an exception.
  */
 final class Driver {
+  private static final ByteString TEXT = randomText();
+
   private static final double TURN_SECONDS = 1;
 
   /** The start of a turn is not counted, because the loop fills up and idle groups wake. */
@@ -124,16 +127,24 @@ final class Driver {
   /** Writes every key of a load once. The preload of {@link LoadRun} would retry a failed put. */
   void preload(Store store, Load load) {
     KeyNames names = new KeyNames(LoadConfig.KEY_BYTES_DEFAULT);
-    ByteString value = randomBytes(load.valueBytes());
     Target client = store.clients().get(0);
     int outstanding = Math.min(FILL_OUTSTANDING, load.outstanding());
-    fill(keysOf(load), outstanding, key -> client.put(names.key(key), value));
+    fill(
+        keysOf(load),
+        outstanding,
+        key -> client.put(names.key(key), value(load.valueBytes(), key)));
   }
 
-  static ByteString randomBytes(int length) {
-    byte[] bytes = new byte[length];
+  /** Random text that differs from number to number, so that no store can compress it. */
+  static ByteString value(int length, int number) {
+    int start = new SplittableRandom(number).nextInt(TEXT.size() - length);
+    return TEXT.substring(start, start + length);
+  }
+
+  private static ByteString randomText() {
+    byte[] bytes = new byte[4 << 20];
     new SplittableRandom(1).nextBytes(bytes);
-    return ByteString.copyFrom(bytes);
+    return ByteString.copyFrom(Base64.getEncoder().encode(bytes));
   }
 
   /** One turn, which should be long enough to need no median. */

@@ -201,13 +201,13 @@ final class EventParts {
   }
 
   private void fill(String prefix, int keys, int valueBytes, int outstanding) {
-    ByteString value = Driver.randomBytes(valueBytes);
-    Driver.fill(keys, outstanding, i -> cluster.client.put(key(prefix, i), value));
+    Driver.fill(
+        keys, outstanding, i -> cluster.client.put(key(prefix, i), Driver.value(valueBytes, i)));
   }
 
   /** Spreads the deadlines over one second. */
   private void fillExpiring(int keys, Instant due) {
-    ByteString value = Driver.randomBytes(LoadConfig.VALUE_BYTES_DEFAULT);
+    ByteString value = Driver.value(LoadConfig.VALUE_BYTES_DEFAULT, 0);
     IntFunction<PutOptions> deadline = i -> PutOptions.expiresAt(due.plusMillis(i * 1_000L / keys));
     Driver.fill(
         keys, FILL_OUTSTANDING, i -> cluster.client.put(key("due/", i), value, deadline.apply(i)));

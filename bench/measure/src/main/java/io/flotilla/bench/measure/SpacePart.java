@@ -22,9 +22,10 @@ final class SpacePart {
     Table table = new Table("state", "live data, MiB", "held by the fullest node, MiB");
     table.row("empty", 0, heldMib(cluster));
 
-    ByteString value = Driver.randomBytes(VALUE_BYTES);
     Driver.fill(
-        values, OUTSTANDING, i -> cluster.client.put(ByteString.copyFromUtf8("" + i), value));
+        values,
+        OUTSTANDING,
+        i -> cluster.client.put(ByteString.copyFromUtf8("" + i), Driver.value(VALUE_BYTES, i)));
     table.row("just filled", values / MIB * VALUE_BYTES, heldMib(cluster));
 
     int kept = values / KEPT_ONE_IN;

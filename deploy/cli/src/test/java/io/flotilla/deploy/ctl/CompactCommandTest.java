@@ -9,6 +9,7 @@ import io.flotilla.v1.NodeMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,9 @@ final class CompactCommandTest {
 
   @Test // a node by itself would leave both the rows and the log
   void freesEvenALittleDeadData() throws IOException {
-    Path value = Files.write(temp.resolve("value"), new byte[MIB / 2]);
+    byte[] noise = new byte[MIB / 2];
+    new SplittableRandom(1).nextBytes(noise);
+    Path value = Files.write(temp.resolve("value"), noise);
     try (SingleNode node = new SingleNode(temp.resolve("cluster"))) {
       for (int i = 0; i < 16; i++) {
         node.run("put", "{a}" + i, "--file", value.toString()).succeeded();

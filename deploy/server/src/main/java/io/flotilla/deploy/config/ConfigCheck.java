@@ -63,6 +63,7 @@ final class ConfigCheck {
         dir,
         zone(),
         roles,
+        settings.find(Keys.COMPRESSION).isEmpty() || settings.flag(Keys.COMPRESSION),
         listen,
         tls,
         advertised,

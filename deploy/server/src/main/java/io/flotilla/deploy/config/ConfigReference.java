@@ -47,6 +47,7 @@ public final class ConfigReference {
       case NODE_ZONE -> config.zone();
       case NODE_HOST -> config.placement().host();
       case NODE_ROLES -> config.roles().toString().toLowerCase(Locale.ROOT);
+      case COMPRESSION -> config.compresses();
       case LISTEN_CLIENT -> listen.client();
       case REFLECTION -> listen.hasReflection();
       case LISTEN_PEER -> listen.peer();

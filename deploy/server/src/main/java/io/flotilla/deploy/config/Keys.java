@@ -35,6 +35,11 @@ public enum Keys {
       Kind.LIST,
       "[controller, data]",
       "`data` lets it hold shards. A node that `controllers` does not list defaults to `[data]`."),
+  COMPRESSION(
+      "node.compression",
+      Kind.FLAG,
+      "true",
+      "Whether new files of rows are compressed with LZ4. Existing files are read either way."),
   LISTEN_CLIENT(
       "listen.client",
       Kind.TEXT,

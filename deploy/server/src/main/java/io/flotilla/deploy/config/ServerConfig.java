@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param dir its data directory, absolute
  * @param zone its rack or availability zone; may be empty
  * @param roles controller, data or both
+ * @param compresses whether it compresses new tables
  * @param listen where it listens
  * @param tls its certificates; empty without TLS
  * @param advertised where others reach it
@@ -41,6 +42,7 @@ public record ServerConfig(
     Path dir,
     String zone,
     List<Role> roles,
+    boolean compresses,
     Listen listen,
     Optional<TlsConfig> tls,
     Advertised advertised,

@@ -40,7 +40,7 @@ final class ServerRoles {
     DataRole role =
         new DataRole(
             MoveSizes.DEFAULT,
-            StoreSizes.of(heap / TABLE_SHARE),
+            StoreSizes.of(heap / TABLE_SHARE).compressing(config.compresses()),
             Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
             new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
     role.keepHistory(config.feedHistory());

@@ -2,9 +2,9 @@ package io.flotilla.shardkv.store.table;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A Bloom filter over a table's keys. It takes fingerprints, so that a lookup in several tables
@@ -37,18 +37,21 @@ public final class KeyFilter {
     return FINGERPRINT.hashBytes(tableKey).asLong();
   }
 
-  /** Decodes a filter. Any exception means that the bytes are malformed. */
-  static KeyFilter decode(byte[] bytes) throws IOException {
+  /** Empty if the bytes are malformed. */
+  static Optional<KeyFilter> decode(byte[] bytes) {
+    if (bytes.length < HEAD_BYTES) {
+      return Optional.empty();
+    }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     byte strategy = in.get();
     int probes = in.get();
     int count = in.getInt();
     if (strategy != STRATEGY || probes < 1 || count < 1 || count != in.remaining() / Long.BYTES) {
-      throw new IOException("malformed header");
+      return Optional.empty();
     }
     long[] words = new long[count];
     in.asLongBuffer().get(words);
-    return new KeyFilter(probes, words);
+    return Optional.of(new KeyFilter(probes, words));
   }
 
   byte[] encode() {

@@ -7,14 +7,14 @@ import java.util.zip.CRC32C;
  * The CRC32C of a table file. It covers the body first and then the header, because the header is
  * written last. Bytes are fed in file order. Not thread-safe.
  */
-public final class TableChecksum {
+final class TableChecksum {
   /** The header of a table file. */
   static final int HEAD_BYTES = 64;
 
   private final CRC32C crc = new CRC32C();
   private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
 
-  public void update(ByteBuffer bytes) {
+  void update(ByteBuffer bytes) {
     ByteBuffer rest = bytes.duplicate();
     while (head.hasRemaining() && rest.hasRemaining()) {
       head.put(rest.get());
@@ -23,7 +23,7 @@ public final class TableChecksum {
   }
 
   /** The checksum; nothing can be added after. */
-  public int value() {
+  int value() {
     crc.update(head.array(), 0, head.position());
     return (int) crc.getValue();
   }

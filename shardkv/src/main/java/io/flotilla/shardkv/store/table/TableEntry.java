@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -15,6 +16,8 @@ import java.util.regex.Pattern;
  * @param valuesBytes length of the values file; 0 if there is none
  * @param valuesCrc CRC32C of the values file
  * @param keys the number of keys
+ * @param hasBlocks whether its rows are in blocks
+ * @param start no lower key belongs to the table; empty if the file must be asked
  */
 public record TableEntry(
     long number,
@@ -23,7 +26,9 @@ public record TableEntry(
     int tableCrc,
     long valuesBytes,
     int valuesCrc,
-    long keys) {
+    long keys,
+    boolean hasBlocks,
+    ByteString start) {
   private static final Pattern NAME =
       Pattern.compile("(?:sorted-(\\d{1,18})\\.sdb|values-(\\d{1,18})\\.dat)");
 
@@ -67,6 +72,12 @@ public record TableEntry(
 
   /** The same contents under another name. */
   public TableEntry renumbered(long to) {
-    return new TableEntry(to, tableBytes, filterBytes, tableCrc, valuesBytes, valuesCrc, keys);
+    return new TableEntry(
+        to, tableBytes, filterBytes, tableCrc, valuesBytes, valuesCrc, keys, hasBlocks, start);
+  }
+
+  TableEntry startingAt(ByteString key) {
+    return new TableEntry(
+        number, tableBytes, filterBytes, tableCrc, valuesBytes, valuesCrc, keys, hasBlocks, key);
   }
 }

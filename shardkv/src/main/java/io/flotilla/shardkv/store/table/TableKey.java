@@ -21,6 +21,13 @@ public final class TableKey {
     return bytes;
   }
 
+  /** A key below all keys of a namespace, and above those of all lower ones. */
+  public static byte[] startOf(Namespace namespace) {
+    byte[] bytes = new byte[PREFIX_BYTES];
+    writePrefix(bytes, namespace, (byte) 0);
+    return bytes;
+  }
+
   /** The exclusive upper bound for the keys of a namespace and kind. */
   public static byte[] endOf(Namespace namespace, RowKind kind) {
     byte[] bytes = new byte[PREFIX_BYTES];

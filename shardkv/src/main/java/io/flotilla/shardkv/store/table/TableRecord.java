@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A table's record for a key: the row, a pointer into the values file, or a removal marker. The CRC
- * also covers the key, so a corrupt page cannot return one key's row for another. See
+ * A table's record for a key: the row, a pointer into the values file, or a removal marker. See
  * docs/formats/checkpoint.md.
  *
  * @param slot the entry; a row without its value if that is elsewhere
@@ -24,7 +23,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
   static final int INLINE_BYTES_MAX = 3 << 10;
 
   private static final int CRC_BYTES = 4;
-  private static final int HEAD_BYTES = CRC_BYTES + 1 + 8;
+  private static final int HEAD_BYTES = 1 + 8;
   private static final int LARGE_BYTES = HEAD_BYTES + 8 + 4 + 4;
   private static final byte TOMBSTONE = 1;
   private static final byte LARGE = 2;
@@ -36,12 +35,22 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
   /** A byte range in a values file. */
   record LargeValue(long offset, int length, int crc) {}
 
-  byte[] encode(byte[] tableKey) {
+  /**
+   * The record with a CRC of its own, for a table without blocks. That also covers the key, so a
+   * corrupt page cannot return one key's row for another.
+   */
+  byte[] encodeChecked(byte[] tableKey) {
+    byte[] bytes = encode(CRC_BYTES);
+    return ByteBuffer.wrap(bytes).putInt(crc(tableKey, bytes)).array();
+  }
+
+  /** The record after so many free bytes. */
+  byte[] encode(int at) {
     Row row = slot.row().orElse(Row.tombstone(0));
     ByteString header = row.lifetime().isLimited() ? row.lifetime().header() : ByteString.EMPTY;
     int plainBytes = large.isPresent() ? LARGE_BYTES : HEAD_BYTES + row.value().size();
-    ByteBuffer out = ByteBuffer.allocate(header.size() + plainBytes);
-    out.position(CRC_BYTES);
+    ByteBuffer out = ByteBuffer.allocate(at + header.size() + plainBytes);
+    out.position(at);
     out.put(flags());
     out.putLong(row.counter());
     header.copyTo(out);
@@ -51,7 +60,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
     } else {
       row.value().copyTo(out);
     }
-    return out.putInt(0, crc(tableKey, out.array())).array();
+    return out.array();
   }
 
   private byte flags() {
@@ -64,25 +73,27 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
             | (slot.row().get().lifetime().isLimited() ? TYPED : 0));
   }
 
-  /** Decodes a record; empty if it is corrupt. */
-  static Optional<TableRecord> decode(byte[] tableKey, byte[] bytes) {
-    if (bytes.length < HEAD_BYTES) {
-      return Optional.empty();
-    }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    if (in.getInt() != crc(tableKey, bytes)) {
-      return Optional.empty();
-    }
+  /** Empty if the record is corrupt. */
+  static Optional<TableRecord> decodeChecked(byte[] tableKey, byte[] bytes) {
+    return bytes.length >= CRC_BYTES + HEAD_BYTES
+            && ByteBuffer.wrap(bytes).getInt() == crc(tableKey, bytes)
+        ? Optional.of(decode(bytes, CRC_BYTES))
+        : Optional.empty();
+  }
+
+  /** Decodes the verified bytes from {@code at} to the end. */
+  static TableRecord decode(byte[] bytes, int at) {
+    ByteBuffer in = ByteBuffer.wrap(bytes).position(at);
     byte flags = in.get();
     long counter = in.getLong();
     if ((flags & REMOVED) != 0) {
-      return Optional.of(REMOVAL);
+      return REMOVAL;
     }
     Lifetime lifetime = (flags & TYPED) != 0 ? Lifetime.read(in) : Lifetime.FOREVER;
     if ((flags & LARGE) != 0) {
       LargeValue value = new LargeValue(in.getLong(), in.getInt(), in.getInt());
       Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter, lifetime));
-      return Optional.of(new TableRecord(elsewhere, Optional.of(value)));
+      return new TableRecord(elsewhere, Optional.of(value));
     }
     Row row =
         (flags & TOMBSTONE) != 0
@@ -91,7 +102,7 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
                 UnsafeByteOperations.unsafeWrap(bytes, in.position(), in.remaining()),
                 counter,
                 lifetime);
-    return Optional.of(new TableRecord(Slot.of(row), Optional.empty()));
+    return new TableRecord(Slot.of(row), Optional.empty());
   }
 
   private static int crc(byte[] tableKey, byte[] bytes) {

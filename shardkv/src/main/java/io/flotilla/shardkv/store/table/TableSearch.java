@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.store.table;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -12,8 +11,8 @@ import java.util.Optional;
  * first touches the places that its next steps may need, so that their misses overlap.
  */
 final class TableSearch {
-  /** How much of each page's first key is kept on the heap. */
-  private static final int FENCE_BYTES = 48;
+  /** How much of each page's first key its fence holds. */
+  static final int FENCE_BYTES = 48;
 
   /** One round of the search in a page divides its nodes into this many parts. */
   private static final int FAN_OUT = 8;
@@ -23,27 +22,58 @@ final class TableSearch {
   private final ByteBuffer table;
 
   /** The start of each page's first key, padded with zeros. */
-  private final byte[] fences;
+  private final ByteBuffer fences;
 
   /** Takes the touched bytes, so that the compiler keeps their loads. Races are harmless. */
   private final byte[] touched = new byte[1];
 
-  TableSearch(ByteBuffer table, int pages) {
+  /** Where the first pair of a node is. */
+  record Node(int keyAt, int keyBytes, int valueAt, int valueBytes) {}
+
+  TableSearch(ByteBuffer table, ByteBuffer fences) {
     this.table = table;
-    this.fences = new byte[pages * FENCE_BYTES];
+    this.fences = fences;
+  }
+
+  /** A search in a table that does not store its fences. It reads the start of every page. */
+  static TableSearch readingFences(ByteBuffer table, int pages) {
+    ByteBuffer fences = ByteBuffer.allocate(pages * FENCE_BYTES);
     for (int page = 0; page < pages; page++) {
-      int key = firstKey(page, 0);
-      table.get(content(key), fences, page * FENCE_BYTES, Math.min(length(key), FENCE_BYTES));
+      fences.put(
+          page * FENCE_BYTES,
+          fenceOf(table.slice(page * TableFile.PAGE_BYTES, TableFile.PAGE_BYTES), page == 0));
     }
+    return new TableSearch(table, fences);
+  }
+
+  /** The fence of one page. */
+  static byte[] fenceOf(ByteBuffer page, boolean isFirst) {
+    TableSearch search = new TableSearch(page, page);
+    int key = search.content(page.getInt((isFirst ? head(0) : 0) + Integer.BYTES));
+    byte[] fence = new byte[FENCE_BYTES];
+    page.get(search.content(key), fence, 0, Math.min(search.length(key), FENCE_BYTES));
+    return fence;
+  }
+
+  /** The last node whose first key is below {@code key}, or equal if that is allowed. */
+  Node floor(byte[] key, boolean isInclusive) {
+    ByteBuffer wanted = ByteBuffer.wrap(key);
+    int bound = isInclusive ? 1 : 0;
+    int page = pageOf(wanted, bound);
+    int nodes = table.getInt(head(page));
+    int node = nodeOf(wanted, bound, page, nodes);
+    int keyAt = firstKey(page, node);
+    int valueAt = part(page, nodes + node);
+    return new Node(content(keyAt), length(keyAt), content(valueAt), length(valueAt));
   }
 
   /** The record of a key. */
   Optional<byte[]> find(byte[] key) {
     ByteBuffer wanted = ByteBuffer.wrap(key);
-    int page = pageOf(wanted, Arrays.copyOf(key, FENCE_BYTES));
+    int page = pageOf(wanted, 1);
 
     int nodes = table.getInt(head(page));
-    int node = nodeOf(wanted, page, nodes);
+    int node = nodeOf(wanted, 1, page, nodes);
     int keyAt = part(page, node);
     int recordAt = part(page, nodes + node);
     int pairs = length(keyAt);
@@ -62,15 +92,16 @@ final class TableSearch {
     return Optional.empty();
   }
 
-  /** The last page whose first key is not above {@code key}, or the first page. */
-  private int pageOf(ByteBuffer key, byte[] padded) {
+  /** The last page whose first key compares to {@code key} below {@code bound}, or the first. */
+  private int pageOf(ByteBuffer key, int bound) {
+    ByteBuffer padded =
+        ByteBuffer.allocate(FENCE_BYTES).put(0, key, 0, Math.min(FENCE_BYTES, key.limit()));
     int low = 0;
-    int high = fences.length / FENCE_BYTES;
+    int high = fences.capacity() / FENCE_BYTES;
     while (high - low > 1) {
       int middle = (low + high) >>> 1;
-      int from = middle * FENCE_BYTES;
-      int order = Arrays.compareUnsigned(fences, from, from + FENCE_BYTES, padded, 0, FENCE_BYTES);
-      if (order < 0 || (order == 0 && compare(firstKey(middle, 0), key) <= 0)) {
+      int order = compareFence(middle, padded);
+      if (order < 0 || (order == 0 && compare(firstKey(middle, 0), key) < bound)) {
         low = middle;
       } else {
         high = middle;
@@ -79,8 +110,16 @@ final class TableSearch {
     return low;
   }
 
-  /** The same for the nodes of a page. */
-  private int nodeOf(ByteBuffer key, int page, int nodes) {
+  private int compareFence(int page, ByteBuffer padded) {
+    int order = 0;
+    for (int i = 0; order == 0 && i < FENCE_BYTES; i += Long.BYTES) {
+      order = Long.compareUnsigned(fences.getLong(page * FENCE_BYTES + i), padded.getLong(i));
+    }
+    return order;
+  }
+
+  /** The same as {@link #pageOf} for the nodes of a page. */
+  private int nodeOf(ByteBuffer key, int bound, int page, int nodes) {
     int low = 0;
     int high = nodes;
     while (high - low > 1) {
@@ -88,7 +127,7 @@ final class TableSearch {
       for (int node = low + step; node < high; node += step) {
         touched[0] ^= table.get(part(page, node));
       }
-      while (low + step < high && compare(firstKey(page, low + step), key) <= 0) {
+      while (low + step < high && compare(firstKey(page, low + step), key) < bound) {
         low += step;
       }
       high = Math.min(high, low + step);

@@ -1,8 +1,11 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.common.primitives.Bytes;
 import io.flotilla.base.runtime.DiskException;
+import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,11 +16,13 @@ import java.util.zip.CRC32C;
 final class TableVolume extends BufferVolume {
   private final AppendFile file;
   private final CRC32C crc = new CRC32C();
+  private final Optional<ByteArrayOutputStream> fences;
   private byte[] trailer = {};
 
-  TableVolume(AppendFile file) {
+  TableVolume(AppendFile file, boolean storesFences) {
     super(ByteBuffer.allocate(TableFile.PAGE_BYTES));
     this.file = file;
+    this.fences = storesFences ? Optional.of(new ByteArrayOutputStream()) : Optional.empty();
   }
 
   /** The bytes of the finished file. */
@@ -44,6 +49,10 @@ final class TableVolume extends BufferVolume {
       if (offset == 0) {
         buffer.put(0, page, from, length);
       }
+      fences.ifPresent(
+          all ->
+              all.writeBytes(
+                  TableSearch.fenceOf(ByteBuffer.wrap(page, from, length).slice(), offset == 0)));
       int unchecked = offset == 0 ? TableChecksum.HEAD_BYTES : 0;
       crc.update(page, from + unchecked, length - unchecked);
       file.append(page, from, length);
@@ -52,7 +61,7 @@ final class TableVolume extends BufferVolume {
     }
   }
 
-  /** Sets the bytes that {@link #sync} appends after the pages. MapDB ignores them. */
+  /** Sets the bytes that {@link #sync} appends after the pages and fences. MapDB ignores them. */
   void trailer(byte[] bytes) {
     trailer = bytes;
   }
@@ -60,8 +69,10 @@ final class TableVolume extends BufferVolume {
   @Override
   public void sync() {
     try {
-      crc.update(trailer, 0, trailer.length);
-      file.append(trailer, 0, trailer.length);
+      byte[] end =
+          Bytes.concat(fences.map(ByteArrayOutputStream::toByteArray).orElse(new byte[0]), trailer);
+      crc.update(end);
+      file.append(end, 0, end.length);
       crc.update(buffer.array(), 0, TableChecksum.HEAD_BYTES);
       file.rewriteHead(buffer.slice(0, TableChecksum.HEAD_BYTES));
       file.finish();

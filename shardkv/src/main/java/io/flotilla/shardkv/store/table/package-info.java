@@ -2,13 +2,18 @@
  * Immutable sorted table files. Only this package may import MapDB.
  *
  * <pre>
- * TableFile, KeyFilter                    read a table; rule out absent keys
- * ├ TableSearch                           finds one key
- * ├ TableEntry                            its file names, sizes and checksums
+ * TableFile                               reads a table
+ * ├ TableEntry, TableCheck                its files, sizes and checksums; compares them
+ * ├ Records                               the two layouts
+ * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
+ * │ └ PlainRecords                        one pair for each row
+ * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
+ * ├ TableCache                            bounds the filters and blocks on the heap
  * ├ TableKey, TableRecord, TableChecksum  its format
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
- * └ BadSectors                            tells damage from a transient read error
- * TableWriter                             writes a table
+ * └ MappedFile, BadSectors                turn failed reads into damage
+ * TableWriter, TableFormat                write a table
+ * ├ BlockSink                             gathers its blocks
  * └ TableVolume, AppendFile               files while they are written
  * </pre>
  */

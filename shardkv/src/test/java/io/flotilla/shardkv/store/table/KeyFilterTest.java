@@ -24,7 +24,7 @@ final class KeyFilterTest {
     guava.writeTo(bytes);
 
     assertThat(builder.build().encode()).isEqualTo(bytes.toByteArray());
-    KeyFilter filter = KeyFilter.decode(bytes.toByteArray());
+    KeyFilter filter = KeyFilter.decode(bytes.toByteArray()).orElseThrow();
     for (int i = 0; i < 2 * keys; i++) {
       long fingerprint = KeyFilter.fingerprint(Ints.toByteArray(i));
       assertThat(filter.mayContain(fingerprint)).isEqualTo(guava.mightContain(fingerprint));

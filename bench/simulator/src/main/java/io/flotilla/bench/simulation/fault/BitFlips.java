@@ -24,9 +24,13 @@ final class BitFlips {
   private static final int POLLS_UNTIL_HEALED = 10;
 
   private static final int FLIPS_MAX = 3;
+  private static final String TABLES = "groups/.*/(sorted|values)-.*";
 
   private Optional<ClusterNode> victim = Optional.empty();
   private int looks;
+
+  /** The damaged tables, which a replica notices only when it reads them. */
+  private final List<String> tables = new ArrayList<>();
 
   /** Bytes that were durable. */
   private record Place(String file, long offset, long bytes) {}
@@ -44,11 +48,15 @@ final class BitFlips {
     List<Place> checkpoints = checkpoints(disk);
     victim = Optional.of(node);
     looks = 0;
+    tables.clear();
     for (int flips = 1 + random.nextInt(FLIPS_MAX); flips > 0; flips--) {
       List<Place> places = checkpoints.isEmpty() || random.nextInt(3) > 0 ? log : checkpoints;
       if (!places.isEmpty()) {
         Place place = places.get(random.nextInt(places.size()));
         disk.flipBit(place.file, place.offset * 8 + random.nextLong(place.bytes * 8));
+        if (place.file.matches(TABLES)) {
+          tables.add(place.file);
+        }
       }
     }
   }
@@ -58,7 +66,8 @@ final class BitFlips {
     Optional<RaftHost> host = victim.flatMap(ClusterNode::host);
     boolean isWhole =
         host.isPresent() && host.get().unopened().isEmpty() && host.get().suspects().isEmpty();
-    looks = isWhole ? looks + 1 : 0;
+    victim.ifPresent(node -> tables.retainAll(node.process().disk().files()));
+    looks = isWhole && tables.isEmpty() ? looks + 1 : 0;
     if (looks >= POLLS_UNTIL_HEALED) {
       victim = Optional.empty();
     }

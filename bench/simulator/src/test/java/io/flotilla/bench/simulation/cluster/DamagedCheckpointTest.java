@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class DamagedCheckpointTest {
   private static final long SECOND = 1_000_000_000L;
+  private static final long INDEX_AT = 64;
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final String STORE = "groups/" + GROUP + "/store/";
 
@@ -50,10 +51,11 @@ final class DamagedCheckpointTest {
       ClusterNode node = victim((seed + round) % 2 == 0);
       until("a checkpoint", () -> tables(node).contains(STORE + "MANIFEST"));
       node.process().crash(random.nextBoolean());
+      long before = damages();
       corrupt(node);
       node.restart();
       simulation.runFor(SECOND);
-      until("the damage found", () -> damages() > 0);
+      until("the damage found", () -> damages() > before);
       until("the replica to have caught up", () -> isBack(node));
     }
     assertThat(damages()).isGreaterThanOrEqualTo(3);
@@ -94,7 +96,10 @@ final class DamagedCheckpointTest {
     for (String file : tables(node)) {
       long bits = node.process().disk().length(file) * 8;
       if (bits > 0 && file.endsWith("MANIFEST") == isManifest) {
-        node.process().disk().flipBit(file, random.nextLong(bits));
+        // The end of a table's page is unused, and a checkpoint may replace it before the scrubber.
+        long bit =
+            file.endsWith(".sdb") ? 8 * INDEX_AT + random.nextInt(64) : random.nextLong(bits);
+        node.process().disk().flipBit(file, bit);
       }
     }
   }

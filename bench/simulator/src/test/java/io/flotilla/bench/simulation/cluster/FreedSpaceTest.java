@@ -24,7 +24,7 @@ final class FreedSpaceTest {
   private static final int KIB = 1 << 10;
   private static final int KEYS = 100;
   private static final int KEPT_EVERY = 20;
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[50 * KIB]);
+  private static final ByteString VALUE = Noise.of(50 * KIB, 0);
   private static final long LIVE_BYTES = (long) KEYS / KEPT_EVERY * VALUE.size();
 
   /** For the log and two replicas. */

@@ -240,6 +240,6 @@ final class FullClusterTest {
   }
 
   private static ByteString value(int key) {
-    return key(key).concat(ByteString.copyFrom(new byte[VALUE_BYTES]));
+    return key(key).concat(Noise.of(VALUE_BYTES, key));
   }
 }

@@ -228,7 +228,7 @@ final class NoSpaceTest {
     int follower = leader() % 3 + 1;
     scene.node(follower).crash(false);
     for (int i = 0; i < 20; i++) {
-      scene.await(client.put("{k}" + i, "x".repeat(50_000)));
+      scene.await(client.put(ByteString.copyFromUtf8("{k}" + i), Noise.of(50_000, i)));
     }
     scene.pass(20 * SECOND);
     leaveFree(follower, MARGIN / 2);
@@ -291,7 +291,7 @@ final class NoSpaceTest {
   @Test
   void aCopyWaitsWhileItsDestinationIsAboveTheQuota() {
     for (int i = 0; i < 8; i++) {
-      scene.await(client.put("{k}" + i, "x".repeat(50_000)));
+      scene.await(client.put(ByteString.copyFromUtf8("{k}" + i), Noise.of(50_000, i)));
     }
     exceedQuota(2);
     scene.await(client.admin().leave(LeaveRequest.newBuilder().addGids(gid).build()));

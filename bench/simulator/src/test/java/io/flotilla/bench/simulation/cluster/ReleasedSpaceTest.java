@@ -26,9 +26,8 @@ final class ReleasedSpaceTest {
   void idleGroupDeletesTheFilesOfReleasedShards() {
     cluster.bootstrap();
     FlotillaClient client = cluster.client("client", Duration.ofSeconds(30));
-    ByteString value = ByteString.copyFrom(new byte[2 << 10]);
     for (int i = 0; i < 400; i++) {
-      await(client.put(ByteString.copyFromUtf8("k" + i), value));
+      await(client.put(ByteString.copyFromUtf8("k" + i), Noise.of(2 << 10, i)));
     }
     assertThat(diskBytes()).allMatch(bytes -> bytes > 100 << 10);
 

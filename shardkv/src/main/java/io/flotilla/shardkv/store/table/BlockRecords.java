@@ -1,0 +1,191 @@
+package io.flotilla.shardkv.store.table;
+
+import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.CRC32C;
+
+/**
+ * The layout of feature level 4: each pair of the map is a {@link Block}. Opening it reads nothing,
+ * because each block and the filter are verified when they are read.
+ */
+final class BlockRecords implements Records {
+  private enum State {
+    ON_DISK,
+    LOADING,
+    IN_MEMORY,
+    DROPPED
+  }
+
+  private final MappedFile file;
+  private final TableCache cache;
+  private final long id;
+  private final TableSearch search;
+  private final int filterAt;
+  private final int filterBytes;
+  private final AtomicReference<State> state = new AtomicReference<>(State.ON_DISK);
+  private volatile Optional<KeyFilter> filter = Optional.empty();
+
+  /** The pages are followed by their fences, the filter, and the filter's checksum. */
+  BlockRecords(MappedFile file, TableEntry entry, TableCache cache) {
+    this.file = file;
+    this.cache = cache;
+    this.id = cache.newTable();
+    this.filterBytes = entry.filterBytes();
+    this.filterAt = file.length() - filterBytes;
+    int pages = filterAt / (TableFile.PAGE_BYTES + TableSearch.FENCE_BYTES);
+    int fencesAt = pages * TableFile.PAGE_BYTES;
+    this.search = new TableSearch(file.bytes(), file.bytes().slice(fencesAt, filterAt - fencesAt));
+  }
+
+  /** The filter as it is stored. */
+  static byte[] withChecksum(byte[] filter) {
+    return ByteBuffer.allocate(filter.length + Integer.BYTES)
+        .put(filter)
+        .putInt(crc(filter))
+        .array();
+  }
+
+  @Override
+  public boolean mayContain(long fingerprint) {
+    Optional<KeyFilter> known = filter;
+    return known.isEmpty() || known.get().mayContain(fingerprint);
+  }
+
+  @Override
+  public void loadFilter(boolean isOldest) throws StoreDamage {
+    if (state.get() != State.ON_DISK || !cache.reserveFilter(filterBytes, isOldest)) {
+      return;
+    }
+    boolean isKept = false;
+    try {
+      if (state.compareAndSet(State.ON_DISK, State.LOADING)) {
+        filter = Optional.of(readFilter());
+        isKept = state.compareAndSet(State.LOADING, State.IN_MEMORY);
+      }
+    } finally {
+      if (!isKept) {
+        cache.freeFilter(filterBytes);
+      }
+    }
+  }
+
+  @Override
+  public void dropFilter() {
+    if (state.getAndSet(State.DROPPED) == State.IN_MEMORY) {
+      filter = Optional.empty();
+      cache.freeFilter(filterBytes);
+    }
+  }
+
+  @Override
+  public Optional<TableRecord> find(byte[] key) throws StoreDamage {
+    Block block = blockOf(key, true, true);
+    int index = block.ceiling(key);
+    return index < block.size() && block.compare(index, key) == 0
+        ? Optional.of(block.record(index))
+        : Optional.empty();
+  }
+
+  @Override
+  public Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage {
+    return direction == Direction.FORWARD ? new Forward(from, to) : new Backward(from, to);
+  }
+
+  private KeyFilter readFilter() throws StoreDamage {
+    byte[] bytes = file.copy(filterAt, filterBytes - Integer.BYTES);
+    byte[] checksum = file.copy(file.length() - Integer.BYTES, Integer.BYTES);
+    // SAFETY filter-is-verified: a bit that was cleared would hide a row
+    if (ByteBuffer.wrap(checksum).getInt() != crc(bytes)) {
+      throw file.damage("checksum of the filter");
+    }
+    return KeyFilter.decode(bytes).orElseThrow(() -> file.damage("unreadable filter"));
+  }
+
+  /**
+   * The block of {@code key}, or else of the keys just below it. The first block starts with the
+   * empty key, so there always is one.
+   */
+  private Block blockOf(byte[] key, boolean isInclusive, boolean mayKeep) throws StoreDamage {
+    TableSearch.Node node = file.guarded(() -> search.floor(key, isInclusive));
+    long place = id + node.valueAt();
+    Optional<Block> cached = cache.get(place);
+    Block block = cached.isPresent() ? cached.get() : read(node);
+    // SAFETY block-covers-its-key: a damaged index may lead to a block that lacks the row
+    if (!block.covers(key, isInclusive)) {
+      throw file.damage("the index leads to a wrong block");
+    }
+    if (cached.isEmpty() && mayKeep) {
+      cache.offer(place, block);
+    }
+    return block;
+  }
+
+  private Block read(TableSearch.Node node) throws StoreDamage {
+    return Block.decode(
+            file.copy(node.keyAt(), node.keyBytes()), file.copy(node.valueAt(), node.valueBytes()))
+        .orElseThrow(() -> file.damage("checksum of a block"));
+  }
+
+  private static int crc(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+
+  /** Only the first block of a walk is worth caching. */
+  private final class Forward implements Pairs {
+    private final byte[] to;
+    private Block block;
+    private int next;
+
+    Forward(byte[] from, byte[] to) throws StoreDamage {
+      this.to = to;
+      this.block = blockOf(from, true, true);
+      this.next = block.ceiling(from);
+    }
+
+    @Override
+    public Optional<Pair> next() throws StoreDamage {
+      if (next == block.size()) {
+        if (block.end.length == 0 || Arrays.compareUnsigned(block.end, to) >= 0) {
+          return Optional.empty();
+        }
+        block = blockOf(block.end, true, false);
+        next = 0;
+      }
+      return block.compare(next, to) >= 0
+          ? Optional.empty()
+          : Optional.of(new Pair(block.key(next), block.record(next++)));
+    }
+  }
+
+  private final class Backward implements Pairs {
+    private final byte[] from;
+    private Block block;
+    private int next;
+
+    Backward(byte[] from, byte[] to) throws StoreDamage {
+      this.from = from;
+      this.block = blockOf(to, false, true);
+      this.next = block.ceiling(to) - 1;
+    }
+
+    @Override
+    public Optional<Pair> next() throws StoreDamage {
+      if (next < 0) {
+        if (Arrays.compareUnsigned(block.start, from) <= 0) {
+          return Optional.empty();
+        }
+        block = blockOf(block.start, false, false);
+        next = block.size() - 1;
+      }
+      return block.compare(next, from) < 0
+          ? Optional.empty()
+          : Optional.of(new Pair(block.key(next), block.record(next--)));
+    }
+  }
+}

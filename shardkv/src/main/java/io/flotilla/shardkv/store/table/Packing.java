@@ -1,0 +1,68 @@
+package io.flotilla.shardkv.store.table;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
+
+/**
+ * Stores bytes compressed with LZ4, or as they are if that saves too little. The stored form is
+ * their length, the length of what follows, and then that. Stateless.
+ */
+final class Packing {
+  static final int HEAD_BYTES = 2 * Integer.BYTES;
+
+  /** Every read pays for the compression, so it must save this part at least. */
+  private static final int SAVED_SHARE = 8;
+
+  /** The Java code writes the same bytes on every machine, as a seed of the simulator needs. */
+  private static final LZ4Compressor COMPRESSOR = LZ4Factory.safeInstance().fastCompressor();
+
+  private static final LZ4SafeDecompressor DECOMPRESSOR =
+      LZ4Factory.fastestInstance().safeDecompressor();
+
+  private Packing() {}
+
+  /** The stored form of the bytes, from position 0 to the limit. */
+  static ByteBuffer pack(byte[] bytes, boolean compresses) {
+    int length = bytes.length;
+    byte[] out = new byte[HEAD_BYTES + COMPRESSOR.maxCompressedLength(length)];
+    int stored = compresses ? COMPRESSOR.compress(bytes, 0, length, out, HEAD_BYTES) : length;
+    if (stored >= length - length / SAVED_SHARE) {
+      stored = length;
+      System.arraycopy(bytes, 0, out, HEAD_BYTES, length);
+    }
+    return ByteBuffer.wrap(out, 0, HEAD_BYTES + stored).putInt(0, length).putInt(4, stored);
+  }
+
+  /** The length of the stored form that begins with {@code head}. It is not verified. */
+  static int packedBytes(byte[] head) {
+    return HEAD_BYTES + ByteBuffer.wrap(head).getInt(Integer.BYTES);
+  }
+
+  /** Reads the stored form from {@code at} to the end; empty if a length in it is a lie. */
+  static Optional<byte[]> unpack(byte[] packed, int at, int lengthMax) {
+    int from = at + HEAD_BYTES;
+    if (from > packed.length) {
+      return Optional.empty();
+    }
+    int length = ByteBuffer.wrap(packed).getInt(at);
+    int stored = ByteBuffer.wrap(packed).getInt(at + Integer.BYTES);
+    if (stored != packed.length - from || length < stored || length > lengthMax) {
+      return Optional.empty();
+    }
+    if (stored == length) {
+      return Optional.of(Arrays.copyOfRange(packed, from, packed.length));
+    }
+    byte[] bytes = new byte[length];
+    try {
+      boolean isWhole = DECOMPRESSOR.decompress(packed, from, stored, bytes, 0) == length;
+      return isWhole ? Optional.of(bytes) : Optional.empty();
+    } catch (LZ4Exception malformed) {
+      return Optional.empty();
+    }
+  }
+}

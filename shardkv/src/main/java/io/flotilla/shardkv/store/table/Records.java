@@ -1,0 +1,39 @@
+package io.flotilla.shardkv.store.table;
+
+import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.Optional;
+
+/** The verified records in a table's MapDB map, in one of the two layouts. Any loop. */
+sealed interface Records permits PlainRecords, BlockRecords {
+  /** A record with its key. */
+  final class Pair {
+    final byte[] key;
+    final TableRecord record;
+
+    Pair(byte[] key, TableRecord record) {
+      this.key = key;
+      this.record = record;
+    }
+  }
+
+  /** A walk. Not thread-safe. */
+  interface Pairs {
+    /** Empty at the end. */
+    Optional<Pair> next() throws StoreDamage;
+  }
+
+  /** False if a filter in memory rules the key out. Reads no file. */
+  boolean mayContain(long fingerprint);
+
+  Optional<TableRecord> find(byte[] key) throws StoreDamage;
+
+  /** Walks the pairs from {@code from} on that lie before {@code to}. */
+  Pairs walk(byte[] from, byte[] to, Direction direction) throws StoreDamage;
+
+  /** Brings the filter into memory, if it is not there and the budget allows it. */
+  default void loadFilter(boolean isOldest) throws StoreDamage {}
+
+  /** Gives the filter's memory back for good. */
+  default void dropFilter() {}
+}

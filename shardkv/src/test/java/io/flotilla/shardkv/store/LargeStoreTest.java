@@ -1,0 +1,104 @@
+package io.flotilla.shardkv.store;
+
+import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static io.flotilla.shardkv.store.row.RowKind.DATA;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.sim.IoKind;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A store of many tables: what its start and its merges cost, and a merge that stops halfway. */
+final class LargeStoreTest {
+  private static final int SHARDS = 12;
+  private static final int ROWS = 150;
+  private static final StoreSizes SIZES = new StoreSizes(1 << 30, 128 << 10, 0);
+
+  private final StoreWorld world = new StoreWorld(1);
+  private final TreeMap<RowKey, Row> model = new TreeMap<>();
+  private StoreSeams seams = world.seams(SIZES);
+  private SortedFileStore store;
+  private long index;
+
+  @BeforeEach
+  void fill() throws Exception {
+    store = SortedFileStore.open(seams, "s");
+    change(1);
+    world.checkpoint(store, ++index, "");
+  }
+
+  @Test
+  void aStartReadsNoTable() throws Exception {
+    for (String file : world.disk().files()) {
+      if (!file.endsWith("MANIFEST")) {
+        world.disk().flipBit(file, 8_000);
+      }
+    }
+
+    assertThat(SortedFileStore.open(seams, "s").recovered()).isEqualTo(StoreWorld.header(1));
+  }
+
+  @Test
+  void aMergeNeedsSpareSpaceForOneStep() throws Exception {
+    long once = world.disk().used();
+    change(1);
+    world.disk().capacity(2 * once + once / 2);
+
+    world.checkpoint(store, ++index, "");
+
+    assertThat(world.simulation.meter().counted("flotilla_store_merge_seconds")).isEqualTo(1);
+    assertThat(world.disk().used()).isLessThan(once * 5 / 4);
+    assertThat(StoreWorld.rows(store).equals(model)).isTrue();
+  }
+
+  @Test
+  void aMergeThatStopsBetweenStepsBringsNoRemovedRowBack() throws Exception {
+    for (int commits = 2; commits <= 4; commits++) {
+      change(commits);
+      world.disk().fail(IoKind.DIR_SYNC, 2 * commits + 1);
+      world.checkpoint(store, ++index, "");
+      assertThat(StoreWorld.rows(store).equals(model)).isTrue();
+
+      world.node.crash(true);
+      world.restart();
+      seams = world.seams(SIZES);
+      store = SortedFileStore.open(seams, "s");
+      assertThat(StoreWorld.rows(store).equals(model)).isTrue();
+    }
+    assertThat(world.simulation.meter().counted("flotilla_store_merge_failures_total"))
+        .isPositive();
+  }
+
+  @Test
+  void theFiltersOfReplacedTablesAndClosedStoresLeaveTheBudget() {
+    long once = seams.cache().filterBytes();
+    change(1);
+    world.checkpoint(store, ++index, "");
+    assertThat(seams.cache().filterBytes()).isBetween(once / 2, once * 3 / 2);
+
+    store.close();
+    world.settle();
+
+    assertThat(seams.cache().filterBytes()).isZero();
+  }
+
+  /** Writes every so-manyth row anew, and removes the others. */
+  private void change(int stride) {
+    for (int shard = 0; shard < SHARDS; shard++) {
+      for (int i = 0; i < ROWS; i++) {
+        RowKey key = new RowKey(new Namespace(shard, 1), DATA, bytes("key" + i));
+        if (i % stride == 0) {
+          model.put(key, Row.of(world.noise(1_000), index));
+          store.put(key.namespace(), DATA, key.key(), model.get(key));
+        } else {
+          model.remove(key);
+          store.remove(key.namespace(), DATA, key.key());
+        }
+      }
+    }
+  }
+}

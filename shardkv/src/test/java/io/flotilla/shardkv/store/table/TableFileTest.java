@@ -1,0 +1,238 @@
+package io.flotilla.shardkv.store.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Direction;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.sim.SimDisk;
+import io.flotilla.sim.Simulation;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.mapdb.SortedTableMap;
+
+/** A table returns what was written, or reports damage. */
+final class TableFileTest {
+  private static final int FLIPS = 1_500;
+
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final TableCache cache = new TableCache(1 << 20, 1 << 20);
+  private final TreeMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 0, 10",
+    "9, 0, 10",
+    "9000, 0, 1",
+    "2000, 44, 300",
+    "700, 124, 4000",
+    "99, 4090, 3072"
+  })
+  void findsAndWalksEveryKeyAndNoOther(int keys, int sharedBytes, int valueBytesMax)
+      throws Exception {
+    fill(keys, sharedBytes, valueBytesMax);
+    for (TableFormat format : TableFormat.values()) {
+      TableFile file = write(format);
+      for (Map.Entry<byte[], Row> row : rows.entrySet()) {
+        assertThat(find(file, row.getKey())).contains(row.getValue());
+        byte[] other = key(sharedBytes);
+        assertThat(find(file, other)).isEqualTo(Optional.ofNullable(rows.get(other)));
+      }
+      for (int i = 0; i < 20; i++) {
+        byte[] from = key(sharedBytes);
+        byte[] to = Optional.ofNullable(rows.higherKey(key(sharedBytes))).orElse(key(sharedBytes));
+        var range = new TreeMap<>(rows.tailMap(from, true));
+        range.tailMap(to, true).clear();
+        assertThat(all(file.walk(from, to, Direction.FORWARD)))
+            .isEqualTo(List.copyOf(range.values()));
+        assertThat(all(file.walk(from, to, Direction.BACKWARD)))
+            .isEqualTo(List.copyOf(range.descendingMap().values()));
+      }
+    }
+  }
+
+  @Test
+  void mapDbReadsATableOfBlocks() throws Exception {
+    fill(2_000, 0, 300);
+
+    SortedTableMap<byte[], byte[]> map =
+        SortedTableMap.open(
+            new BufferVolume(bytes(write(TableFormat.COMPRESSED), true)),
+            BytesSerializer.BYTES,
+            BytesSerializer.BYTES);
+
+    int found = 0;
+    for (Map.Entry<byte[], byte[]> pair : map.entrySet()) {
+      found += Block.decode(pair.getKey(), pair.getValue()).orElseThrow().size();
+    }
+    assertThat(found).isEqualTo(rows.size());
+  }
+
+  @Test
+  void compressionShrinksTextAndCostsRandomBytesLittle() throws Exception {
+    for (int i = 0; i < 2_000; i++) {
+      String text = "{\"name\":\"customer " + i + "\",\"state\":\"active\"}";
+      rows.put(key(0), Row.of(ByteString.copyFromUtf8(text.repeat(i % 9 == 0 ? 200 : 20)), i));
+    }
+    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.BLOCKS) / 5);
+
+    rows.replaceAll((key, row) -> Row.of(noise(row.value().size()), row.counter()));
+    assertThat(size(TableFormat.COMPRESSED)).isLessThan(size(TableFormat.PLAIN) * 21 / 20);
+  }
+
+  /** A table without blocks is verified when it is opened, so only later flips can reach it. */
+  @ParameterizedTest
+  @EnumSource(TableFormat.class)
+  void aFlippedBitNeverChangesARowAndInBlocksNeverHidesOne(TableFormat format) throws Exception {
+    fill(60, 0, 4_000);
+    TableFile whole = write(format);
+    List<Integer> places = placesInUse(bytes(whole, true));
+    int damaged = 0;
+    for (int i = 0; i < FLIPS; i++) {
+      ByteBuffer table = bytes(whole, true);
+      ByteBuffer values = bytes(whole, false);
+      flip(
+          i % 8 == 0 ? values : table,
+          i % 8 == 0 ? random.nextInt(values.capacity()) : places.get(i % places.size()));
+      try {
+        TableFile file =
+            TableFile.of(
+                whole.entry(),
+                new MappedFile("t", table),
+                new MappedFile("v", values),
+                new TableCache(1 << 20, 0));
+        file.loadFilter(false);
+        for (Map.Entry<byte[], Row> row : rows.entrySet()) {
+          Optional<Row> found = find(file, row.getKey());
+          assertThat(found.map(row.getValue()::equals).orElse(format == TableFormat.PLAIN))
+              .isTrue();
+        }
+      } catch (StoreDamage damage) {
+        damaged++;
+      }
+    }
+    assertThat(damaged).isGreaterThan(FLIPS / 10);
+  }
+
+  @Test
+  void packedBytesThatLieAboutTheirSizeAreRefused() {
+    ByteBuffer packed = Packing.pack(new byte[5_000], true);
+    byte[] honest = Arrays.copyOf(packed.array(), packed.limit());
+    assertThat(Packing.unpack(honest, 0, Block.BYTES_MAX)).contains(new byte[5_000]);
+
+    for (int lie : List.of(-1, 0, 4_999, 5_001, Block.BYTES_MAX + 1, Integer.MAX_VALUE)) {
+      for (int at : List.of(0, Integer.BYTES)) {
+        byte[] lying = ByteBuffer.wrap(honest.clone()).putInt(at, lie).array();
+        assertThat(Packing.unpack(lying, 0, Block.BYTES_MAX)).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void filtersStayWithinTheirBudgetAndATableWorksWithoutOne() throws Exception {
+    fill(2_000, 0, 1);
+    TableFile written = write(TableFormat.COMPRESSED);
+    int bytes = written.entry().filterBytes();
+    TableCache small = new TableCache(2L * bytes, 0);
+    List<TableFile> files = new ArrayList<>();
+    for (boolean isOldest : List.of(true, true, false, false)) {
+      MappedFile table = new MappedFile("t", bytes(written, true));
+      files.add(TableFile.of(written.entry(), table, table, small));
+      files.get(files.size() - 1).loadFilter(isOldest);
+    }
+
+    assertThat(files).map(file -> file.mayContain(1)).containsExactly(false, true, false, true);
+    assertThat(find(files.get(3), rows.lastKey())).contains(rows.lastEntry().getValue());
+    files.forEach(TableFile::dropFilter);
+    files.get(3).loadFilter(false);
+    assertThat(small.filterBytes()).isZero();
+  }
+
+  /** The page heads, indexes, fences and the filter, and some of the other bytes. */
+  private List<Integer> placesInUse(ByteBuffer table) {
+    List<Integer> places = new ArrayList<>();
+    int pagesEnd = table.capacity() / TableFile.PAGE_BYTES * TableFile.PAGE_BYTES;
+    for (int at = 0; at < table.capacity(); at++) {
+      if (at >= pagesEnd || at % TableFile.PAGE_BYTES < 200 || random.nextInt(500) == 0) {
+        places.add(at);
+      }
+    }
+    return places;
+  }
+
+  private void flip(ByteBuffer bytes, int at) {
+    bytes.put(at, (byte) (bytes.get(at) ^ (1 << random.nextInt(Byte.SIZE))));
+  }
+
+  private static ByteBuffer bytes(TableFile file, boolean isTable) throws StoreDamage {
+    long offset = isTable ? 0 : file.entry().tableBytes();
+    return ByteBuffer.wrap(file.copy(offset, Integer.MAX_VALUE).toByteArray());
+  }
+
+  private static Optional<Row> find(TableFile file, byte[] key) throws StoreDamage {
+    Optional<TableFile.Found> found = file.find(key, KeyFilter.fingerprint(key));
+    return found.isPresent()
+        ? Optional.of(found.get().row.orElseThrow().whole())
+        : Optional.empty();
+  }
+
+  private static List<Row> all(TableFile.Cursor cursor) throws StoreDamage {
+    List<Row> found = new ArrayList<>();
+    for (var next = cursor.next(); next.isPresent(); next = cursor.next()) {
+      found.add(next.get().row.orElseThrow().whole());
+    }
+    return found;
+  }
+
+  private long size(TableFormat format) throws Exception {
+    return write(format).entry().bytes();
+  }
+
+  private TableFile write(TableFormat format) throws Exception {
+    SimDisk disk = new Simulation(1).node("n1").disk();
+    disk.createDirectories("s");
+    try (TableWriter writer = new TableWriter(disk, "s", 1, format, cache)) {
+      for (Map.Entry<byte[], Row> row : rows.entrySet()) {
+        writer.put(row.getKey(), Slot.of(row.getValue()));
+      }
+      return writer.finish();
+    }
+  }
+
+  /** Half of each value compresses. */
+  private void fill(int keys, int sharedBytes, int valueBytesMax) {
+    while (rows.size() < keys) {
+      int length = random.nextInt(valueBytesMax + 1);
+      ByteString value =
+          noise(length / 2).concat(ByteString.copyFrom(new byte[length - length / 2]));
+      rows.put(key(sharedBytes), Row.of(value, random.nextLong()));
+    }
+  }
+
+  private ByteString noise(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return ByteString.copyFrom(bytes);
+  }
+
+  /** Few different bytes, so that keys are prefixes of each other and end in zeros. */
+  private byte[] key(int sharedBytes) {
+    byte[] key = new byte[sharedBytes + 1 + random.nextInt(18)];
+    for (int i = sharedBytes; i < key.length; i++) {
+      key[i] = (byte) random.nextInt(-1, 2);
+    }
+    return key;
+  }
+}
