@@ -453,22 +453,6 @@ tests:
             exp_annotations:
               summary: The certificate or CA of a expires within 14 days
               description: Renew it and copy the files over the old ones. No restart is needed.
-  - name: FlotillaStandbyBehind, when the mirror has stopped
-    interval: 1m
-    input_series:
-      - series: 'flotilla_standby_timestamp_seconds{job="flotilla",instance="a"}'
-        values: 0+60x10 600x10
-      - series: 'flotilla_standby_timestamp_seconds{job="flotilla",instance="b"}'
-        values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN
-    alert_rule_test:
-      - {alertname: FlotillaStandbyBehind, eval_time: 14m, exp_alerts: []}
-      - alertname: FlotillaStandbyBehind
-        eval_time: 18m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: flotilla}
-            exp_annotations:
-              summary: The standby is more than a minute behind its primary
-              description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
   - name: FlotillaBackupOld, 13 hours after a backup that a restarted node has forgotten
     interval: 1m
     input_series:
@@ -499,6 +483,22 @@ tests:
             exp_annotations:
               summary: The archive is more than 10 minutes behind
               description: Later changes would be lost with the cluster. Read the log of flotilla archive.
+  - name: FlotillaStandbyBehind, when the mirror has stopped
+    interval: 1m
+    input_series:
+      - series: 'flotilla_standby_timestamp_seconds{job="flotilla",instance="a"}'
+        values: 0+60x10 600x10
+      - series: 'flotilla_standby_timestamp_seconds{job="flotilla",instance="b"}'
+        values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN
+    alert_rule_test:
+      - {alertname: FlotillaStandbyBehind, eval_time: 14m, exp_alerts: []}
+      - alertname: FlotillaStandbyBehind
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla}
+            exp_annotations:
+              summary: The standby is more than a minute behind its primary
+              description: Run flotilla ctl status on the standby, and read the output of flotilla mirror.
   - name: FlotillaConnectionsRejected
     interval: 1m
     input_series:
