@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The settings in which the views of one client differ.
+ * The settings in which the variants of one client differ.
  *
  * @param window the pending calls at which a caller waits, or one of the two constants
  * @param executor completes the caller's futures; empty for the loop

@@ -42,7 +42,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The parts of one client, which all its views share. Any thread may start a call or close. */
+/** The parts of one client, which all its variants share. Any thread may start a call or close. */
 final class ClientCore {
   private static final long PENDING_BYTES_MAX = 256L << 20;
 

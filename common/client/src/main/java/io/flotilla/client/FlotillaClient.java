@@ -108,7 +108,7 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   /**
-   * A view whose calls block their caller while this client has {@code calls} calls or 16 MiB
+   * A variant whose calls block their caller while this client has {@code calls} calls or 16 MiB
    * pending, instead of failing with BUSY. The deadline starts after the wait. A call on the
    * client's own thread never waits.
    */
@@ -117,7 +117,7 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   /**
-   * A view that completes the futures of its reads and writes on {@code executor}, so that their
+   * A variant that completes the futures of its reads and writes on {@code executor}, so that their
    * continuations may block. A continuation that waits for another call needs a second thread
    * there. The function of {@link #atomically} runs there too, and may wait for its reads.
    */
@@ -125,14 +125,14 @@ public final class FlotillaClient implements KeyValueStore {
     return new FlotillaClient(core, options.withExecutor(executor));
   }
 
-  /** A view that also reports its reads, writes, scans and transactions to {@code listener}. */
+  /** A variant that also reports its reads, writes, scans and transactions to {@code listener}. */
   public FlotillaClient withListener(CallListener listener) {
     return new FlotillaClient(core, options.withListener(listener));
   }
 
   /**
    * Completes when all earlier writes have ended or were cancelled. It fails like the first write
-   * or invalid call that failed since the previous flush. Each {@link #withWindow} view reports
+   * or invalid call that failed since the previous flush. Each {@link #withWindow} variant reports
    * only its own failures.
    */
   public CompletableFuture<Void> flush() {

@@ -48,7 +48,7 @@ public interface KeyValueStore extends AutoCloseable {
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result);
 
   /**
-   * A view of this store whose calls have another deadline: above 0, at most 1 h. It is cheap
+   * A variant of this store whose calls have another deadline: above 0, at most 1 h. It is cheap
    * enough to create for one call. Closing it closes this store.
    */
   KeyValueStore withDeadline(Duration deadline);

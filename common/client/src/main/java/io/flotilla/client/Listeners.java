@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The listeners of a view, which tell them of its calls and keep their exceptions from the calls.
+ * The listeners of a client, which tell them of its calls and keep their exceptions from the calls.
  *
  * @param hasWarned whether one of them has thrown
  */

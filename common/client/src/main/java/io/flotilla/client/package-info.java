@@ -48,8 +48,8 @@
  */
 package io.flotilla.client;
 
-// The map for contributors. ClientCore assembles the subpackages for all views of one client,
-// CallOptions holds what differs between views, and Flushes waits for their writes. Listeners
+// The map for contributors. ClientCore assembles the subpackages for all variants of one client,
+// CallOptions holds what differs between variants, and Flushes waits for their writes. Listeners
 // reports the calls of a view that is observed.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values

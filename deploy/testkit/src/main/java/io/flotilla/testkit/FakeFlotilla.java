@@ -14,6 +14,8 @@ import io.flotilla.client.View;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.Tasks;
+import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -44,10 +46,11 @@ public final class FakeFlotilla implements KeyValueStore {
 
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  /** Its monitor guards all state. Views share everything but the last two fields. */
+  /** Its monitor guards all state. Derived stores share all but the last two fields. */
   private final FakeRows rows;
 
   private final List<FakeWatch> watches;
+  private final List<FakeFeed> feeds;
   private final FakeExpiry expiry;
   private final FakeTransactions transactions;
   private final FakePriority priority;
@@ -70,7 +73,9 @@ public final class FakeFlotilla implements KeyValueStore {
     }
     this.rows = new FakeRows();
     this.watches = new CopyOnWriteArrayList<>();
+    this.feeds = new CopyOnWriteArrayList<>();
     this.expiry = new FakeExpiry(rows, start);
+    rows.findDeadlinesBy(expiry::dueMillis);
     this.priority = new FakePriority(rows);
     this.transactions = new FakeTransactions(rows, expiry);
     this.isClosed = new AtomicBoolean();
@@ -84,6 +89,7 @@ public final class FakeFlotilla implements KeyValueStore {
   private FakeFlotilla(FakeFlotilla store, Duration deadline, Optional<Executor> executor) {
     this.rows = store.rows;
     this.watches = store.watches;
+    this.feeds = store.feeds;
     this.expiry = store.expiry;
     this.priority = store.priority;
     this.transactions = store.transactions;
@@ -96,8 +102,8 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   /**
-   * A view that runs the functions of {@link #atomically} on {@code executor}, where they may wait
-   * for their reads. It stands for a client's view of the same name.
+   * The same store, but it runs the functions of {@link #atomically} on {@code executor}, where
+   * they may wait for their reads. It stands for a client's method of the same name.
    */
   public FakeFlotilla withExecutor(Executor executor) {
     return new FakeFlotilla(this, deadline, Optional.of(executor));
@@ -128,7 +134,7 @@ public final class FakeFlotilla implements KeyValueStore {
     serveWatches();
   }
 
-  /** Drops the history, so that watches that are behind fail with {@code TOO_OLD}. */
+  /** Drops the history, so that watches and feeds that are behind fail with {@code TOO_OLD}. */
   public void forgetChanges() {
     synchronized (rows) {
       rows.forgetChanges();
@@ -191,6 +197,18 @@ public final class FakeFlotilla implements KeyValueStore {
   }
 
   @Override
+  public CompletableFuture<Feed> feed(FeedSpec spec) {
+    return run(
+        () -> Refusals.requireNo(spec.problem()),
+        () -> {
+          FakeFeed feed = new FakeFeed(rows, spec, this::now, loop, timers);
+          feeds.add(feed);
+          return feed;
+        },
+        feed -> feed);
+  }
+
+  @Override
   public BlockingStore<String, String> blocking() {
     return BlockingStore.over(new FakeFlotilla(this, deadline, Optional.empty()), loop::inLoop);
   }
@@ -215,6 +233,7 @@ public final class FakeFlotilla implements KeyValueStore {
     }
     coordination.close();
     watches.forEach(watch -> watch.end("the client is closed"));
+    feeds.forEach(FakeFeed::close);
   }
 
   /** The deadline passes by either clock, because a test may wait or advance. */
@@ -257,5 +276,7 @@ public final class FakeFlotilla implements KeyValueStore {
   private void serveWatches() {
     watches.removeIf(FakeWatch::hasEnded);
     watches.forEach(FakeWatch::serve);
+    feeds.removeIf(FakeFeed::hasEnded);
+    feeds.forEach(feed -> feed.serve(false));
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -31,6 +32,7 @@ final class FakeRows {
   private final long[] counters = new long[SHARDS];
   private final List<TreeMap<Long, KeyEvent>> history =
       Stream.generate(TreeMap<Long, KeyEvent>::new).limit(SHARDS).toList();
+  private ToLongFunction<KeyValue> deadlines = KeyValue::getExpiresAtMs;
 
   FakeRows() {
     this(UUID.randomUUID().toString());
@@ -46,6 +48,11 @@ final class FakeRows {
     rows.forEach((key, row) -> copy.rows.put(key, change.apply(row)));
     System.arraycopy(counters, 0, copy.counters, 0, SHARDS);
     return copy;
+  }
+
+  /** A change carries the deadline of its key's lease, which the row does not know. */
+  void findDeadlinesBy(ToLongFunction<KeyValue> dueMillis) {
+    deadlines = dueMillis;
   }
 
   Cut cut(Instant time) {
@@ -81,7 +88,8 @@ final class FakeRows {
 
   long put(KeyValue.Builder row) {
     requireValueSize(row.getValue().size());
-    row.setVersion(record(KeyEvent.newBuilder().setKey(row.getKey()).setValue(row.getValue())));
+    KeyEvent.Builder event = KeyEvent.newBuilder().setKey(row.getKey()).setValue(row.getValue());
+    row.setVersion(record(event.setExpiresAtMs(deadlines.applyAsLong(row.build()))));
     rows.put(row.getKey(), row.build());
     return row.getVersion();
   }
@@ -104,6 +112,22 @@ final class FakeRows {
 
   long[] positions(WatchToken token, int firstShard, int count) {
     return token.positions(cluster, firstShard, count);
+  }
+
+  void requireReached(int firstShard, long[] positions) {
+    for (int i = 0; i < positions.length; i++) {
+      int shard = firstShard + i;
+      if (positions[i] > counters[shard]) {
+        throw new FlotillaException(
+            FlotillaException.Code.FUTURE_VERSION,
+            "version "
+                + positions[i]
+                + " is in the future: shard "
+                + shard
+                + " is at version "
+                + counters[shard]);
+      }
+    }
   }
 
   WatchToken token(int firstShard, long[] positions) {

@@ -36,18 +36,7 @@ final class FakeWatch implements Watch {
         spec.version().isPresent()
             ? new long[] {spec.version().getAsLong()}
             : spec.token().map(token -> rows.positions(token, firstShard, now.length)).orElse(now);
-    for (int i = 0; i < now.length; i++) {
-      if (positions[i] > now[i]) {
-        throw new FlotillaException(
-            FlotillaException.Code.FUTURE_VERSION,
-            "version "
-                + positions[i]
-                + " is in the future: shard "
-                + (firstShard + i)
-                + " is at version "
-                + now[i]);
-      }
-    }
+    rows.requireReached(firstShard, positions);
     this.buffer = new ChangeBuffer(loop, rows.token(firstShard, positions), () -> {});
   }
 

@@ -45,7 +45,7 @@ final class RunningCluster {
 
   /** A test may have closed the client, as JUnit does with the arguments of a parameterized one. */
   synchronized void reconnectIfClosed() {
-    // Only a closed client fails a new view's flush.
+    // Only a closed client fails a new variant's flush.
     if (client.withWindow(1).flush().isCompletedExceptionally()) {
       client = connect();
     }
