@@ -134,7 +134,10 @@ class ColdRowsTest {
   }
 
   @Test
-  void keyAbsentFromFilesNeedsNoPrefetch() {
+  void keyAbsentFromFilesNeedsNoPrefetchOnceAReadHasLoadedTheFilter() {
+    assertThat(machine.prefetch(entries(put("a", 3)), () -> {})).isTrue();
+    readLoop.run();
+    simulation.runFor(HOUR);
     KvCommand fresh =
         new KvCommand.Mutate(SHARD, OpId.NONE, bytes("new"), new Change.Put(bytes("1")));
     assertThat(machine.prefetch(entries(fresh), () -> heard.add("fetched"))).isFalse();
