@@ -59,9 +59,9 @@ final class Following {
         reached.toBuilder().setPhase(StandbyState.Phase.COPYING).clearToken().clearCutMs().build();
     FullCopy copy = new FullCopy(setting.loop(), view, setting.standby(), standby.writer);
     long floor = Promotion.floor(reached, setting.wallMillis());
-    // SAFETY a-copy-is-no-moment: a promotion would open keys of two moments
-    CompletableFuture<Void> begun = standby.record(copying);
-    return begun
+    // The record comes first, or a promotion would open keys of two moments.
+    return standby
+        .record(copying)
         .thenCompose(done -> setting.standby().reservations().look())
         .thenCompose(now -> copy.run(Math.max(floor, now.highestVersion())))
         .thenCompose(

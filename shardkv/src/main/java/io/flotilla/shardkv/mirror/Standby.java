@@ -86,7 +86,8 @@ final class Standby {
   /** Finishes the interval that an earlier writer has recorded, and drops one that it has not. */
   CompletableFuture<Void> recover() {
     // SAFETY staged-intervals-are-finished: the keys may hold half a transaction
-    CompletableFuture<Void> finished = state.orElseThrow().getStaged() > 0 ? apply() : Steps.done();
+    boolean isUnfinished = state.orElseThrow().getStaged() > 0;
+    CompletableFuture<Void> finished = isUnfinished ? apply() : Steps.done();
     return finished.thenCompose(done -> writer.dropNotes(Integer.MAX_VALUE));
   }
 

@@ -44,11 +44,18 @@ public final class ReservationRows {
       rowEpochs = Arrays.copyOf(rowEpochs, states.bound());
     }
     // SAFETY reservations-follow-their-shard: it may have been reserved while it was elsewhere
-    if (known[shard] == null || rowEpochs[shard] != state.rowEpoch()) {
+    forgetIfMoved(shard, state);
+    if (known[shard] == null) {
       known[shard] = state.tally().sessions() == 0 ? Reservation.NONE : read(shard);
       rowEpochs[shard] = state.rowEpoch();
     }
     return known[shard];
+  }
+
+  private void forgetIfMoved(int shard, ShardState state) {
+    if (rowEpochs[shard] != state.rowEpoch()) {
+      known[shard] = null;
+    }
   }
 
   /** A note of a served shard. */

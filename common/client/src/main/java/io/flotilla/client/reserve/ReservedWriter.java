@@ -46,9 +46,9 @@ public final class ReservedWriter {
   /** See {@link Reservations#reserve}. The writer may repeat it with a higher floor. */
   public CompletableFuture<Void> reserve(Purpose purpose, long floor) {
     IntFunction<CompletableFuture<Void>> reserve = shard -> reserve(shard, purpose, floor);
-    // SAFETY epochs-cover-the-floor: a forced recovery would start the versions below it
-    CompletableFuture<?> covered = reservations.raiseEpochs(floor);
-    return covered
+    // The epochs come first, or a forced recovery would start the versions below the floor.
+    return reservations
+        .raiseEpochs(floor)
         .thenCompose(done -> reserve.apply(0))
         .thenCompose(done -> each(IntStream.range(1, count), reserve));
   }
