@@ -102,8 +102,9 @@ final class SimulatedReadinessTest {
     begin(1);
     crash(3);
     for (int i = 0; i < KEYS; i++) {
-      await(
-          client.put(ByteString.copyFromUtf8("{a}" + i), ByteString.copyFrom(new byte[64 * KIB])));
+      byte[] incompressible = new byte[64 * KIB];
+      simulation.random("value " + i).nextBytes(incompressible);
+      await(client.put(ByteString.copyFromUtf8("{a}" + i), ByteString.copyFrom(incompressible)));
     }
     simulation.runFor(20 * SECOND);
     SimDisk disk = processes.get(3).disk();
