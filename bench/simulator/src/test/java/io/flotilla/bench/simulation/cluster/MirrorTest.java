@@ -52,11 +52,14 @@ final class MirrorTest implements MirrorListener {
     writeAll("new");
     awaitEntries(step);
     mirror.kill();
+    long newest = await(writer.getVersioned(bytes("a"))).orElseThrow().version();
     primary.nodes().get(0).process().crash(true);
 
-    await(standby.promote(false).end());
+    Promotion.Reached reached = await(standby.promote(false).end()).orElseThrow();
 
-    assertThat(values()).hasSameSizeAs(KEYS).containsOnly(values().get(0));
+    assertThat(values())
+        .hasSameSizeAs(KEYS)
+        .containsOnly(reached.token().includes(bytes("a"), newest) ? "new" : "old");
   }
 
   @ParameterizedTest
