@@ -39,7 +39,13 @@ final class ForwardedReply implements RpcReply {
           elsewhere();
         }
       }
-      case NO_ANSWER, UNKNOWN_OUTCOME, SESSION_EXPIRED, LEASE_EXPIRED, TOO_OLD, FUTURE_VERSION ->
+      case NO_ANSWER,
+          UNKNOWN_OUTCOME,
+          SESSION_EXPIRED,
+          LEASE_EXPIRED,
+          TOO_OLD,
+          FUTURE_VERSION,
+          RESERVED ->
           send(ControllerAnswer.newBuilder().setUnknown(failure.message()));
     }
   }
