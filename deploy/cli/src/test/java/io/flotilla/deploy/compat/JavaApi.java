@@ -78,8 +78,17 @@ final class JavaApi {
             Arrays.stream(type.getConstructors())
                 .map(each -> each.toGenericString().replace(type.getName() + "(", "new(")),
             Arrays.stream(type.getFields()).map(each -> each.toGenericString()),
-            Arrays.stream(type.getMethods()).filter(JavaApi::isOwn).flatMap(JavaApi::signatures))
+            methods(type).filter(JavaApi::isOwn).flatMap(JavaApi::signatures))
         .flatMap(each -> each);
+  }
+
+  /** An inherited method still links after the type has overridden it, so both are listed. */
+  private static Stream<Method> methods(Class<?> type) {
+    return Stream.concat(
+        Arrays.stream(type.getMethods()),
+        Arrays.stream(type.getInterfaces())
+            .flatMap(each -> Arrays.stream(each.getMethods()))
+            .filter(Method::isDefault));
   }
 
   /** A method that moves to a supertype still links, so it is also listed without its declarer. */

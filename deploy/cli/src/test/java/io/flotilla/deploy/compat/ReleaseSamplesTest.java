@@ -1,6 +1,7 @@
 package io.flotilla.deploy.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
@@ -95,6 +96,26 @@ final class ReleaseSamplesTest {
       assertHoldsTheRecords(node);
       assertThat(node.run("ctl", "verify-backup", path("backup")).succeeded().out())
           .contains("records  " + node.run("count").out().strip() + "\n");
+    }
+  }
+
+  @Test
+  void archiveIsRestoredAndTheFeedResumesFromItsHistory() throws IOException {
+    assumeTrue(hasFormatAtLeast(4));
+    try (SingleNode node = new SingleNode(temp.resolve("new"))) {
+      String key = "--encryption-key=" + path("archive.key");
+      node.run("ctl", "restore", path("archive"), "--to=latest", key).succeeded();
+      assertHoldsTheRecords(node);
+    }
+    try (SingleNode node =
+        new SingleNode(temp, false, "feed: {history-size: 16MiB, history-age: 10000d}\n")) {
+      assertThat(
+              node.run("feed", "--position-file", path("feed.token"), "--cuts=1")
+                  .succeeded()
+                  .out()
+                  .lines())
+          .hasSizeGreaterThan(100)
+          .containsAll(lines("feed.jsonl"));
     }
   }
 
