@@ -1,5 +1,6 @@
 package io.flotilla.deploy.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,12 +13,18 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.cli.CommandTree;
+import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.SingleNode;
 import io.flotilla.v1.OpId;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,9 +50,8 @@ final class LockedBackupTest {
       assertThat(plain.exit()).isOne();
       assertThat(plain.err()).contains("saved 1 records", "is not one moment", "level 4");
       ShardMap map = client.admin().query(-1).join();
-      prepare(node, map, write);
 
-      CommandResult backup = node.run("ctl", "backup", "--into", series, "--keep", "1");
+      CommandResult backup = backUp(node, series, () -> prepare(node, map, write));
 
       assertThat(backup.exit()).isOne();
       assertThat(backup.out()).isEmpty();
@@ -59,6 +65,28 @@ final class LockedBackupTest {
           .contains("warning: " + saved + ": may lack acknowledged writes")
           .contains("warning: the cluster is below feature level 4");
     }
+  }
+
+  /** A lock lasts only seconds, so it is taken when the command has given up on a cut. */
+  private static CommandResult backUp(SingleNode node, String series, Runnable lock) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    PrintStream locking =
+        new PrintStream(err, false, UTF_8) {
+          @Override
+          public void write(byte[] bytes, int from, int length) {
+            super.write(bytes, from, length);
+            if (new String(bytes, from, length, UTF_8).contains("saving each group")) {
+              lock.run();
+            }
+          }
+        };
+    Map<String, String> env = Map.of("FLOTILLA_ENDPOINTS", node.endpoint());
+    Shell shell =
+        new Shell(
+            InputStream.nullInputStream(), new PrintStream(out, true, UTF_8), locking, env, false);
+    int exit = new CommandTree(shell).run("ctl", "backup", "--into", series, "--keep", "1");
+    return new CommandResult(exit, out.toString(UTF_8), err.toString(UTF_8));
   }
 
   private static void prepare(SingleNode node, ShardMap map, Transaction write) {

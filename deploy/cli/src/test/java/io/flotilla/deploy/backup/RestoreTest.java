@@ -76,7 +76,7 @@ final class RestoreTest {
           .hasMessageContainingAll("the bucket is gone", "refuses writes");
 
       assertThat(target.run("put", "k", "v").err()).contains("restore");
-      assertThat(target.run("ctl", "status").out()).contains("being RESTORED");
+      assertThat(target.run("ctl", "status").out()).contains("being restored");
       assertThat(target.run("ctl", "restore", other).err()).contains("a part of another restore");
 
       target.run("ctl", "restore", backup).succeeded();
