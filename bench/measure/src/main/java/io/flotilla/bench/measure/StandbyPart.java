@@ -14,7 +14,9 @@ final class StandbyPart {
   private StandbyPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    Cluster primary = lab.cluster();
+    lab.discardCluster();
+    Cluster primary =
+        new Cluster(lab.site(), "primary", lab.release, false, /* keepsHistory= */ true);
     lab.driver.warm(primary.store, List.of(Load.PUT_MANY));
     double highest = lab.driver.once(primary.store, Load.PUT_MANY, 3).rate();
     Cluster standby = new Cluster(lab.site(), "standby", lab.release, false);
