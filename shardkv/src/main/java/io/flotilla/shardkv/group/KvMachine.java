@@ -139,10 +139,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     }
   }
 
-  /**
-   * Sets the listener that is called once if the store is damaged. After that this machine applies
-   * and answers nothing. It must be closed, and reopened on a store that has discarded its data.
-   */
+  /** Sets the listener that is called once, when this machine {@link #isDamaged}. */
   public void onDamage(Consumer<StoreDamage> listener) {
     guard.listen(listener);
     store.onDamage(guard::lost);
@@ -342,7 +339,7 @@ public final class KvMachine implements StateMachine<KvResult> {
    * evidence against others.
    */
   public List<ChainPoint> chainPoints() {
-    if (!isWhole || guard.damage().isPresent()) {
+    if (!isWhole || isDamaged()) {
       return List.of();
     }
     List<ChainPoint> points = marks.and(applied.index(), chain());
@@ -353,6 +350,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   /** A digest run, if this replica took part in it. */
   public Optional<DigestRun> digest(long run) {
     return digests.find(run);
+  }
+
+  /** Whether its store is damaged. It then applies nothing, and its reads throw. */
+  public boolean isDamaged() {
+    return guard.damage().isPresent();
   }
 
   /** Marks the state as damaged, because a majority of replicas has a different one. */

@@ -39,6 +39,11 @@ public final class ReplicaViews {
     }
 
     @Override
+    public boolean isDamaged() {
+      return machine.isDamaged();
+    }
+
+    @Override
     public List<ShardState> shards() {
       List<ShardState> shards = new ArrayList<>(machine.shardBound());
       for (int shard = 0; shard < machine.shardBound(); shard++) {

@@ -22,7 +22,7 @@ final class EqualChains implements Judge {
   }
 
   private void compare(ObservedReplica replica) {
-    if (replica.applied() == 0 || replica.isController()) {
+    if (replica.applied() == 0 || replica.isController() || replica.view.isDamaged()) {
       return;
     }
     long chain = replica.view.chain();

@@ -17,6 +17,11 @@ public interface ReplicaView {
   /** A hash over all applied effects; 0 for the controller's group. */
   long chain();
 
+  /** Whether its machine has stopped at damage. Its host counts entries until the next task. */
+  default boolean isDamaged() {
+    return false;
+  }
+
   /** The state of each shard known to the group; empty for the controller's group. */
   List<ShardState> shards();
 
