@@ -352,7 +352,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     return digests.find(run);
   }
 
-  /** Whether its store is damaged. It then applies nothing, and its reads throw. */
+  /** Whether its store is damaged. It then applies and answers nothing, and must be replaced. */
   public boolean isDamaged() {
     return guard.damage().isPresent();
   }
