@@ -1,0 +1,35 @@
+package io.flotilla.shardkv.redis;
+
+import io.flotilla.base.rpc.Access;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The data commands of one connection, with its MULTI and WATCH. Owned by the loop. */
+public interface DataSession {
+  /**
+   * Executes a command, or queues it inside MULTI. Commands arrive in the order of the connection,
+   * without waiting for earlier replies. The request {@linkplain Command#fits fits}, and has passed
+   * {@link Command#check}.
+   *
+   * @param done gets the reply once, on the loop, possibly before this method returns
+   */
+  void execute(Command command, Request request, Access access, Consumer<Reply> done);
+
+  /** Whether MULTI has been given, and neither EXEC nor DISCARD since. */
+  boolean isQueuing();
+
+  /**
+   * Queues a command that uses no data, such as PING. EXEC calls {@code command} once if it commits.
+   *
+   * @return QUEUED, or an error if the transaction is too large
+   */
+  Reply queue(Request request, Supplier<Reply> command);
+
+  /** Makes the coming EXEC fail, because a command inside MULTI was refused. */
+  void spoil();
+
+  /** Discards MULTI and WATCH. Commands that are running still get their replies. */
+  void reset();
+}

@@ -1,0 +1,54 @@
+package io.flotilla.shardkv.redis;
+
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The error replies for failures of the store. Libraries repeat a command after TRYAGAIN and
+ * CLUSTERDOWN, so only a command that certainly had no effect gets one of these. Pure.
+ */
+public final class Failures {
+  private Failures() {}
+
+  /** The reply for a failed call of the node's client. */
+  public static Reply of(Throwable thrown) {
+    Throwable cause = thrown;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (!(cause instanceof FlotillaException failure)) {
+      return unknown(String.valueOf(cause));
+    }
+    String message = String.valueOf(failure.getMessage());
+    return switch (failure.code()) {
+      // SAFETY redis-unknown-is-not-retried: a library would repeat the command after another code
+      case UNKNOWN_OUTCOME -> unknown(message);
+      case UNAVAILABLE -> reply("CLUSTERDOWN", message);
+      case BUSY, SESSION_EXPIRED -> reply("TRYAGAIN", message);
+      case NO_SPACE -> reply("OOM", message);
+      case RESERVED -> reply("READONLY", message);
+      default -> reply("ERR", message);
+    };
+  }
+
+  /** The reply for a refusal by a caller's rights or limits. */
+  public static Reply of(RpcFailure refusal) {
+    return switch (refusal.code()) {
+      case UNAUTHENTICATED -> reply("NOAUTH", refusal.message());
+      case PERMISSION_DENIED -> reply("NOPERM", refusal.message());
+      default -> reply("TRYAGAIN", refusal.message());
+    };
+  }
+
+  private static Reply unknown(String message) {
+    return reply("UNKNOWN", "the command may have been executed: " + message);
+  }
+
+  private static Reply reply(String code, String message) {
+    return new Reply.Failure(
+        code + " " + new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+  }
+}

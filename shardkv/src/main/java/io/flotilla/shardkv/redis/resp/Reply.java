@@ -1,0 +1,74 @@
+package io.flotilla.shardkv.redis.resp;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * The answer to one request, in either version of the protocol. Strings hold one byte in each
+ * character (ISO 8859-1), so that an error can quote a client's argument exactly.
+ */
+public sealed interface Reply {
+  Reply OK = new Status("OK");
+  Reply NIL = new Nil(false);
+  Reply NIL_ARRAY = new Nil(true);
+  Reply SYNTAX_ERROR = error("syntax error");
+
+  /** A line of text, such as {@code OK}. */
+  record Status(String text) implements Reply {}
+
+  /** An error, whose line begins with its code, such as {@code ERR} or {@code MOVED}. */
+  record Failure(String line) implements Reply {}
+
+  /** A signed integer. */
+  record Int(long value) implements Reply {}
+
+  /** A byte string. */
+  record Bulk(ByteString bytes) implements Reply {}
+
+  /** Text for people. Version 2 sends it as a byte string. */
+  record Verbatim(String text) implements Reply {}
+
+  /** No value. Version 2 has one form in place of a byte string, and one in place of an array. */
+  record Nil(boolean isArray) implements Reply {}
+
+  /** A sequence. */
+  record Array(List<Reply> items) implements Reply {}
+
+  /** A set. Version 2 sends it as an array. */
+  record Members(List<Reply> items) implements Reply {}
+
+  /** A map, as names and values in turns. Version 2 sends it as an array. */
+  record Pairs(List<Reply> items) implements Reply {}
+
+  /** An error with the general code {@code ERR}. */
+  static Reply error(String message) {
+    return new Failure("ERR " + message);
+  }
+
+  /** The error for a command that has too few or too many arguments. */
+  static Reply wrongArity(String command) {
+    return error("wrong number of arguments for '" + command + "' command");
+  }
+
+  static Reply of(long value) {
+    return new Int(value);
+  }
+
+  static Reply of(ByteString bytes) {
+    return new Bulk(bytes);
+  }
+
+  /** A byte string. */
+  static Reply of(String text) {
+    return new Bulk(ByteString.copyFrom(text, StandardCharsets.ISO_8859_1));
+  }
+
+  static Reply array(Reply... items) {
+    return new Array(List.of(items));
+  }
+
+  static Reply pairs(Reply... namesAndValues) {
+    return new Pairs(List.of(namesAndValues));
+  }
+}

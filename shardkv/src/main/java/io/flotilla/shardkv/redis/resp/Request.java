@@ -1,0 +1,41 @@
+package io.flotilla.shardkv.redis.resp;
+
+import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One command as a client has sent it.
+ *
+ * @param words the command's name, and then its arguments
+ */
+public record Request(List<ByteString> words) {
+  /** A request whose words hold one byte in each character. */
+  public static Request of(String... words) {
+    return new Request(
+        Arrays.stream(words)
+            .map(word -> ByteString.copyFrom(word, StandardCharsets.ISO_8859_1))
+            .toList());
+  }
+
+  /** The number of words, including the name. */
+  public int size() {
+    return words.size();
+  }
+
+  public ByteString word(int index) {
+    return words.get(index);
+  }
+
+  /** A word with one byte in each character. */
+  public String text(int index) {
+    return words.get(index).toString(StandardCharsets.ISO_8859_1);
+  }
+
+  /** A word in lower case, for comparing it with the name of a command or an option. */
+  public String keyword(int index) {
+    return text(index).toLowerCase(Locale.ROOT);
+  }
+}
