@@ -30,7 +30,8 @@
  *   ├ SimLinks, NetworkTiming          partitions and delays
  *   ├ SimWire                          frames between nodes
  *   └ SimRpc, SimRpcServer             the calling and the listening side
- *     └ SimCall, SimStream             one call; one stream
+ *     ├ SimCall, SimStream             one call; one stream
+ *     └ SimByteStream                  a connection of bytes, on such a stream
  * SimMeter                             metrics for assertions
  * </pre>
  */

@@ -21,7 +21,8 @@ public interface DataSession {
   boolean isQueuing();
 
   /**
-   * Queues a command that uses no data, such as PING. EXEC calls {@code command} once if it commits.
+   * Queues a command that uses no data, such as PING. EXEC calls {@code command} once if it
+   * commits.
    *
    * @return QUEUED, or an error if the transaction is too large
    */

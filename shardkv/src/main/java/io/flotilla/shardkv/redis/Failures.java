@@ -24,7 +24,7 @@ public final class Failures {
     }
     String message = String.valueOf(failure.getMessage());
     return switch (failure.code()) {
-      // SAFETY redis-unknown-is-not-retried: a library would repeat the command after another code
+      // No library knows this code, so none repeats the command.
       case UNKNOWN_OUTCOME -> unknown(message);
       case UNAVAILABLE -> reply("CLUSTERDOWN", message);
       case BUSY, SESSION_EXPIRED -> reply("TRYAGAIN", message);
@@ -49,6 +49,8 @@ public final class Failures {
 
   private static Reply reply(String code, String message) {
     return new Reply.Failure(
-        code + " " + new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+        code
+            + " "
+            + new String(message.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }
 }

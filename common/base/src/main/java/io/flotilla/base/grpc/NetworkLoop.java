@@ -5,6 +5,7 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.tls.GrpcTls;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.DefaultSelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
@@ -159,6 +160,14 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
             Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
         .bossEventLoopGroup(loop)
         .workerEventLoopGroup(loop);
+  }
+
+  /** The same for a port without gRPC. */
+  void carry(ServerBootstrap server) {
+    server
+        .group(loop)
+        .channel(
+            Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
   }
 
   /** Serves the builder's outgoing connection on this thread. */

@@ -15,6 +15,7 @@
  * ├ NodeGuard                   reserves methods for node certificates
  * └ UnaryMethod, ServerStream   serve one method or stream
  * GrpcWire, WireLink            the peer port; the queue for one peer
+ * SocketPort                    a listening port for streams of bytes
  * NetworkLoop                   an event loop that also serves sockets
  * ├ HandoverLoop                moves a client's loop to a new thread
  * ├ BlockWatchdog               detects the blocked continuation that requires it

@@ -12,6 +12,7 @@
  * └ CallMemory          counts open calls and their requests
  * ProtocolDetector      TLS or plaintext, by the first byte
  * PortNegotiator        puts these before gRPC's handlers
+ * SocketStream          puts them before a stream of bytes
  * </pre>
  */
 package io.flotilla.base.port;

@@ -14,6 +14,7 @@
  * ├ UserBuckets                 limits a rate for each user
  * └ LoopServer                  serves calls on a loop
  * Wire                          one-way frames between nodes
+ * ByteStream                    a connection for a protocol with its own framing
  * SenderCheck                   whether a message is from a given node
  * HostPort                      parses addresses
  * </pre>

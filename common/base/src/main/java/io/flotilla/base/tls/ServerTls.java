@@ -22,7 +22,9 @@ public final class ServerTls {
         .newHandler(grpc);
   }
 
-  /** The handler for HTTP/1.1. A client certificate is optional. */
+  /**
+   * The handler for HTTP/1.1 and other protocols without ALPN. A client certificate is optional.
+   */
   public static ChannelHandler forHttp(Tls tls, ByteBufAllocator buffers) {
     return TlsContexts.of(tls).httpServer().newHandler(buffers);
   }

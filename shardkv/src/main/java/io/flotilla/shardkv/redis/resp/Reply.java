@@ -32,14 +32,19 @@ public sealed interface Reply {
   /** No value. Version 2 has one form in place of a byte string, and one in place of an array. */
   record Nil(boolean isArray) implements Reply {}
 
+  /** A reply that consists of others. */
+  sealed interface Aggregate extends Reply {
+    List<Reply> items();
+  }
+
   /** A sequence. */
-  record Array(List<Reply> items) implements Reply {}
+  record Array(List<Reply> items) implements Aggregate {}
 
   /** A set. Version 2 sends it as an array. */
-  record Members(List<Reply> items) implements Reply {}
+  record Members(List<Reply> items) implements Aggregate {}
 
   /** A map, as names and values in turns. Version 2 sends it as an array. */
-  record Pairs(List<Reply> items) implements Reply {}
+  record Pairs(List<Reply> items) implements Aggregate {}
 
   /** An error with the general code {@code ERR}. */
   static Reply error(String message) {

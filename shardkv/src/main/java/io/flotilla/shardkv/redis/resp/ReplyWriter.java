@@ -1,0 +1,112 @@
+package io.flotilla.shardkv.redis.resp;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Encodes replies. A request is encoded like an array of byte strings. Pure. */
+public final class ReplyWriter {
+  /** A type, the digits of a length or an integer, and two line ends. */
+  private static final int FRAMING_BYTES_MAX = 26;
+
+  private static final String PLAIN_TEXT = "txt:";
+
+  private final ByteBuffer out;
+  private final boolean isResp3;
+
+  private ReplyWriter(int bytes, boolean isResp3) {
+    this.out = ByteBuffer.allocate(bytes);
+    this.isResp3 = isResp3;
+  }
+
+  /** An upper bound of the encoded size, so that a caller can refuse a reply before it is built. */
+  public static long bytesMax(Reply reply) {
+    long bytes = FRAMING_BYTES_MAX;
+    if (reply instanceof Reply.Bulk bulk) {
+      bytes += bulk.bytes().size();
+    } else if (reply instanceof Reply.Status status) {
+      bytes += status.text().length();
+    } else if (reply instanceof Reply.Failure failure) {
+      bytes += failure.line().length();
+    } else if (reply instanceof Reply.Verbatim verbatim) {
+      bytes += verbatim.text().length();
+    } else if (reply instanceof Reply.Aggregate aggregate) {
+      for (Reply item : aggregate.items()) {
+        bytes += bytesMax(item);
+      }
+    }
+    return bytes;
+  }
+
+  /** The bytes of a reply in version 2 or 3 of the protocol. */
+  public static ByteString encode(Reply reply, int protocol) {
+    ReplyWriter writer = new ReplyWriter(Math.toIntExact(bytesMax(reply)), protocol == 3);
+    writer.write(reply);
+    return UnsafeByteOperations.unsafeWrap(writer.out.array(), 0, writer.out.position());
+  }
+
+  /** The bytes of a request, as a client sends them. */
+  public static ByteString encode(Request request) {
+    return encode(new Reply.Array(request.words().stream().map(Reply::of).toList()), 2);
+  }
+
+  private void write(Reply reply) {
+    if (reply instanceof Reply.Bulk bulk) {
+      header('$', bulk.bytes().size());
+      bulk.bytes().copyTo(out);
+      endLine();
+    } else if (reply instanceof Reply.Status status) {
+      line('+', status.text());
+    } else if (reply instanceof Reply.Int number) {
+      header(':', number.value());
+    } else if (reply instanceof Reply.Failure failure) {
+      line('-', failure.line());
+    } else if (reply instanceof Reply.Nil nil) {
+      if (isResp3) {
+        line('_', "");
+      } else {
+        header(nil.isArray() ? '*' : '$', -1);
+      }
+    } else if (reply instanceof Reply.Verbatim verbatim) {
+      String text = isResp3 ? PLAIN_TEXT + verbatim.text() : verbatim.text();
+      header(isResp3 ? '=' : '$', text.length());
+      text(text);
+    } else {
+      aggregate((Reply.Aggregate) reply);
+    }
+  }
+
+  private void aggregate(Reply.Aggregate aggregate) {
+    List<Reply> items = aggregate.items();
+    if (isResp3 && aggregate instanceof Reply.Pairs) {
+      header('%', items.size() / 2);
+    } else {
+      header(isResp3 && aggregate instanceof Reply.Members ? '~' : '*', items.size());
+    }
+    items.forEach(this::write);
+  }
+
+  private void header(char type, long number) {
+    out.put((byte) type);
+    text(Long.toString(number));
+  }
+
+  /** An error may quote a client's argument, whose line ends must not end the reply. */
+  private void line(char type, String text) {
+    out.put((byte) type);
+    text(text.replace('\r', ' ').replace('\n', ' '));
+  }
+
+  private void text(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      out.put((byte) (next > 0xff ? '?' : next));
+    }
+    endLine();
+  }
+
+  private void endLine() {
+    out.put((byte) '\r').put((byte) '\n');
+  }
+}
