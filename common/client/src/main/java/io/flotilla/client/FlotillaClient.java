@@ -17,6 +17,7 @@ import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.client.watch.ChangeCheck;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.Operation;
@@ -185,6 +186,14 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
     return core.watchers.watch(spec, options.deadlineNanos());
+  }
+
+  /**
+   * Whether the history shows that {@code key} has not changed between two positions of its shard.
+   * Not for applications.
+   */
+  public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
+    return new ChangeCheck(core.watchers, key, after, upTo, options.deadlineNanos()).start();
   }
 
   @Override

@@ -18,9 +18,9 @@ import java.util.function.BooleanSupplier;
 /**
  * The priorities of one run of {@code atomically} after several conflicts. Leaders give out
  * priority on a key in the order of the requests, and delay other writers of that key meanwhile.
- * Any thread.
+ * Any thread. Not for applications.
  */
-final class KeyPriorities {
+public final class KeyPriorities {
   private static final long MILLIS_MIN = 100;
 
   /** The order of locks, so that priorities and locks never wait for each other in a cycle. */
@@ -34,7 +34,7 @@ final class KeyPriorities {
   /**
    * @param id 0 for a run without priorities
    */
-  KeyPriorities(KeyValueStore store, long id) {
+  public KeyPriorities(KeyValueStore store, long id) {
     this.store = store;
     this.id = id;
   }
@@ -44,7 +44,7 @@ final class KeyPriorities {
    *
    * @param runNanos how long a run and its commit take
    */
-  CompletableFuture<?> take(List<ByteString> keys, long runNanos, BooleanSupplier isOver) {
+  public CompletableFuture<?> take(List<ByteString> keys, long runNanos, BooleanSupplier isOver) {
     long needed = 2L * (keys.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
     int millis =
         (int) Math.min(TransactionLimits.PRIORITY_MILLIS_MAX, Math.max(MILLIS_MIN, needed));
@@ -67,7 +67,7 @@ final class KeyPriorities {
   }
 
   /** The commit passes the run's priorities. If it writes, it also ends those on its keys. */
-  Transaction pass(Transaction commit) {
+  public Transaction pass(Transaction commit) {
     if (held.isEmpty() || commit.request().getThenCount() == 0) {
       return commit;
     }
@@ -76,7 +76,7 @@ final class KeyPriorities {
   }
 
   /** Ends the remaining priorities. One that this misses ends by its time. */
-  void end() {
+  public void end() {
     List<ByteString> keys = List.copyOf(held);
     held.clear();
     for (ByteString key : keys) {

@@ -101,7 +101,10 @@ public final class Requests {
 
   /** Whether the operation changes nothing, and so needs no session. */
   public static boolean isRead(Operation.Builder operation) {
-    return operation.hasGet() || operation.hasScan() || operation.hasReservation();
+    return operation.hasGet()
+        || operation.hasScan()
+        || operation.hasLook()
+        || operation.hasReservation();
   }
 
   /** What a pending operation counts against the client's limit. */

@@ -1,0 +1,60 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cursors of SCAN. Clients keep a cursor in a double, so it has 53 bits: a shard, and a hash of
+ * the last key that was returned from it, or 0 at its beginning. A node remembers the keys of its
+ * latest cursors. Any other node finds the key by its hash. Owned by the loop.
+ */
+final class Cursors {
+  private static final int BITS = 53;
+  private static final int REMEMBERED_MAX = 1_024;
+
+  private final Map<Long, ByteString> keys = new LinkedHashMap<>();
+  private final MessageDigest digest = sha256();
+
+  static int shardOf(long cursor, int shardCount) {
+    return (int) (cursor & (shardCount - 1));
+  }
+
+  /** The cursor that goes on after {@code key}. */
+  long after(ByteString key, int shardCount) {
+    // A weaker hash would let similar keys collide, and the keys between them would be skipped.
+    long hash = ByteBuffer.wrap(digest.digest(key.toByteArray())).getLong() >>> (Long.SIZE - BITS);
+    return Math.max(shardCount, hash & -shardCount) | KeySlot.shard(key, shardCount);
+  }
+
+  /** Returns the cursor after {@code key}, and remembers the key. */
+  long issue(ByteString key, int shardCount) {
+    long cursor = after(key, shardCount);
+    keys.remove(cursor);
+    keys.put(cursor, key);
+    if (keys.size() > REMEMBERED_MAX) {
+      keys.remove(keys.keySet().iterator().next());
+    }
+    return cursor;
+  }
+
+  /** The key after which a cursor goes on, if this node knows it. It is empty for a new shard. */
+  Optional<ByteString> keyOf(long cursor, int shardCount) {
+    return cursor == shardOf(cursor, shardCount)
+        ? Optional.of(ByteString.EMPTY)
+        : Optional.ofNullable(keys.get(cursor));
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException missing) {
+      throw new IllegalStateException("every JDK has SHA-256", missing);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.flotilla.shardkv.redis.data;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** The data commands of one node, which all its connections share. Owned by the loop. */
+public final class DataCommands {
+  private final Store store;
+  private final KeyQueues queues;
+  private final Cursors cursors = new Cursors();
+
+  /**
+   * @param client runs on {@code loop}, and has the rights of the node
+   * @param shardCount 0 while the node has no map
+   */
+  public DataCommands(
+      EventLoop loop,
+      FlotillaClient client,
+      IntSupplier shardCount,
+      LongSupplier epochMillis,
+      RandomGenerator random) {
+    this.store = new Store(loop, client, shardCount, epochMillis, random);
+    this.queues = new KeyQueues(store);
+  }
+
+  /** The commands that a session executes. */
+  public static List<Command> table() {
+    return CommandTable.commands();
+  }
+
+  /** The reply to a command that the port does not have. Libraries look for its first words. */
+  public static Reply unknown(Request request) {
+    return Reply.error(
+        "unknown command '"
+            + CommandTable.quote(request.word(0))
+            + "': Flotilla serves strings, deadlines, counters and transactions, but no"
+            + " collections, streams, pub/sub, scripts or server commands");
+  }
+
+  /**
+   * Opens the session of a connection.
+   *
+   * @param hasSlot the slots that KEYS, DBSIZE and RANDOMKEY cover
+   */
+  public DataSession open(IntPredicate hasSlot) {
+    return new Session(store, queues, new Keyspace(store, cursors, hasSlot));
+  }
+}

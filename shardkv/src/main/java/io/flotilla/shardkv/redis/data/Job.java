@@ -1,0 +1,34 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A command, or all commands of one EXEC, on its way to the store.
+ *
+ * @param keys without repetitions
+ * @param deadlineNanos it is not tried again after this time
+ */
+record Job(
+    Rule rule, Request request, List<ByteString> keys, long deadlineNanos, Consumer<Reply> done) {
+  String name() {
+    return rule.command().name();
+  }
+
+  /** Answers after a failure of the store, which may have hit a write that it committed with. */
+  void fail(FlotillaException failure) {
+    boolean isRead = rule.command().kind() == Command.Kind.READ;
+    done.accept(
+        Failures.of(
+            isRead && !failure.isRetrySafe()
+                ? new FlotillaException(
+                    FlotillaException.Code.UNAVAILABLE, "the key's group did not answer in time")
+                : failure));
+  }
+}

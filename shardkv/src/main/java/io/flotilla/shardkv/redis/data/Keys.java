@@ -1,0 +1,102 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The commands that find, remove, move and copy whole keys. Pure. */
+final class Keys {
+  private Keys() {}
+
+  static Reply del(Request request, Rows rows) {
+    int removed = 0;
+    for (int i = 1; i < request.size(); i++) {
+      removed += rows.remove(request.word(i)) ? 1 : 0;
+    }
+    return Reply.of(removed);
+  }
+
+  static Reply delifeq(Request request, Rows rows) {
+    return removeIf(rows, request.word(1), request.word(2)::equals);
+  }
+
+  static Reply delex(Request request, Rows rows) {
+    if (request.size() == 2) {
+      return del(request, rows);
+    }
+    if (request.size() != 4) {
+      throw CommandError.arity("delex");
+    }
+    Predicate<ByteString> isEqual = request.word(3)::equals;
+    return switch (request.keyword(2)) {
+      case "ifeq" -> removeIf(rows, request.word(1), isEqual);
+      case "ifne" -> removeIf(rows, request.word(1), isEqual.negate());
+      default -> throw new CommandError("Invalid condition. Use IFEQ or IFNE");
+    };
+  }
+
+  private static Reply removeIf(Rows rows, ByteString key, Predicate<ByteString> condition) {
+    return Reply.of(rows.value(key).filter(condition).isPresent() && rows.remove(key) ? 1 : 0);
+  }
+
+  static Reply exists(Request request, Rows rows) {
+    return Reply.of(request.words().stream().skip(1).filter(rows::has).count());
+  }
+
+  static Reply type(Request request, Rows rows) {
+    return new Reply.Status(rows.has(request.word(1)) ? "string" : "none");
+  }
+
+  static Reply version(Request request, Rows rows) {
+    return Reply.of(
+        rows.version(request.word(1))
+            .orElseThrow(
+                () ->
+                    new CommandError(
+                        "a key that MULTI has written has no version before EXEC ends")));
+  }
+
+  static Reply rename(Request request, Rows rows) {
+    move(request, rows, true);
+    return Reply.OK;
+  }
+
+  static Reply renamenx(Request request, Rows rows) {
+    return Reply.of(move(request, rows, false) ? 1 : 0);
+  }
+
+  private static boolean move(Request request, Rows rows, boolean replaces) {
+    if (!rows.has(request.word(1))) {
+      throw new CommandError("no such key");
+    }
+    return !request.word(1).equals(request.word(2))
+        && duplicate(request, rows, replaces)
+        && rows.remove(request.word(1));
+  }
+
+  static Reply copy(Request request, Rows rows) {
+    boolean replaces = false;
+    for (int i = 3; i < request.size(); i++) {
+      if (request.keyword(i).equals("replace")) {
+        replaces = true;
+      } else if (!request.keyword(i).equals("db")) {
+        throw CommandError.syntax();
+      } else if (Counters.integer(SetCommand.argument(request, ++i)) != 0) {
+        throw new CommandError("DB index is out of range");
+      }
+    }
+    if (request.word(1).equals(request.word(2))) {
+      throw new CommandError("source and destination objects are the same");
+    }
+    return Reply.of(duplicate(request, rows, replaces) ? 1 : 0);
+  }
+
+  private static boolean duplicate(Request request, Rows rows, boolean replaces) {
+    Optional<Rows.Entry> source =
+        rows.get(request.word(1)).filter(any -> replaces || !rows.has(request.word(2)));
+    source.ifPresent(entry -> rows.put(request.word(2), entry.value(), entry.deadline()));
+    return source.isPresent();
+  }
+}

@@ -1,0 +1,159 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+
+/**
+ * The commands that look at all keys. Owned by the loop.
+ *
+ * <p>Clients of a Redis Cluster ask each node and join the answers, so there KEYS, DBSIZE and
+ * RANDOMKEY cover only the slots of this node. SCAN always covers all slots. Otherwise it would
+ * miss a slot that moves to a node that the client has already scanned.
+ */
+final class Keyspace {
+  private static final int PAGE_KEYS = 1_000;
+
+  /** RANDOMKEY chooses among this many first keys of a shard. */
+  private static final int CANDIDATES = 256;
+
+  private static final long KEYS_BYTES_MAX = 32 << 20;
+
+  /** The memory of a key in a reply, apart from its bytes. */
+  private static final int KEY_BYTES = 64;
+
+  private final Store store;
+  private final Cursors cursors;
+  private final IntPredicate hasSlot;
+
+  Keyspace(Store store, Cursors cursors, IntPredicate hasSlot) {
+    this.store = store;
+    this.cursors = cursors;
+    this.hasSlot = hasSlot;
+  }
+
+  void execute(Request request, Access access, Consumer<Reply> done) {
+    if (shardCount() == 0) {
+      done.accept(
+          Failures.of(
+              new FlotillaException(
+                  FlotillaException.Code.UNAVAILABLE, "this node has no map yet")));
+      return;
+    }
+    try {
+      switch (request.keyword(0)) {
+        case "scan" -> {
+          ScanCommand scan = new ScanCommand(store, cursors, shardCount(), request, done);
+          ifAllowed(access, scan.prefix(), done, scan::start);
+        }
+        case "keys" -> {
+          Glob glob = new Glob(request.word(1));
+          ifAllowed(access, glob.prefix(), done, () -> keys(glob, done));
+        }
+        case "dbsize" -> ifAllowed(access, ByteString.EMPTY, done, () -> dbsize(done));
+        case "randomkey" -> ifAllowed(access, ByteString.EMPTY, done, () -> randomkey(done));
+        default -> flush(request, done);
+      }
+    } catch (CommandError error) {
+      done.accept(error.reply());
+    }
+  }
+
+  private static void ifAllowed(
+      Access access, ByteString prefix, Consumer<Reply> done, Runnable read) {
+    // SAFETY redis-scans-need-their-prefix: the node's client may read all keys
+    access.check(Access.Role.READ, prefix).map(Failures::of).ifPresentOrElse(done, read);
+  }
+
+  private void keys(Glob glob, Consumer<Reply> done) {
+    List<Reply> found = new ArrayList<>();
+    long[] bytes = {0};
+    walk(ScanRequest.newBuilder().setPrefix(glob.prefix()).setLimit(PAGE_KEYS), done)
+        .start(
+            ownShards(glob.prefix()),
+            ByteString.EMPTY,
+            (shard, page) -> {
+              for (KeyValue row : page.getRowsList()) {
+                if (glob.matches(row.getKey())) {
+                  found.add(Reply.of(row.getKey()));
+                  bytes[0] += KEY_BYTES + row.getKey().size();
+                }
+              }
+              return bytes[0] <= KEYS_BYTES_MAX;
+            },
+            () ->
+                done.accept(
+                    bytes[0] <= KEYS_BYTES_MAX
+                        ? new Reply.Array(found)
+                        : Reply.error(
+                            "the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN")));
+  }
+
+  private void dbsize(Consumer<Reply> done) {
+    long[] keys = {0};
+    walk(ScanRequest.newBuilder().setCountOnly(true).setLimit(KeyLimits.SCAN_ROWS_MAX), done)
+        .start(
+            ownShards(ByteString.EMPTY),
+            ByteString.EMPTY,
+            (shard, page) -> {
+              keys[0] += page.getSkipped() + (long) page.getRowsCount();
+              return true;
+            },
+            () -> done.accept(Reply.of(keys[0])));
+  }
+
+  private void randomkey(Consumer<Reply> done) {
+    List<Integer> shards = new ArrayList<>(ownShards(ByteString.EMPTY));
+    for (int i = shards.size() - 1; i > 0; i--) {
+      Collections.swap(shards, i, store.random().nextInt(i + 1));
+    }
+    List<KeyValue> rows = new ArrayList<>();
+    walk(ScanRequest.newBuilder().setLimit(CANDIDATES), done)
+        .start(
+            shards,
+            ByteString.EMPTY,
+            (shard, page) -> !rows.addAll(page.getRowsList()),
+            () ->
+                done.accept(
+                    rows.isEmpty()
+                        ? Reply.NIL
+                        : Reply.of(rows.get(store.random().nextInt(rows.size())).getKey())));
+  }
+
+  private void flush(Request request, Consumer<Reply> done) {
+    if (request.size() > 2
+        || (request.size() == 2 && !List.of("sync", "async").contains(request.keyword(1)))) {
+      throw CommandError.syntax();
+    }
+    store.when(
+        store.client().deleteEverything(),
+        count -> done.accept(Reply.OK),
+        failure -> done.accept(Failures.of(failure)));
+  }
+
+  private ShardWalk walk(ScanRequest.Builder scan, Consumer<Reply> done) {
+    return new ShardWalk(store, shardCount(), scan, failure -> done.accept(Failures.of(failure)));
+  }
+
+  private List<Integer> ownShards(ByteString prefix) {
+    return KeySlot.shardsOf(prefix, shardCount()).stream()
+        .filter(shard -> hasSlot.test(shard * (KeySlot.SLOTS / shardCount())))
+        .toList();
+  }
+
+  private int shardCount() {
+    return store.shardCount().getAsInt();
+  }
+}

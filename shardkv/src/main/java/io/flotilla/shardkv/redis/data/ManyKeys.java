@@ -1,0 +1,97 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.ReadLevel;
+import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A DEL, EXISTS or MGET with more keys than one transaction has. Caches send such commands, and do
+ * not need them to be atomic. Each key is a call of its own. Owned by the loop.
+ */
+final class ManyKeys {
+  private static final int CALLS_AT_ONCE = 64;
+  private static final long VALUE_BYTES_MAX = 32 << 20;
+
+  private final Store store;
+  private final Rule rule;
+  private final Request request;
+  private final Consumer<Reply> done;
+  private final List<Reply> values = new ArrayList<>();
+  private int position = 1;
+  private long found;
+  private long valueBytes;
+
+  ManyKeys(Store store, Rule rule, Request request, Consumer<Reply> done) {
+    this.store = store;
+    this.rule = rule;
+    this.request = request;
+    this.done = done;
+  }
+
+  static boolean serves(Command command) {
+    return command.lastKey() < 0 && command.keyStep() == 1;
+  }
+
+  void next() {
+    if (valueBytes > VALUE_BYTES_MAX) {
+      done.accept(Reply.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
+    } else if (position == request.size()) {
+      done.accept(rule.needs() == Rule.Needs.HEAD ? Reply.of(found) : new Reply.Array(values));
+    } else {
+      int from = position;
+      position = Math.min(request.size(), from + CALLS_AT_ONCE);
+      store.when(
+          Store.all(request.words().subList(from, position).stream().map(this::call).toList()),
+          outcomes -> {
+            outcomes.forEach(this::take);
+            next();
+          },
+          this::failed);
+    }
+  }
+
+  private CompletableFuture<Outcome> call(ByteString key) {
+    if (isDelete()) {
+      return store.call(key, Requests.delete(key));
+    }
+    return store.call(
+        key,
+        rule.needs() == Rule.Needs.HEAD
+            ? Requests.exists(key)
+            : Requests.get(key, ReadLevel.LINEARIZABLE));
+  }
+
+  private void take(Outcome outcome) {
+    GetResponse got = outcome.getGet();
+    found += got.getFound() || outcome.getDelete().getExisted() ? 1 : 0;
+    valueBytes += got.getValue().size();
+    values.add(got.getFound() ? Reply.of(got.getValue()) : Reply.NIL);
+  }
+
+  private void failed(FlotillaException failure) {
+    // A standby refuses all deletes alike. After any other failure, some keys may be gone.
+    boolean isPartial = isDelete() && failure.code() != FlotillaException.Code.RESERVED;
+    done.accept(
+        Failures.of(
+            isPartial
+                ? new FlotillaException(
+                    FlotillaException.Code.UNKNOWN_OUTCOME,
+                    "some keys may be deleted; " + failure.getMessage())
+                : failure));
+  }
+
+  private boolean isDelete() {
+    return rule.command().kind() == Command.Kind.WRITE;
+  }
+}

@@ -1,0 +1,135 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
+final class Multi {
+  static final Reply QUEUED = new Reply.Status("QUEUED");
+
+  static final Reply TOO_MANY_KEYS =
+      Reply.error(
+          "an atomic command or a transaction has at most " + TransactionLimits.KEYS_MAX + " keys");
+
+  /** Twice what a transaction can write, because commands may overwrite each other. */
+  private static final long BYTES_MAX = 2L * TransactionLimits.BYTES_MAX;
+
+  /** The memory of a word, apart from its bytes. */
+  private static final int WORD_BYTES = 48;
+
+  private static final int STEP_WORK = 500;
+
+  private record Step(Rule rule, Request request) {}
+
+  private final List<Step> steps = new ArrayList<>();
+  private final Map<Integer, Supplier<Reply>> withoutData = new TreeMap<>();
+  private final Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+  private long bytes;
+  private boolean isSpoiled;
+
+  Multi(Set<ByteString> watched) {
+    keys.addAll(watched);
+  }
+
+  Reply add(Rule rule, Request request) {
+    Reply reply = admit(request, rule.command().keys(request));
+    if (!isSpoiled) {
+      steps.add(new Step(rule, request));
+    }
+    return reply;
+  }
+
+  Reply add(Request request, Supplier<Reply> command) {
+    Reply reply = admit(request, List.of());
+    if (!isSpoiled) {
+      withoutData.put(steps.size() + withoutData.size(), command);
+    }
+    return reply;
+  }
+
+  private Reply admit(Request request, List<ByteString> used) {
+    if (isSpoiled) {
+      return QUEUED;
+    }
+    keys.addAll(used);
+    request.words().forEach(word -> bytes += WORD_BYTES + word.size());
+    if (keys.size() > TransactionLimits.KEYS_MAX) {
+      spoil();
+      return TOO_MANY_KEYS;
+    }
+    if (bytes > BYTES_MAX) {
+      spoil();
+      return Reply.error("the commands of a transaction have at most " + BYTES_MAX + " bytes");
+    }
+    return QUEUED;
+  }
+
+  void spoil() {
+    isSpoiled = true;
+    keys.clear();
+    steps.clear();
+  }
+
+  /** Why EXEC must not run. The caller's rights may have changed since a command was queued. */
+  Optional<Reply> refusal(Access access) {
+    if (isSpoiled) {
+      return Optional.of(
+          new Reply.Failure("EXECABORT Transaction discarded because of previous errors."));
+    }
+    return steps.stream()
+        .flatMap(step -> step.rule().command().check(step.request(), access).stream())
+        .findFirst()
+        .map(Failures::of);
+  }
+
+  /** The keys of the commands, and the watched ones. */
+  List<ByteString> keys() {
+    return List.copyOf(keys);
+  }
+
+  /** All commands as one, which does nothing if a watched key has changed. */
+  Rule rule(WatchedKeys watched) {
+    boolean writes =
+        steps.stream().anyMatch(step -> step.rule().command().kind() == Command.Kind.WRITE);
+    return new Rule(
+        Command.keyless("exec", 1, writes ? Command.Kind.WRITE : Command.Kind.READ),
+        steps.stream()
+            .map(step -> step.rule().needs())
+            .max(Comparator.naturalOrder())
+            .orElse(Rule.Needs.HEAD),
+        (request, rows) -> {
+          // SAFETY redis-exec-compares-watched-keys: the client has computed from their old values
+          if (!watched.areUnchangedIn(rows)) {
+            return Reply.NIL_ARRAY;
+          }
+          rows.charge((long) STEP_WORK * steps.size());
+          return new Reply.Array(
+              steps.stream().map(step -> step.rule().apply(step.request(), rows)).toList());
+        });
+  }
+
+  /** If the rule has committed, runs the commands that use no data and adds their replies. */
+  Reply complete(Reply ofRule) {
+    if (!(ofRule instanceof Reply.Array array) || withoutData.isEmpty()) {
+      return ofRule;
+    }
+    List<Reply> replies = new ArrayList<>(array.items());
+    withoutData.forEach((position, command) -> replies.add(position, command.get()));
+    return new Reply.Array(replies);
+  }
+}

@@ -1,0 +1,194 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.DecimalValue;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.Transaction;
+import io.flotilla.v1.Compare;
+import io.flotilla.v1.Expiry;
+import io.flotilla.v1.GetResponse;
+import io.flotilla.v1.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * The keys as a series of commands sees them: the rows that were read, under the writes of the
+ * earlier commands. It notes which rows the commands depend on. Pure.
+ */
+final class Rows {
+  /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
+  private static final long SHARED_WORK_MAX = 2_000_000;
+
+  /** The commands run on the loop of the node's groups, so even one transaction has a limit. */
+  private static final long WORK_MAX = 50_000_000;
+
+  /** What an existing key holds. */
+  record Entry(ByteString value, Deadline deadline) {}
+
+  private final Map<ByteString, GetResponse> stored;
+  private final long nowMillis;
+  private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
+  private boolean lacksRows;
+  private long work;
+
+  /**
+   * @param stored empty for a first run, which shows whether the commands need rows at all
+   */
+  Rows(Map<ByteString, GetResponse> stored, long nowMillis) {
+    this.stored = stored;
+    this.nowMillis = nowMillis;
+  }
+
+  static void checkLength(long valueBytes) {
+    if (valueBytes > KeyLimits.VALUE_BYTES_MAX) {
+      throw new CommandError(
+          "string exceeds maximum allowed size (" + KeyLimits.VALUE_BYTES_MAX + " bytes)");
+    }
+  }
+
+  long nowMillis() {
+    return nowMillis;
+  }
+
+  Optional<Entry> get(ByteString key) {
+    Optional<Entry> own = written.get(key);
+    if (own != null) {
+      return own;
+    }
+    GetResponse row = read(key);
+    return row.getFound()
+        ? Optional.of(new Entry(row.getValue(), Deadline.of(row)))
+        : Optional.empty();
+  }
+
+  Optional<ByteString> value(ByteString key) {
+    return get(key).map(Entry::value);
+  }
+
+  ByteString valueOrEmpty(ByteString key) {
+    return value(key).orElse(ByteString.EMPTY);
+  }
+
+  boolean has(ByteString key) {
+    return get(key).isPresent();
+  }
+
+  /** 0 for an absent key. Empty after a write, which gets its version only when it commits. */
+  OptionalLong version(ByteString key) {
+    return isWritten(key) ? OptionalLong.empty() : OptionalLong.of(read(key).getVersion());
+  }
+
+  private GetResponse read(ByteString key) {
+    GetResponse row = stored.get(key);
+    if (row == null) {
+      lacksRows = true;
+      return GetResponse.getDefaultInstance();
+    }
+    // SAFETY redis-reads-are-compared: another writer's change would be overwritten or missed
+    versionsRead.put(key, row.getVersion());
+    return row;
+  }
+
+  /** Sets a key. A deadline that has passed removes it. */
+  void put(ByteString key, ByteString value, Deadline deadline) {
+    checkLength(value.size());
+    if (deadline.expiry().hasLease() && leasedWrite(key, value, deadline).isEmpty()) {
+      throw new CommandError("the key has a lease, which this command cannot keep");
+    }
+    written.put(
+        key, deadline.hasPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
+  }
+
+  /** Sets the value of a key, and keeps its deadline. */
+  void replace(ByteString key, ByteString value) {
+    put(key, value, get(key).map(Entry::deadline).orElse(Deadline.NEVER));
+  }
+
+  /** Removes a key, and returns whether it existed. */
+  boolean remove(ByteString key) {
+    boolean exists = has(key);
+    if (exists) {
+      written.put(key, Optional.empty());
+    }
+    return exists;
+  }
+
+  /** Accounts for work that a command is about to do. */
+  void charge(long units) {
+    if (work + units > WORK_MAX) {
+      throw new CommandError("the transaction computes too much; split it");
+    }
+    work += units;
+  }
+
+  boolean hasWorkedEnough() {
+    return work > SHARED_WORK_MAX;
+  }
+
+  /** Whether a command has asked for a row that was not read. The run then means nothing. */
+  boolean lacksRows() {
+    return lacksRows;
+  }
+
+  boolean isWritten(ByteString key) {
+    return written.containsKey(key);
+  }
+
+  /** Whether the commands have left the key present, and it is not known to have existed. */
+  boolean mayBeCreated(ByteString key) {
+    return written.getOrDefault(key, Optional.empty()).isPresent()
+        && versionsRead.getOrDefault(key, 0L) == 0;
+  }
+
+  /** The conditions under which the replies and writes are right. */
+  List<Compare> compares() {
+    List<Compare> compares = new ArrayList<>(versionsRead.size());
+    versionsRead.forEach((key, version) -> compares.add(Transaction.version(key, version)));
+    return compares;
+  }
+
+  /** One write for each key that the commands have changed. */
+  List<Write> writes() {
+    List<Write> writes = new ArrayList<>(written.size());
+    written.forEach(
+        (key, entry) ->
+            writes.add(
+                entry.map(last -> write(key, last)).orElseGet(() -> Transaction.delete(key))));
+    return writes;
+  }
+
+  private Write write(ByteString key, Entry entry) {
+    Expiry expiry = entry.deadline().expiry();
+    if (expiry.hasLease()) {
+      return leasedWrite(key, entry.value(), entry.deadline()).orElseThrow();
+    }
+    Write put = Transaction.put(key, entry.value());
+    return entry.deadline().isNever() ? put : put.toBuilder().setExpiry(expiry).build();
+  }
+
+  /** A put would need the key of the lease, which no read returns. Other writes keep a lease. */
+  private Optional<Write> leasedWrite(ByteString key, ByteString value, Deadline deadline) {
+    GetResponse row = read(key);
+    if (!Deadline.of(row).equals(deadline)) {
+      return Optional.empty();
+    }
+    if (value.startsWith(row.getValue())) {
+      return Optional.of(Transaction.append(key, value.substring(row.getValue().size())));
+    }
+    OptionalLong before = DecimalValue.parse(row.getValue());
+    OptionalLong after = DecimalValue.parse(value);
+    if (before.isEmpty() || after.isEmpty()) {
+      return Optional.empty();
+    }
+    long delta = after.getAsLong() - before.getAsLong();
+    return (delta < 0) == (after.getAsLong() < before.getAsLong())
+        ? Optional.of(Transaction.increment(key, delta))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,26 @@
+package io.flotilla.shardkv.redis.data;
+
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.function.BiFunction;
+
+/** What a command does with its keys. */
+record Rule(Command command, Needs needs, BiFunction<Request, Rows, Reply> function) {
+  /** How much a command must know about a key. Each includes the ones before it. */
+  enum Needs {
+    /** Whether it exists, and its deadline. */
+    HEAD,
+    VALUE,
+    /** The version, so it cannot commit together with an earlier write. */
+    VERSION
+  }
+
+  Reply apply(Request request, Rows rows) {
+    try {
+      return function.apply(request, rows);
+    } catch (CommandError error) {
+      return error.reply();
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import io.flotilla.v1.KeyValue;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** One call of SCAN. Owned by the loop. */
+final class ScanCommand {
+  private static final int COUNT_DEFAULT = 10;
+  private static final int COUNT_MAX = 1_000;
+
+  /** A call ends after this many shards, even if they had no keys. */
+  private static final int SHARDS_MAX = 256;
+
+  private final Store store;
+  private final Cursors cursors;
+  private final int shardCount;
+  private final Consumer<Reply> done;
+  private final long cursor;
+  private final List<Reply> found = new ArrayList<>();
+  private Glob glob = Glob.ALL;
+  private int count = COUNT_DEFAULT;
+  private boolean wantsStrings = true;
+  private int seenKeys;
+  private int seenShards;
+  private long nextCursor;
+
+  /**
+   * @throws CommandError if the request is invalid
+   */
+  ScanCommand(Store store, Cursors cursors, int shardCount, Request request, Consumer<Reply> done) {
+    this.store = store;
+    this.cursors = cursors;
+    this.shardCount = shardCount;
+    this.done = done;
+    try {
+      this.cursor = Long.parseUnsignedLong(request.text(1));
+    } catch (NumberFormatException other) {
+      throw new CommandError("invalid cursor");
+    }
+    for (int i = 2; i < request.size(); i += 2) {
+      ByteString argument = SetCommand.argument(request, i + 1);
+      switch (request.keyword(i)) {
+        case "match" -> glob = new Glob(argument);
+        case "count" -> count = (int) Math.max(0, Math.min(Counters.integer(argument), COUNT_MAX));
+        case "type" -> wantsStrings = request.keyword(i + 1).equals("string");
+        default -> throw CommandError.syntax();
+      }
+      if (count == 0) {
+        throw CommandError.syntax();
+      }
+    }
+  }
+
+  ByteString prefix() {
+    return glob.prefix();
+  }
+
+  void start() {
+    if (wantsStrings) {
+      cursors.keyOf(cursor, shardCount).ifPresentOrElse(this::readAfter, this::findKey);
+    } else {
+      answer();
+    }
+  }
+
+  /** If the cursor's key is gone, the shard is read again from its beginning. */
+  private void findKey() {
+    List<ByteString> key = new ArrayList<>();
+    walk(COUNT_MAX)
+        .start(
+            List.of(Cursors.shardOf(cursor, shardCount)),
+            ByteString.EMPTY,
+            (shard, page) -> {
+              page.getRowsList().stream()
+                  .map(KeyValue::getKey)
+                  .filter(each -> cursors.after(each, shardCount) == cursor)
+                  .findFirst()
+                  .ifPresent(key::add);
+              return key.isEmpty();
+            },
+            () -> readAfter(key.isEmpty() ? ByteString.EMPTY : key.get(0)));
+  }
+
+  private void readAfter(ByteString key) {
+    int first = Cursors.shardOf(cursor, shardCount);
+    List<Integer> shards =
+        KeySlot.shardsOf(prefix(), shardCount).stream().filter(shard -> shard >= first).toList();
+    walk(count)
+        .start(
+            shards,
+            shards.contains(first) ? key : ByteString.EMPTY,
+            (shard, page) -> take(shard, page, shard == shards.get(shards.size() - 1)),
+            this::answer);
+  }
+
+  private boolean take(int shard, ScanResponse page, boolean isLastShard) {
+    page.getRowsList().stream()
+        .map(KeyValue::getKey)
+        .filter(glob::matches)
+        .forEach(key -> found.add(Reply.of(key)));
+    seenKeys += page.getRowsCount();
+    if (page.getMore()) {
+      nextCursor = cursors.issue(ShardWalk.lastKey(page), shardCount);
+      return false;
+    }
+    nextCursor = isLastShard ? 0 : shard + 1;
+    return seenKeys < count && ++seenShards < SHARDS_MAX;
+  }
+
+  private ShardWalk walk(int limit) {
+    return new ShardWalk(
+        store,
+        shardCount,
+        ScanRequest.newBuilder().setPrefix(prefix()).setLimit(limit),
+        failure -> done.accept(Failures.of(failure)));
+  }
+
+  private void answer() {
+    done.accept(Reply.array(Reply.of(Long.toString(nextCursor)), new Reply.Array(found)));
+  }
+}

@@ -1,0 +1,206 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.data.CommandOrder.Mode;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The data commands of one connection. Owned by the loop. */
+final class Session implements DataSession {
+  private static final Reply KEY_LIMIT =
+      Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
+
+  private final Store store;
+  private final KeyQueues queues;
+  private final Keyspace keyspace;
+  private final CommandOrder order;
+  private WatchedKeys watched;
+  private Optional<Multi> multi = Optional.empty();
+
+  Session(Store store, KeyQueues queues, Keyspace keyspace) {
+    this.store = store;
+    this.queues = queues;
+    this.keyspace = keyspace;
+    this.order = new CommandOrder(store.loop());
+    this.watched = new WatchedKeys(store);
+  }
+
+  @Override
+  public void execute(Command command, Request request, Access access, Consumer<Reply> done) {
+    List<ByteString> keys = command.keys(request);
+    for (ByteString key : keys) {
+      if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
+        spoil();
+        if (command.name().equals("watch")) {
+          watched.spoil();
+        }
+        done.accept(KEY_LIMIT);
+        return;
+      }
+    }
+    Optional<Rule> rule = CommandTable.ruleOf(command);
+    if (rule.isEmpty()) {
+      executeWithoutRule(command, request, access, done);
+    } else if (multi.isPresent()) {
+      done.accept(multi.get().add(rule.get(), request));
+    } else {
+      submit(rule.get(), request, distinct(keys), done);
+    }
+  }
+
+  private void executeWithoutRule(
+      Command command, Request request, Access access, Consumer<Reply> done) {
+    switch (command.name()) {
+      case "multi" -> done.accept(begin());
+      case "exec" -> exec(request, access, done);
+      case "discard" -> done.accept(isQueuing() ? forget() : Reply.error("DISCARD without MULTI"));
+      case "unwatch" -> done.accept(isQueuing() ? queue(request, () -> Reply.OK) : forget());
+      case "watch" -> watch(distinct(command.keys(request)), done);
+      default -> {
+        if (isQueuing()) {
+          spoil();
+          done.accept(Reply.error("Command not allowed inside a transaction"));
+        } else {
+          add(Mode.ALONE, List.of(), done, reply -> keyspace.execute(request, access, reply));
+        }
+      }
+    }
+  }
+
+  private void submit(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
+    if (keys.size() <= TransactionLimits.KEYS_MAX) {
+      Mode mode = keys.size() == 1 ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
+      add(mode, keys, done, reply -> start(rule, request, keys, reply));
+    } else if (ManyKeys.serves(rule.command())) {
+      add(Mode.ALONE, List.of(), done, reply -> new ManyKeys(store, rule, request, reply).next());
+    } else {
+      done.accept(Multi.TOO_MANY_KEYS);
+    }
+  }
+
+  private void start(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
+    queues.add(new Job(rule, request, keys, store.newDeadlineNanos(), done));
+  }
+
+  private void add(
+      Mode mode, List<ByteString> keys, Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
+    order.add(
+        mode,
+        keys,
+        over ->
+            work.accept(
+                reply -> {
+                  over.run();
+                  done.accept(reply);
+                }));
+  }
+
+  private Reply begin() {
+    if (isQueuing()) {
+      return Reply.error("MULTI calls can not be nested");
+    }
+    multi = Optional.of(new Multi(watched.keys()));
+    return Reply.OK;
+  }
+
+  private void watch(List<ByteString> keys, Consumer<Reply> done) {
+    WatchedKeys current = watched;
+    if (isQueuing()) {
+      done.accept(Reply.error("WATCH inside MULTI is not allowed"));
+    } else if (Stream.concat(current.keys().stream(), keys.stream()).distinct().count()
+        > TransactionLimits.KEYS_MAX) {
+      current.spoil();
+      done.accept(Multi.TOO_MANY_KEYS);
+    } else {
+      List<ByteString> added = current.add(keys);
+      // It runs alone, because a watched key may guard other keys that are read after it.
+      add(Mode.ALONE, List.of(), done, reply -> current.read(added, reply));
+    }
+  }
+
+  private void exec(Request request, Access access, Consumer<Reply> done) {
+    if (multi.isEmpty()) {
+      done.accept(Reply.error("EXEC without MULTI"));
+      return;
+    }
+    Multi commands = multi.get();
+    WatchedKeys guards = watched;
+    reset();
+    Optional<Reply> refusal = commands.refusal(access);
+    if (refusal.isPresent()) {
+      done.accept(refusal.get());
+      return;
+    }
+    Rule rule = commands.rule(guards);
+    List<ByteString> keys = commands.keys();
+    Consumer<Reply> completed = reply -> done.accept(commands.complete(reply));
+    if (guards.keys().isEmpty()) {
+      submit(rule, request, keys, completed);
+      return;
+    }
+    add(
+        Mode.AFTER_ITS_KEYS,
+        keys,
+        completed,
+        reply ->
+            store.when(
+                guards.haveStayedAbsent(),
+                have -> {
+                  if (have) {
+                    start(rule, request, keys, reply);
+                  } else {
+                    reply.accept(Reply.NIL_ARRAY);
+                  }
+                },
+                failure -> reply.accept(Failures.of(failure))));
+  }
+
+  private Reply forget() {
+    reset();
+    return Reply.OK;
+  }
+
+  private static List<ByteString> distinct(List<ByteString> keys) {
+    if (keys.size() == 1) {
+      return keys;
+    }
+    Set<ByteString> sorted = new TreeSet<>(KeyOrder.UNSIGNED);
+    sorted.addAll(keys);
+    return List.copyOf(sorted);
+  }
+
+  @Override
+  public boolean isQueuing() {
+    return multi.isPresent();
+  }
+
+  @Override
+  public Reply queue(Request request, Supplier<Reply> command) {
+    return multi.orElseThrow().add(request, command);
+  }
+
+  @Override
+  public void spoil() {
+    multi.ifPresent(Multi::spoil);
+  }
+
+  @Override
+  public void reset() {
+    multi = Optional.empty();
+    watched = new WatchedKeys(store);
+  }
+}

@@ -1,0 +1,71 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The node's client, and what else the commands need from their surroundings.
+ *
+ * @param shardCount 0 while the node has no map
+ */
+record Store(
+    EventLoop loop,
+    FlotillaClient client,
+    IntSupplier shardCount,
+    LongSupplier epochMillis,
+    RandomGenerator random) {
+  /** How long a command may wait for others and lose conflicts. */
+  private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  long newDeadlineNanos() {
+    return loop.nanoTime() + PATIENCE_NANOS;
+  }
+
+  boolean hasPassed(long deadlineNanos) {
+    return loop.nanoTime() - deadlineNanos >= 0;
+  }
+
+  /** Executes one native operation. */
+  CompletableFuture<Outcome> call(ByteString key, Operation.Builder operation) {
+    return client.call(key, () -> operation, outcome -> outcome);
+  }
+
+  /** Goes on in a task of the loop, because a future would swallow a broken invariant. */
+  <T> void when(CompletableFuture<T> call, Consumer<T> then, Consumer<FlotillaException> failed) {
+    var unused =
+        call.whenComplete(
+            (result, failure) ->
+                loop.execute(
+                    failure == null
+                        ? () -> then.accept(result)
+                        : () -> failed.accept(typed(failure))));
+  }
+
+  /** Completes when all calls have ended, with their results in the same order. */
+  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> calls) {
+    return CompletableFuture.allOf(calls.toArray(new CompletableFuture<?>[0]))
+        .thenApply(any -> calls.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static FlotillaException typed(Throwable failure) {
+    Throwable cause = failure.getCause();
+    if (failure instanceof CompletionException && cause != null) {
+      return typed(cause);
+    }
+    return failure instanceof FlotillaException known
+        ? known
+        : new FlotillaException(
+            FlotillaException.Code.UNKNOWN_OUTCOME, failure.toString(), failure);
+  }
+}

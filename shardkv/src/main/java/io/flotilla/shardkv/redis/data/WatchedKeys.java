@@ -1,0 +1,114 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.request.Requests;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.v1.LookRequest;
+import io.flotilla.v1.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The keys that a connection watches for its next EXEC. Owned by the loop.
+ *
+ * <p>The commit compares their versions. An absent key has none, so it is remembered by the counter
+ * of its shard, and the shard's history shows whether the key has come and gone since.
+ */
+final class WatchedKeys {
+  /** The state of the key is not known, so it counts as changed. */
+  private static final long UNKNOWN = 0;
+
+  private final Store store;
+
+  /** A version, or for an absent key the complement of its shard's counter. */
+  private final Map<ByteString, Long> marks = new TreeMap<>(KeyOrder.UNSIGNED);
+
+  private boolean isSpoiled;
+
+  WatchedKeys(Store store) {
+    this.store = store;
+  }
+
+  Set<ByteString> keys() {
+    return marks.keySet();
+  }
+
+  /** Adds keys, and returns the new ones. They count as changed until they have been read. */
+  List<ByteString> add(List<ByteString> keys) {
+    List<ByteString> added = keys.stream().filter(key -> !marks.containsKey(key)).toList();
+    added.forEach(key -> marks.put(key, UNKNOWN));
+    return added;
+  }
+
+  void read(List<ByteString> keys, Consumer<Reply> done) {
+    store.when(
+        Store.all(keys.stream().map(this::mark).toList()),
+        found -> {
+          for (int i = 0; i < keys.size(); i++) {
+            marks.put(keys.get(i), found.get(i));
+          }
+          done.accept(Reply.OK);
+        },
+        failure -> done.accept(Failures.of(failure)));
+  }
+
+  private CompletableFuture<Long> mark(ByteString key) {
+    LookRequest.Builder look =
+        LookRequest.newBuilder().setPart(Transaction.when(Transaction.absent(key)).request());
+    return store
+        .call(key, Operation.newBuilder().setLook(look))
+        .thenCompose(
+            outcome ->
+                outcome.getLook().hasVote()
+                    ? CompletableFuture.completedFuture(outcome.getLook().getMarks(0))
+                    // A transaction is writing the key. A get waits for it, but has no counter.
+                    : store
+                        .call(key, Requests.exists(key))
+                        .thenApply(got -> got.getGet().getVersion()));
+  }
+
+  /** Makes EXEC fail, because a WATCH was refused and a pipeline may not have waited for that. */
+  void spoil() {
+    isSpoiled = true;
+  }
+
+  /** Whether each key that was absent has stayed so until some moment of this call. */
+  CompletableFuture<Boolean> haveStayedAbsent() {
+    List<CompletableFuture<Boolean>> checks = new ArrayList<>();
+    marks.forEach(
+        (key, before) -> {
+          if (before < 0) {
+            checks.add(mark(key).thenCompose(now -> hasStayedAbsent(key, before, now)));
+          }
+        });
+    return Store.all(checks).thenApply(results -> !results.contains(false));
+  }
+
+  private CompletableFuture<Boolean> hasStayedAbsent(ByteString key, long before, long now) {
+    // SAFETY redis-absent-keys-have-a-history: the key may have been set and deleted again
+    if (now < 0 && now != before) {
+      return store.client().isUnchanged(key, ~before, ~now);
+    }
+    return CompletableFuture.completedFuture(now < 0);
+  }
+
+  /** Whether each key still has the version that it had. */
+  boolean areUnchangedIn(Rows rows) {
+    return !isSpoiled
+        && marks.entrySet().stream()
+            .allMatch(
+                each ->
+                    each.getValue() != UNKNOWN
+                        && rows.version(each.getKey())
+                            .equals(OptionalLong.of(Math.max(0, each.getValue()))));
+  }
+}

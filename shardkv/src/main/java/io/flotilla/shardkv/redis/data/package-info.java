@@ -1,0 +1,15 @@
+/**
+ * The commands of the Redis port that use keys.
+ *
+ * <p>A command is a pure function from {@code Rows} to a reply. {@code CommandTable} lists these
+ * functions, which are in {@code Strings}, {@code SetCommand}, {@code Counters}, {@code Bits},
+ * {@code CommonSubsequence}, {@code Expiries} and {@code Keys}.
+ *
+ * <p>A {@code Session} holds a connection's MULTI and {@code WatchedKeys}, and its {@code
+ * CommandOrder} keeps the commands of each key in order. {@code KeyQueues} gathers the commands of
+ * one key from all connections. A {@code Commit} reads their rows, runs them, and writes if the
+ * rows are unchanged, unless {@code Shortcuts} has a native operation that does the same.
+ *
+ * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}.
+ */
+package io.flotilla.shardkv.redis.data;
