@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
@@ -33,6 +34,7 @@ final class Checkpoint {
 
   private final Manifest manifest;
   private final List<Layer> layers;
+  private final List<FileEntry> files;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final Set<Namespace> namespaces = new LinkedHashSet<>();
@@ -41,6 +43,7 @@ final class Checkpoint {
   Checkpoint(SnapshotHeader header, ByteString meta, List<Layer> layers) {
     this.manifest = new Manifest(header, meta, layers.stream().map(Layer::entry).toList());
     this.layers = List.copyOf(layers);
+    this.files = manifest.files();
     for (Layer layer : layers) {
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
@@ -53,6 +56,11 @@ final class Checkpoint {
   /** Newest first. */
   List<Layer> layers() {
     return layers;
+  }
+
+  /** The {@link Manifest#files}. */
+  List<FileEntry> files() {
+    return files;
   }
 
   List<TableFile> tables() {

@@ -1,5 +1,10 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.FileCheck;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
@@ -64,7 +69,7 @@ final class CheckpointDirectory {
     }
     disk.dirSync("");
     Manifest manifest = readManifest();
-    deleteLeftovers(manifest.fileNames());
+    deleteLeftovers(new TreeSet<>(manifest.files().stream().map(FileEntry::name).toList()));
     current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
     return current;
@@ -73,14 +78,18 @@ final class CheckpointDirectory {
   /** Opens the tables that a manifest names, and reads those that {@code needsCheck} selects. */
   Checkpoint openTables(Manifest manifest, Predicate<TableEntry> needsCheck)
       throws DiskException, StoreDamage {
+    TableFile.Opener opener = new TableFile.Opener(disk, path, cache);
+    Set<FileEntry> verified = new LinkedHashSet<>();
     List<Layer> layers = new ArrayList<>();
     for (LayerEntry layer : manifest.layers()) {
       List<TableFile> tables = new ArrayList<>();
       for (TableEntry entry : layer.tables()) {
-        if (needsCheck.test(entry)) {
-          TableFile.verify(disk, path, entry);
+        for (FileEntry file : entry.files()) {
+          if (needsCheck.test(entry) && verified.add(file)) {
+            FileCheck.verify(disk, path, file);
+          }
         }
-        tables.add(register(TableFile.open(disk, path, entry, cache)));
+        tables.add(register(opener.open(entry)));
       }
       layers.add(new Layer(layer, tables));
     }
@@ -119,7 +128,7 @@ final class CheckpointDirectory {
     opened.values().forEach(TableFile::dropFilter);
   }
 
-  /** Bytes of the tables of all retained checkpoints. Any loop. */
+  /** Bytes of the files of all retained checkpoints. Any loop. */
   long diskBytes() {
     return diskBytes.get();
   }
@@ -136,7 +145,7 @@ final class CheckpointDirectory {
   }
 
   private TableFile register(TableFile table) {
-    opened.put(table.entry().number(), table);
+    opened.put(table.entry().file().number(), table);
     return table;
   }
 
@@ -190,7 +199,7 @@ final class CheckpointDirectory {
   }
 
   private void discardDoubtful(Manifest inForce) {
-    List<Long> named = inForce.tables().stream().map(TableEntry::number).toList();
+    List<Long> named = inForce.files().stream().map(FileEntry::number).toList();
     doubtful.stream().filter(number -> !named.contains(number)).forEach(this::discard);
     doubtful.retainAll(named);
   }
@@ -206,16 +215,16 @@ final class CheckpointDirectory {
     return disk.freeSpace();
   }
 
-  /** Whether a retained checkpoint has the table. */
-  boolean keeps(TableEntry table) {
-    return uses.containsKey(table.tableName());
+  /** Whether a retained checkpoint has the file. */
+  boolean keeps(FileEntry file) {
+    return uses.containsKey(file.name());
   }
 
   /** Keeps the files of a checkpoint until it is released. */
   void retain(Checkpoint checkpoint) {
-    for (TableEntry table : checkpoint.manifest().tables()) {
-      if (uses.merge(table.tableName(), 1, Integer::sum) == 1) {
-        diskBytes.addAndGet(table.bytes());
+    for (FileEntry file : checkpoint.files()) {
+      if (uses.merge(file.name(), 1, Integer::sum) == 1) {
+        diskBytes.addAndGet(file.bytes());
       }
     }
   }
@@ -225,25 +234,36 @@ final class CheckpointDirectory {
     if (isClosed) {
       return; // Another store may own the directory by now, and has cleaned it up.
     }
-    for (TableEntry table : checkpoint.manifest().tables()) {
-      int left = uses.merge(table.tableName(), -1, Integer::sum);
+    for (FileEntry file : checkpoint.files()) {
+      int left = uses.merge(file.name(), -1, Integer::sum);
+      // SAFETY shared-files-stay: a newer table may refer to the values of a replaced one
       if (left == 0) {
-        uses.remove(table.tableName());
-        diskBytes.addAndGet(-table.bytes());
-        discard(table.number());
+        uses.remove(file.name());
+        diskBytes.addAndGet(-file.bytes());
+        if (file.isTable()) {
+          forget(file.number());
+        }
+        delete(file.name());
       }
     }
   }
 
-  /** Deletes a table's files, best effort. The next {@link #open} removes any leftovers. */
+  /** Deletes a table that no checkpoint has had, and the values file that was written with it. */
   void discard(long number) {
-    Optional.ofNullable(opened.remove(number)).ifPresent(TableFile::dropFilter);
-    for (String name : List.of(TableEntry.tableName(number), TableEntry.valuesName(number))) {
-      try {
-        mapped.deleteUnread(path + "/" + name);
-      } catch (DiskException e) {
-        return;
-      }
+    forget(number);
+    delete(FileEntry.tableName(number));
+    delete(FileEntry.valuesName(number));
+  }
+
+  private void forget(long table) {
+    Optional.ofNullable(opened.remove(table)).ifPresent(TableFile::dropFilter);
+  }
+
+  private void delete(String name) {
+    try {
+      mapped.deleteUnread(path + "/" + name);
+    } catch (DiskException failure) {
+      // The next start removes the leftover.
     }
   }
 
@@ -276,10 +296,10 @@ final class CheckpointDirectory {
     }
   }
 
-  private void deleteLeftovers(List<String> named) throws DiskException {
+  private void deleteLeftovers(Set<String> named) throws DiskException {
     boolean isDeleted = false;
     for (String name : disk.list(path)) {
-      OptionalLong number = TableEntry.numberOf(name);
+      OptionalLong number = FileEntry.numberOf(name);
       lastNumber = Math.max(lastNumber, number.orElse(0));
       if (name.equals(MANIFEST_DRAFT) || (number.isPresent() && !named.contains(name))) {
         mapped.deleteLeftover(path, name);

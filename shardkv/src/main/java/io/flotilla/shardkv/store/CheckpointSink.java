@@ -7,7 +7,7 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.AppendFile;
-import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.FileEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +24,13 @@ final class CheckpointSink implements SnapshotSink {
   private final SnapshotHeader header;
   private final long length;
   private final Consumer<Checkpoint> onCommit;
-  private final List<TableEntry> tables = new ArrayList<>();
-  private final ArrayDeque<Staged> expected = new ArrayDeque<>();
+  private final List<FileEntry> files = new ArrayList<>();
+  private final ArrayDeque<FileEntry> expected = new ArrayDeque<>();
   private ByteString head = ByteString.EMPTY;
   private Optional<Manifest> manifest = Optional.empty();
   private Optional<AppendFile> current = Optional.empty();
   private long position;
   private boolean isRefused;
-
-  /** An expected file. */
-  private record Staged(String name, long bytes) {}
 
   /** {@code onCommit} receives the committed checkpoint, already retained. */
   CheckpointSink(
@@ -80,8 +77,8 @@ final class CheckpointSink implements SnapshotSink {
       throw e;
     }
     // From here on the files must not be deleted, even if the rename's outcome is unknown.
-    List<Long> numbers = tables.stream().map(TableEntry::number).toList();
-    tables.clear();
+    List<Long> numbers = files.stream().map(FileEntry::number).toList();
+    files.clear();
     isRefused = true;
     directory.commitDraft(checkpoint, numbers);
     directory.countRestore();
@@ -94,8 +91,8 @@ final class CheckpointSink implements SnapshotSink {
     isRefused = true;
     current.ifPresent(AppendFile::close);
     current = Optional.empty();
-    tables.forEach(table -> directory.discard(table.number()));
-    tables.clear();
+    files.forEach(file -> directory.discard(file.number()));
+    files.clear();
   }
 
   /** Consumes bytes of the manifest and returns their count. */
@@ -124,20 +121,9 @@ final class CheckpointSink implements SnapshotSink {
       isRefused = true;
       return;
     }
-    List<LayerEntry> layers = new ArrayList<>();
-    for (LayerEntry layer : decoded.get().layers()) {
-      List<TableEntry> renumbered =
-          layer.tables().stream().map(table -> table.renumbered(directory.nextNumber())).toList();
-      layers.add(layer.withTables(renumbered));
-      tables.addAll(renumbered);
-    }
-    manifest = Optional.of(new Manifest(header, decoded.get().meta(), layers));
-    for (TableEntry table : tables) {
-      expected.add(new Staged(table.tableName(), table.tableBytes()));
-      if (table.hasValues()) {
-        expected.add(new Staged(table.valuesName(), table.valuesBytes()));
-      }
-    }
+    manifest = Optional.of(decoded.get().renumbered(directory::nextNumber));
+    files.addAll(manifest.get().files());
+    expected.addAll(files);
   }
 
   /** Consumes bytes of the current file and returns their count. */
@@ -146,7 +132,7 @@ final class CheckpointSink implements SnapshotSink {
       isRefused = true;
       return 0;
     }
-    Staged next = expected.getFirst();
+    FileEntry next = expected.getFirst();
     if (current.isEmpty()) {
       current = Optional.of(directory.create(next.name()));
     }

@@ -1,29 +1,35 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableCheck;
+import io.flotilla.shardkv.store.table.FileCheck;
 import io.flotilla.shardkv.store.table.TableFile;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A checkpoint as a byte stream: its manifest, then each table and its values file. It verifies
+ * A checkpoint as a byte stream: its manifest, then its {@link Manifest#files}. It verifies
  * what it sends, because the receiver would refuse a damaged file again and again.
  */
 final class CheckpointSource implements SnapshotSource {
   private final SnapshotHeader header;
   private final ByteString manifest;
-  private final List<TableFile> tables;
   private final Consumer<StoreDamage> onDamage;
   private final long length;
   private final AtomicBoolean isOpen = new AtomicBoolean(true);
   private final Runnable unpin;
-  private final List<TableCheck> checks;
+  private final List<Part> parts = new ArrayList<>();
+
+  /** A file, which has this index among those of a table. */
+  private record Part(FileEntry file, TableFile table, int index, FileCheck check) {}
 
   /** {@code onDamage} is called by the reading thread; {@code unpin} runs once, at the close. */
   CheckpointSource(
@@ -32,9 +38,16 @@ final class CheckpointSource implements SnapshotSource {
     this.unpin = unpin;
     this.onDamage = onDamage;
     this.manifest = ManifestCodec.encode(checkpoint.manifest());
-    this.tables = checkpoint.tables();
-    this.checks = tables.stream().map(table -> new TableCheck(directory, table.entry())).toList();
-    this.length = manifest.size() + tables.stream().mapToLong(table -> table.entry().bytes()).sum();
+    this.length = manifest.size() + checkpoint.manifest().fileBytes();
+    Set<FileEntry> seen = new LinkedHashSet<>();
+    for (TableFile table : checkpoint.tables()) {
+      List<FileEntry> files = table.entry().files();
+      for (int i = 0; i < files.size(); i++) {
+        if (seen.add(files.get(i))) {
+          parts.add(new Part(files.get(i), table, i, new FileCheck(directory, files.get(i))));
+        }
+      }
+    }
   }
 
   @Override
@@ -53,23 +66,22 @@ final class CheckpointSource implements SnapshotSource {
       return manifest.substring((int) offset, (int) Math.min(manifest.size(), offset + maxBytes));
     }
     long start = offset - manifest.size();
-    for (int i = 0; i < tables.size(); i++) {
-      TableFile table = tables.get(i);
-      if (start < table.entry().bytes()) {
+    for (Part part : parts) {
+      if (start < part.file.bytes()) {
         try {
-          return verified(checks.get(i), start, table.copy(start, maxBytes));
+          return verified(part.check, start, part.table.copy(part.index, (int) start, maxBytes));
         } catch (StoreDamage damage) {
           onDamage.accept(damage);
           throw new DiskException.Broken(damage.file() + " is damaged", damage);
         }
       }
-      start -= table.entry().bytes();
+      start -= part.file.bytes();
     }
     return ByteString.EMPTY;
   }
 
   /** Pieces are read in their order, but some more than once. */
-  private static ByteString verified(TableCheck check, long start, ByteString piece)
+  private static ByteString verified(FileCheck check, long start, ByteString piece)
       throws StoreDamage {
     long known = check.position() - start;
     if (known >= 0 && known < piece.size()) {

@@ -32,11 +32,6 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
     }
   }
 
-  /** Bytes of its files. */
-  long fileBytes() {
-    return tables.stream().mapToLong(TableEntry::bytes).sum();
-  }
-
   /** Bytes of the keys and values of its rows. */
   long rowBytes() {
     return namespaces.stream().mapToLong(NamespaceEntry::bytes).sum();
@@ -46,10 +41,5 @@ record LayerEntry(List<TableEntry> tables, List<NamespaceEntry> namespaces) {
   long size() {
     long entries = namespaces.stream().mapToLong(entry -> entry.rows() + entry.removed()).sum();
     return MergeRules.size(entries, rowBytes());
-  }
-
-  /** The same with other tables. */
-  LayerEntry withTables(List<TableEntry> others) {
-    return new LayerEntry(others, namespaces);
   }
 }

@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import java.util.function.Predicate;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
@@ -51,13 +54,15 @@ final class LayerWriter {
    * @param layers the layers below it, newest first
    * @param isOldest whether no layer remains below, so that removal markers can be dropped
    * @param tableBytesMax the size at which a new table is started
+   * @param staying the files whose large values are not written again
    */
   record Sources(
       Overlay overlay,
       List<Layer> layers,
       boolean isOldest,
       long tableBytesMax,
-      TableFormat format) {
+      TableFormat format,
+      Predicate<FileEntry> staying) {
     Sources {
       layers = List.copyOf(layers);
     }
@@ -69,7 +74,8 @@ final class LayerWriter {
           layers.subList(0, count),
           isOldest && count == layers.size(),
           tableBytesMax,
-          format);
+          format,
+          staying);
     }
 
     /** The namespaces of all inputs. */
@@ -131,7 +137,7 @@ final class LayerWriter {
         parts.removeFirst();
         walk = Optional.empty();
       } else {
-        budget -= KEY_COST_BYTES + write(part, keys.key(), keys.slot());
+        budget -= KEY_COST_BYTES + write(part, keys.key(), keys.row());
       }
     }
     return false;
@@ -162,8 +168,8 @@ final class LayerWriter {
     return sources.walk(part);
   }
 
-  private long write(Part part, ByteString key, Slot slot) throws DiskException, StoreDamage {
-    if (slot.row().isEmpty() && sources.isOldest()) {
+  private long write(Part part, ByteString key, Optional<StoredRow> row) throws DiskException, StoreDamage {
+    if (row.isEmpty() && sources.isOldest()) {
       return 0;
     }
     if (writer.isPresent() && writer.get().isFull(tableBytesMax)) {
@@ -175,18 +181,18 @@ final class LayerWriter {
       numbers.add(number);
       writer = Optional.of(directory.createTable(number, sources.format()));
     }
-    writer.get().put(TableKey.of(part.namespace(), part.kind(), key), slot);
-    return count(part.kind(), key, slot);
+    count(part.kind(), key, row);
+    byte[] tableKey = TableKey.of(part.namespace(), part.kind(), key);
+    return key.size() + writer.get().put(tableKey, row, sources.staying());
   }
 
-  private long count(RowKind kind, ByteString key, Slot slot) {
+  private void count(RowKind kind, ByteString key, Optional<StoredRow> row) {
     int last = namespaces.size() - 1;
     NamespaceEntry entry = namespaces.get(last);
-    long bytes = slot.row().isPresent() ? key.size() + slot.row().get().value().size() : 0;
-    int rows = slot.row().isPresent() ? 1 : 0;
+    long bytes = row.isPresent() ? key.size() + row.get().valueBytes() : 0;
+    int rows = row.isPresent() ? 1 : 0;
     namespaces.set(last, entry.plus(rows, 1 - rows, bytes));
     indexBytes += kind == RowKind.EXPIRY ? MergeRules.size(rows, bytes) : 0;
-    return bytes;
   }
 
   private void finishTable() throws DiskException, StoreDamage {

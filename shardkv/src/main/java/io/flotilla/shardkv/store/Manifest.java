@@ -1,5 +1,10 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.table.TableEntry;
@@ -30,12 +35,25 @@ record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers)
     return tables().stream().anyMatch(table -> !table.start().isEmpty());
   }
 
-  /** Bytes of all files it names. */
-  long fileBytes() {
-    return tables().stream().mapToLong(TableEntry::bytes).sum();
+  /** Each of its files once: every table, followed by the values files that it names first. */
+  List<FileEntry> files() {
+    return tables().stream().flatMap(table -> table.files().stream()).distinct().toList();
   }
 
-  List<String> fileNames() {
-    return tables().stream().flatMap(table -> table.names().stream()).toList();
+  /** Bytes of all files it names. */
+  long fileBytes() {
+    return files().stream().mapToLong(FileEntry::bytes).sum();
+  }
+
+  /** The same contents with a number from {@code fresh} in place of each of its own. */
+  Manifest renumbered(LongSupplier fresh) {
+    TreeMap<Long, Long> numbers = new TreeMap<>();
+    LongUnaryOperator local = old -> numbers.computeIfAbsent(old, any -> fresh.getAsLong());
+    List<LayerEntry> others = new ArrayList<>();
+    for (LayerEntry layer : layers) {
+      List<TableEntry> tables = layer.tables().stream().map(each -> each.renumbered(local)).toList();
+      others.add(new LayerEntry(tables, layer.namespaces()));
+    }
+    return new Manifest(header, meta, others);
   }
 }

@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.TableEntry.Share;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
@@ -25,7 +27,7 @@ final class ManifestCodec {
   /** The version that nodes below feature level 4 read. It is written whenever it suffices. */
   static final int PLAIN_VERSION = 3;
 
-  /** Tables may have blocks and a start. */
+  /** Tables may have blocks, a start, and several values files. */
   static final int VERSION = 4;
 
   private static final long MAGIC = 0x464c_4f54_434b_5054L;
@@ -125,17 +127,7 @@ final class ManifestCodec {
       throws IOException {
     out.writeInt(layer.tables().size());
     for (TableEntry table : layer.tables()) {
-      out.writeLong(table.number());
-      out.writeLong(table.tableBytes());
-      out.writeInt(table.filterBytes());
-      out.writeInt(table.tableCrc());
-      out.writeLong(table.valuesBytes());
-      out.writeInt(table.valuesCrc());
-      out.writeLong(table.keys());
-      if (version == VERSION) {
-        out.writeBoolean(table.hasBlocks());
-        HeaderCodec.writeBytes(out, table.start());
-      }
+      writeTable(out, table, version);
     }
     out.writeInt(layer.namespaces().size());
     for (NamespaceEntry entry : layer.namespaces()) {
@@ -151,19 +143,7 @@ final class ManifestCodec {
   private static LayerEntry readLayer(DataInputStream in, int version) throws IOException {
     List<TableEntry> tables = new ArrayList<>();
     for (int left = bounded(in.readInt(), TABLES_MAX); left > 0; left--) {
-      tables.add(
-          new TableEntry(
-              in.readLong(),
-              in.readLong(),
-              in.readInt(),
-              in.readInt(),
-              in.readLong(),
-              in.readInt(),
-              in.readLong(),
-              version == VERSION && in.readBoolean(),
-              version == VERSION
-                  ? HeaderCodec.readBytes(in, TableFile.PAGE_BYTES)
-                  : ByteString.EMPTY));
+      tables.add(readTable(in, version));
     }
     List<NamespaceEntry> namespaces = new ArrayList<>();
     for (int left = bounded(in.readInt(), NAMESPACES_MAX); left > 0; left--) {
@@ -173,6 +153,52 @@ final class ManifestCodec {
               namespace, in.readBoolean(), in.readLong(), in.readLong(), in.readLong()));
     }
     return new LayerEntry(tables, namespaces);
+  }
+
+  private static void writeTable(DataOutputStream out, TableEntry table, int version)
+      throws IOException {
+    out.writeLong(table.file().number());
+    out.writeLong(table.file().bytes());
+    out.writeInt(table.filterBytes());
+    out.writeInt(table.file().crc());
+    if (version == PLAIN_VERSION) {
+      Optional<FileEntry> values = table.values().stream().map(Share::file).findFirst();
+      out.writeLong(values.map(FileEntry::bytes).orElse(0L));
+      out.writeInt(values.map(FileEntry::crc).orElse(0));
+      out.writeLong(table.keys());
+      return;
+    }
+    out.writeLong(table.keys());
+    out.writeBoolean(table.hasBlocks());
+    HeaderCodec.writeBytes(out, table.start());
+    out.writeInt(table.values().size());
+    for (Share share : table.values()) {
+      out.writeLong(share.file().number());
+      out.writeInt(Math.toIntExact(share.file().bytes()));
+      out.writeInt(share.file().crc());
+      out.writeInt(Math.toIntExact(share.usedBytes()));
+    }
+  }
+
+  private static TableEntry readTable(DataInputStream in, int version) throws IOException {
+    long number = in.readLong();
+    long bytes = in.readLong();
+    int filterBytes = in.readInt();
+    FileEntry file = new FileEntry(true, number, bytes, in.readInt());
+    if (version == PLAIN_VERSION) {
+      FileEntry own = new FileEntry(false, number, in.readLong(), in.readInt());
+      List<Share> values = own.bytes() > 0 ? List.of(new Share(own, own.bytes())) : List.of();
+      return new TableEntry(file, filterBytes, in.readLong(), false, ByteString.EMPTY, values);
+    }
+    long keys = in.readLong();
+    boolean hasBlocks = in.readBoolean();
+    ByteString start = HeaderCodec.readBytes(in, TableFile.PAGE_BYTES);
+    List<Share> values = new ArrayList<>();
+    for (int left = bounded(in.readInt(), BODY_BYTES_MAX); left > 0; left--) {
+      FileEntry shared = new FileEntry(false, in.readLong(), in.readInt(), in.readInt());
+      values.add(new Share(shared, in.readInt()));
+    }
+    return new TableEntry(file, filterBytes, keys, hasBlocks, start, values);
   }
 
   private static int bounded(int value, int max) throws IOException {

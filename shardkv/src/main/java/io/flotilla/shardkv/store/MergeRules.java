@@ -25,7 +25,7 @@ final class MergeRules {
   private static final int OLDEST_TIMES_LARGER = 7;
 
   /** One step of a merge takes whole namespaces, until it has the size of this many tables. */
-  private static final int STEP_TABLES = 4;
+  static final int STEP_TABLES = 4;
 
   /** A smaller delta wastes much of its file, which consists of whole pages. */
   private static final int DELTA_BYTES_MIN = 16 * TableFile.PAGE_BYTES;

@@ -7,7 +7,7 @@ import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.walk.NamespacesWalk;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,10 +61,10 @@ final class PinnedCheckpoint implements PinnedRows {
 
   @Override
   public long replacedBytes() {
-    Set<String> current = new LinkedHashSet<>(newest.get().manifest().fileNames());
-    return checkpoint.manifest().tables().stream()
-        .filter(table -> !current.contains(table.tableName()))
-        .mapToLong(TableEntry::bytes)
+    Set<FileEntry> current = new LinkedHashSet<>(newest.get().files());
+    return checkpoint.files().stream()
+        .filter(file -> !current.contains(file))
+        .mapToLong(FileEntry::bytes)
         .sum();
   }
 

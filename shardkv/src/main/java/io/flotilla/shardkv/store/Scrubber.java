@@ -2,8 +2,8 @@ package io.flotilla.shardkv.store;
 
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableCheck;
-import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.FileCheck;
+import io.flotilla.shardkv.store.table.FileEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,8 +29,8 @@ final class Scrubber {
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
   private final Consumer<StoreDamage> onDamage;
-  private final ArrayDeque<TableEntry> left = new ArrayDeque<>();
-  private Optional<TableCheck> check = Optional.empty();
+  private final ArrayDeque<FileEntry> left = new ArrayDeque<>();
+  private Optional<FileCheck> check = Optional.empty();
   private long restNanos;
 
   /** {@code onDamage} runs on the group's loop. */
@@ -47,10 +47,10 @@ final class Scrubber {
 
   private void beginPass() {
     Manifest manifest = directory.current().manifest();
-    List<TableEntry> tables = new ArrayList<>(manifest.tables());
-    // A node that restarts often must not read the same tables each time.
-    Collections.rotate(tables, Long.hashCode(manifest.header().position().index()));
-    left.addAll(tables);
+    List<FileEntry> files = new ArrayList<>(manifest.files());
+    // A node that restarts often must not read the same files each time.
+    Collections.rotate(files, Long.hashCode(manifest.header().position().index()));
+    left.addAll(files);
     restNanos =
         Math.min(
             SECOND_NANOS, PASS_SECONDS * SECOND_NANOS / (1 + manifest.fileBytes() / TURN_BYTES));
@@ -79,11 +79,11 @@ final class Scrubber {
     }
   }
 
-  /** A table that was replaced meanwhile is skipped. */
-  private int readPiece(TableEntry table) throws DiskException, StoreDamage {
+  /** A file that was replaced meanwhile is skipped. */
+  private int readPiece(FileEntry file) throws DiskException, StoreDamage {
     int bytes = 0;
-    if (directory.keeps(table)) {
-      check = check.or(() -> Optional.of(new TableCheck(directory.path(), table)));
+    if (directory.keeps(file)) {
+      check = check.or(() -> Optional.of(new FileCheck(directory.path(), file)));
       bytes = check.orElseThrow().readPiece(seams.disk());
     }
     if (bytes == 0 || check.orElseThrow().isDone()) {

@@ -46,34 +46,17 @@ public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
   private final RecentRows recent;
   private final FiledRows files;
+  private final Upkeep upkeep;
   private final LostMark mark;
   private final Optional<LogPosition> lost;
   private SnapshotHeader recovered;
   private ByteString recoveredMeta;
 
-  /** The checkpoints that have begun, oldest first. Their rows are frozen. */
-  private final ArrayDeque<Begun> begun = new ArrayDeque<>();
-
-  private boolean isCheckpointing;
-  private long restores;
-
-  /** File bytes of dropped namespaces, if they are enough to trigger a merge; otherwise 0. */
-  private long goneBytes;
-
-  /** The session rows that were removed since the last checkpoint began. */
-  private long removedSessions;
-
-  /** Starts the sweep that waits for the end of a checkpoint or merge. */
-  private Optional<Runnable> wantedSweep = Optional.empty();
-
-  private boolean isClosed;
-
-  private record Begun(Heading heading, long restores, StateMachine.CheckpointDone done) {}
-
   private SortedFileStore(StoreSeams seams, FiledRows files, LostMark mark) throws DiskException {
     this.seams = seams;
     this.recent = new RecentRows(seams.memory());
     this.files = files;
+    this.upkeep = new Upkeep(seams, recent, files);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
     this.mark = mark;
@@ -266,7 +249,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void remove(Namespace namespace, RowKind kind, ByteString key) {
     recent.put(namespace, kind, key, Slot.REMOVED);
-    removedSessions += kind == RowKind.SESSION ? 1 : 0;
+    upkeep.removed(kind);
   }
 
   @Override
@@ -299,17 +282,7 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void dropNamespace(Namespace namespace) {
     recent.drop(namespace);
-    goneBytes = muchGoneBytes();
-  }
-
-  private long muchGoneBytes() {
-    long bytes = 0;
-    long gone = 0;
-    for (NamespaceEntry entry : files.namespaces()) {
-      bytes += entry.bytes();
-      gone += recent.hidesFiles(entry.namespace()) ? entry.bytes() : 0;
-    }
-    return MergeRules.isMuch(gone, bytes - gone) ? gone : 0;
+    upkeep.dropped();
   }
 
   @Override
@@ -323,68 +296,20 @@ public final class SortedFileStore implements KvStore {
     return List.copyOf(found);
   }
 
-  /**
-   * Also requests a checkpoint just to free space, because a group whose shards have moved away may
-   * never write again. A busy group waits until a whole file can be freed; otherwise each small
-   * departing shard would cause all others to be rewritten.
-   */
   @Override
   public boolean wantsCheckpoint(boolean isQuiet) {
-    long worthIt = isQuiet ? 1 : seams.sizes().fileBytes();
-    return !isCheckpointing
-        && (goneBytes >= worthIt || seams.memory().isCheckpointDue(recent.activeBytes()));
+    return upkeep.wantsCheckpoint(isQuiet);
   }
 
-  /** What is in the files and is neither live data nor known overhead counts as dead. */
   @Override
   public boolean wastesSpace(StateMachine.Thrift thrift, LiveRows live) {
-    long filedBytes = MergeRules.size(removedSessions, 0);
-    TreeSet<Namespace> namespaces = new TreeSet<>();
-    for (Layer layer : files.newest().layers()) {
-      filedBytes += layer.entry().size() - layer.overheadBytes();
-      layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
-    }
-    long liveBytes = 0;
-    for (Namespace namespace : namespaces) {
-      liveBytes += MergeRules.size(live.rows(namespace), live.bytes(namespace));
-    }
-    return !namespaces.isEmpty()
-        && MergeRules.isWasteful(filedBytes - liveBytes, liveBytes, thrift, seams.sizes());
+    return upkeep.wastesSpace(thrift, live);
   }
 
   @Override
   public void freeSpace(
       StateMachine.Thrift thrift, LiveRows live, StateMachine.CheckpointDone done) {
-    Consumer<Optional<DiskException>> ended =
-        failure -> failure.ifPresentOrElse(done::failed, done::durable);
-    wantedSweep =
-        Optional.of(
-            () -> {
-              // The checkpoint or merge before may have done the work.
-              if (wastesSpace(thrift, live)) {
-                files.rewrites().sweep(ended);
-              } else {
-                files.afterReads(() -> seams.loop().execute(done::durable));
-              }
-            });
-    maybeSweep();
-  }
-
-  /** The merge's layer may complete a run of the next size. */
-  private void merged(Optional<DiskException> failure) {
-    maybeSweep();
-    if (failure.isEmpty() && !isCheckpointing) {
-      files.rewrites().maybeMerge(this::merged);
-    }
-  }
-
-  private void maybeSweep() {
-    // SAFETY swept-layers-are-not-merged: two writers would replace the same layer
-    if (!isCheckpointing && !files.rewrites().isMerging()) {
-      Optional<Runnable> sweep = wantedSweep;
-      wantedSweep = Optional.empty();
-      sweep.ifPresent(Runnable::run);
-    }
+    upkeep.freeSpace(thrift, live, done);
   }
 
   @Override
@@ -394,41 +319,8 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done) {
-    Check.that(!isClosed, "a checkpoint after close");
     Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
-    removedSessions = 0;
-    recent.freeze();
-    begun.add(new Begun(new Heading(header, meta), restores, done));
-    writeNext();
-  }
-
-  private void writeNext() {
-    if (isCheckpointing || isClosed || begun.isEmpty()) {
-      return;
-    }
-    isCheckpointing = true;
-    Begun next = begun.element();
-    // SAFETY restore-ends-waiting-checkpoints: an old header would label the restored rows
-    if (next.restores != restores) {
-      ended(Optional.of(new DiskException.Full("a restored checkpoint took its place")));
-      return;
-    }
-    files.rewrites().checkpoint(next.heading, recent.oldestFrozen(), this::ended);
-  }
-
-  private void ended(Optional<DiskException> failure) {
-    StateMachine.CheckpointDone done = begun.remove().done;
-    isCheckpointing = false;
-    if (failure.isPresent()) {
-      recent.notWritten();
-    } else {
-      recent.written();
-      files.rewrites().maybeMerge(this::merged);
-    }
-    goneBytes = muchGoneBytes();
-    maybeSweep();
-    failure.ifPresentOrElse(done::failed, done::durable);
-    writeNext();
+    upkeep.checkpoint(new Heading(header, meta), done);
   }
 
   @Override
@@ -449,10 +341,9 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void restored() {
     files.restored();
-    restores++;
+    upkeep.restored();
     // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
     recent.clear();
-    goneBytes = 0;
     recovered = files.header();
     recoveredMeta = files.meta();
   }
@@ -472,12 +363,11 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public int checkpointsBegun() {
-    return begun.size();
+    return upkeep.checkpointsBegun();
   }
 
   @Override
   public void close() {
-    isClosed = true;
     recent.clear();
     seams.memory().remove(recent);
     files.close();

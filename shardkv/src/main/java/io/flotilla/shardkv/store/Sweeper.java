@@ -1,5 +1,10 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.TableEntry;
+import java.util.function.Predicate;
+import java.util.Set;
+import java.util.LinkedHashSet;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.TableFile;
@@ -14,6 +19,9 @@ import java.util.Optional;
  * Frees the space of dead entries one table at a time, oldest layer first. Each table is committed
  * by itself, so a sweep needs room only for what stays of one table, where a merge needs room for
  * all rows. On the file loop.
+ *
+ * <p>That first pass leaves large values in their files. The sweep then empties the files that have
+ * dead values, a few at a time, by writing the tables that refer to them once more.
  *
  * <p>The layers are reserved as for a merge. They therefore stay in the current checkpoint, which
  * keeps their files, unless a snapshot replaces it.
@@ -44,6 +52,11 @@ final class Sweeper {
 
   /** What stays of that layer's finished tables, apart from the data of clients. */
   private long overheadBytes;
+
+  private boolean isFirstPass = true;
+
+  /** The values files that are being emptied. */
+  private Set<FileEntry> emptying = new LinkedHashSet<>();
 
   private Optional<TableSweep> sweep = Optional.empty();
   private Optional<Copy> copy = Optional.empty();
@@ -114,17 +127,45 @@ final class Sweeper {
   }
 
   /** Returns false if no table is left. */
-  private boolean beginTable() {
+  private boolean beginTable() throws DiskException {
     while (tablesLeft.isEmpty()) {
-      if (at == 0) {
-        return false;
+      isFirstPass &= at > 0;
+      if (!isFirstPass) {
+        return beginMove() || (chooseFiles() && beginMove());
       }
       at--;
       overheadBytes = 0;
       tablesLeft.addAll(layers.get(at).tables());
     }
-    sweep = Optional.of(new TableSweep(layers, at, tablesLeft.remove()));
+    sweep = Optional.of(new TableSweep(layers, at, tablesLeft.remove(), ValueRules.staying(seams.sizes())));
     return true;
+  }
+
+  /** Returns false if no values file is worth emptying, or none fits. */
+  private boolean chooseFiles() throws DiskException {
+    List<TableEntry> tables =
+        layers.stream().flatMap(layer -> layer.entry().tables().stream()).toList();
+    emptying = ValueRules.toEmpty(tables, seams.space().room(), seams.sizes());
+    if (emptying.isEmpty() && ValueRules.wastedBytes(tables) > 0) {
+      lackOfSpace = Optional.of(new DiskException.Full("no space to move large values"));
+    }
+    return !emptying.isEmpty();
+  }
+
+  /** Returns false if no table refers to a file that is being emptied. */
+  private boolean beginMove() {
+    for (at = 0; at < layers.size(); at++) {
+      for (TableFile table : layers.get(at).tables()) {
+        Set<FileEntry> moved = ValueRules.movedWith(table.entry(), emptying, seams.sizes());
+        if (!moved.isEmpty()) {
+          Predicate<FileEntry> staying =
+              ValueRules.staying(seams.sizes()).and(file -> !moved.contains(file));
+          sweep = Optional.of(new TableSweep(layers, at, table, staying));
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
@@ -135,12 +176,15 @@ final class Sweeper {
       return true;
     }
     long neededBytes = table.copyBytes() + 2L * TableFile.PAGE_BYTES;
-    if (!MergeRules.isWorthACopy(table.deadBytes(), table.keptBytes())) {
+    if (isFirstPass && !MergeRules.isWorthACopy(table.deadBytes(), table.keptBytes())) {
       finishTable(table, table.deadBytes());
     } else if (seams.disk().freeSpace() < neededBytes) {
+      DiskException full = new DiskException.Full("no space to copy " + neededBytes + " bytes of rows");
+      if (!isFirstPass) {
+        throw full;
+      }
       // A later table may need less, and free enough for the next sweep.
-      lackOfSpace =
-          Optional.of(new DiskException.Full("no space to copy " + neededBytes + " bytes of rows"));
+      lackOfSpace = Optional.of(full);
       finishTable(table, 0);
     } else {
       long number = directory.nextNumber();
@@ -180,7 +224,7 @@ final class Sweeper {
   private void finishTable(TableSweep table, long toleratedBytes) {
     sweep = Optional.empty();
     overheadBytes += table.keptBytes() - table.keptDataBytes() + toleratedBytes;
-    if (tablesLeft.isEmpty()) {
+    if (isFirstPass && tablesLeft.isEmpty()) {
       layers.get(at).measured(overheadBytes);
     }
   }

@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.TableEntry;
+import java.util.function.Predicate;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -31,11 +34,17 @@ final class TableSweep {
   private final Layer layer;
   private final List<Layer> older;
   private final TableFile table;
+  private final Predicate<FileEntry> staying;
   private final TreeMap<Namespace, NamespaceEntry> dead = new TreeMap<>();
   private Optional<TableFile.Cursor> pairs = Optional.empty();
   private long deadBytes;
   private long keptBytes;
   private long keptDataBytes;
+
+  /** The parts of the dead and the kept bytes that are large values in staying files. */
+  private long deadStayingBytes;
+
+  private long keptStayingBytes;
 
   /** Handles an entry, and returns the bytes that it has moved. */
   private interface Visitor {
@@ -43,13 +52,14 @@ final class TableSweep {
   }
 
   /**
-   * {@code layers} are the oldest of a checkpoint, newest first; number {@code at} has the table.
+   * {@code layers} are the oldest of a checkpoint, newest first; number {@code at} has the table. The copy refers to the large values in the {@code staying} files.
    */
-  TableSweep(List<Layer> layers, int at, TableFile table) {
+  TableSweep(List<Layer> layers, int at, TableFile table, Predicate<FileEntry> staying) {
     this.newer = List.copyOf(layers.subList(0, at));
     this.layer = layers.get(at);
     this.older = List.copyOf(layers.subList(at + 1, layers.size()));
     this.table = table;
+    this.staying = staying;
   }
 
   /** Counts a slice of the entries; true if that was the last. */
@@ -59,7 +69,7 @@ final class TableSweep {
 
   /** Copies a slice of the entries that stay; true if that was the last. */
   boolean copySlice(TableWriter writer) throws DiskException, StoreDamage {
-    return slice((key, row) -> isDead(key, row) ? 0 : copy(key, row, writer));
+    return slice((key, row) -> isDead(key, row) ? 0 : writer.put(key, row, staying));
   }
 
   /** The estimated size of the dead entries. */
@@ -74,8 +84,13 @@ final class TableSweep {
 
   /** The estimated size of their copy, if they compress as the whole table did. */
   long copyBytes() {
-    double keptShare = (double) keptBytes / (keptBytes + deadBytes);
-    return Math.min(keptBytes, (long) (keptShare * table.entry().bytes()));
+    long copied = keptBytes - keptStayingBytes;
+    double share = (double) copied / (copied + deadBytes - deadStayingBytes);
+    long stored = table.entry().file().bytes();
+    for (TableEntry.Share values : table.entry().values()) {
+      stored += table.entry().hasBlocks() && staying.test(values.file()) ? 0 : values.usedBytes();
+    }
+    return Math.min(copied, (long) (share * stored));
   }
 
   /** The part of {@link #keptBytes} that is the data of clients. */
@@ -119,6 +134,7 @@ final class TableSweep {
   private long count(byte[] key, Optional<StoredRow> row) throws StoreDamage {
     long bytes = row.isPresent() ? TableKey.keyBytes(key) + row.get().valueBytes() : 0;
     long size = MergeRules.size(1, bytes);
+    long stayingBytes = TableWriter.mayStay(row, staying) ? row.orElseThrow().valueBytes() : 0;
     if (isDead(key, row)) {
       Namespace namespace = TableKey.namespaceOf(key);
       NamespaceEntry before =
@@ -126,18 +142,14 @@ final class TableSweep {
       int rows = row.isPresent() ? 1 : 0;
       dead.put(namespace, before.plus(rows, 1 - rows, bytes));
       deadBytes += size;
+      deadStayingBytes += stayingBytes;
     } else {
       keptBytes += size;
+      keptStayingBytes += stayingBytes;
       boolean isData = row.isPresent() && !row.get().row().isTombstone();
       keptDataBytes += isData && TableKey.kindOf(key) == RowKind.DATA ? size : 0;
     }
     return 0;
-  }
-
-  private static long copy(byte[] key, Optional<StoredRow> row, TableWriter writer)
-      throws DiskException, StoreDamage {
-    writer.put(key, row.isPresent() ? Slot.of(row.get().whole()) : Slot.REMOVED);
-    return row.isPresent() ? row.get().valueBytes() : 0;
   }
 
   private boolean isDead(byte[] key, Optional<StoredRow> row) throws StoreDamage {

@@ -14,9 +14,10 @@
  * ├ FiledRows, FileReads                   the rows in files; reads on the read loop
  * ├ ReadBacklog                            bounds the rows that were read and not yet taken
  * │ ├ Checkpoint, PinnedCheckpoint, Layer  immutable layers of sorted tables
- * │ ├ Rewrites                             starts checkpoints, merges and sweeps
+ * │ ├ Upkeep, Rewrites                     order checkpoints, merges and sweeps; start them
  * │ │ ├ CheckpointWriter, LayerWriter      write a checkpoint; write its layer
  * │ │ ├ Sweeper, TableSweep                take dead entries out of all tables; of one
+ * │ │ ├ ValueRules                         which large values are written again
  * │ │ ├ MergeTurns                         shares the file loop among merges
  * │ │ └ MergeRules, MergeSpace             when layers merge; the free space for that
  * │ ├ CheckpointDirectory                  the files of one store

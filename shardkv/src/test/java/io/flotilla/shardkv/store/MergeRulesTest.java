@@ -27,9 +27,8 @@ final class MergeRulesTest {
   }
 
   private static LayerEntry layer(Namespace namespace, boolean hidesBelow, long megas) {
-    TableEntry table = new TableEntry(1, megas * MEGA, 0, 0, 0, 0, megas, false, ByteString.EMPTY);
     return new LayerEntry(
-        List.of(table), List.of(new NamespaceEntry(namespace, hidesBelow, megas, 0, megas * MEGA)));
+        List.of(), List.of(new NamespaceEntry(namespace, hidesBelow, megas, 0, megas * MEGA)));
   }
 
   private static List<LayerEntry> layers(long... megas) {
@@ -107,7 +106,7 @@ final class MergeRulesTest {
   /** Replaces some layers with one, and returns its size. */
   private static long replace(List<LayerEntry> layers, Run run, long more) {
     List<LayerEntry> taken = layers.subList(run.from(), run.to());
-    long sum = more + taken.stream().mapToLong(LayerEntry::fileBytes).sum() / MEGA;
+    long sum = more + taken.stream().mapToLong(LayerEntry::rowBytes).sum() / MEGA;
     taken.clear();
     layers.add(run.from(), layer(sum));
     return sum;

@@ -33,7 +33,7 @@ final class SweepTest {
   private static final StoreSizes SIZES = new StoreSizes(1 << 30, 512 * KIB, KIB);
 
   private final TreeMap<RowKey, Row> model = new TreeMap<>();
-  private final KvStore.LiveRows live = new ModelRows();
+  private final KvStore.LiveRows live = new ModelRows(model);
   private StoreWorld world;
   private StoreSeams seams;
   private SortedFileStore store;
@@ -299,25 +299,5 @@ final class SweepTest {
     world.restart();
     open();
     assertHoldsTheModel();
-  }
-
-  private final class ModelRows implements KvStore.LiveRows {
-    @Override
-    public long rows(Namespace namespace) {
-      return data(namespace).count();
-    }
-
-    @Override
-    public long bytes(Namespace namespace) {
-      return data(namespace)
-          .mapToLong(row -> row.getKey().key().size() + row.getValue().value().size())
-          .sum();
-    }
-
-    private Stream<Map.Entry<RowKey, Row>> data(Namespace namespace) {
-      return model.entrySet().stream()
-          .filter(row -> row.getKey().namespace().equals(namespace))
-          .filter(row -> row.getKey().kind() == RowKind.DATA);
-    }
   }
 }

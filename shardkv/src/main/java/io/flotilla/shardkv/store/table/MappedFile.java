@@ -12,9 +12,6 @@ import java.util.function.Supplier;
 record MappedFile(String path, ByteBuffer bytes) {
   /** Maps a file without reading it. On a file loop. */
   static MappedFile open(Disk disk, String path, long length) throws DiskException, StoreDamage {
-    if (length == 0) {
-      return new MappedFile(path, ByteBuffer.allocate(0));
-    }
     if (!disk.exists(path)) {
       throw new StoreDamage(path, "missing");
     }

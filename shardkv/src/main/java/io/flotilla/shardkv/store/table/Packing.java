@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.store.table;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -13,7 +15,7 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
  * their length, the length of what follows, and then that. Stateless.
  */
 final class Packing {
-  static final int HEAD_BYTES = 2 * Integer.BYTES;
+  private static final int HEAD_BYTES = 2 * Integer.BYTES;
 
   /** Every read pays for the compression, so it must save this part at least. */
   private static final int SAVED_SHARE = 8;
@@ -38,9 +40,14 @@ final class Packing {
     return ByteBuffer.wrap(out, 0, HEAD_BYTES + stored).putInt(0, length).putInt(4, stored);
   }
 
-  /** The length of the stored form that begins with {@code head}. It is not verified. */
-  static int packedBytes(byte[] head) {
-    return HEAD_BYTES + ByteBuffer.wrap(head).getInt(Integer.BYTES);
+  /** Reads the stored form of a large value; empty if it has another length. */
+  static Optional<ByteString> unpackValue(byte[] packed, int length) {
+    if (packed.length == HEAD_BYTES + length) {
+      return Optional.of(UnsafeByteOperations.unsafeWrap(packed, HEAD_BYTES, length));
+    }
+    return unpack(packed, 0, length)
+        .filter(value -> value.length == length)
+        .map(UnsafeByteOperations::unsafeWrap);
   }
 
   /** Reads the stored form from {@code at} to the end; empty if a length in it is a lie. */

@@ -1,12 +1,15 @@
 package io.flotilla.shardkv.store.table;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableRecord.LargeValue;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
 import java.util.Arrays;
@@ -14,7 +17,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * An immutable sorted table and its file of large values, memory-mapped. It returns only what it
+ * An immutable sorted table and its files of large values, memory-mapped. It returns only what it
  * has verified. Any loop.
  */
 public final class TableFile {
@@ -23,7 +26,7 @@ public final class TableFile {
 
   private final TableEntry entry;
   private final MappedFile table;
-  private final MappedFile values;
+  private final List<MappedFile> values;
   private final Records records;
   private final byte[] firstKey;
 
@@ -47,7 +50,7 @@ public final class TableFile {
   }
 
   private TableFile(
-      TableEntry entry, MappedFile table, MappedFile values, Records records, byte[] firstKey) {
+      TableEntry entry, MappedFile table, List<MappedFile> values, Records records, byte[] firstKey) {
     this.entry = entry;
     this.table = table;
     this.values = values;
@@ -55,31 +58,36 @@ public final class TableFile {
     this.firstKey = firstKey;
   }
 
-  /** Reads the files of a manifest entry, and compares them with it. On a file loop. */
-  public static void verify(Disk disk, String directory, TableEntry entry)
-      throws DiskException, StoreDamage {
-    for (String name : entry.names()) {
-      if (!disk.exists(directory + "/" + name)) {
-        throw new StoreDamage(directory + "/" + name, "missing");
+  /** Opens the tables of one manifest. Those without blocks must be verified. On a file loop. */
+  public static final class Opener {
+    private final Disk disk;
+    private final String directory;
+    private final TableCache cache;
+
+    /** A file that several tables share is mapped once. */
+    private final Map<FileEntry, MappedFile> mapped = new LinkedHashMap<>();
+
+    public Opener(Disk disk, String directory, TableCache cache) {
+      this.disk = disk;
+      this.directory = directory;
+      this.cache = cache;
+    }
+
+    public TableFile open(TableEntry entry) throws DiskException, StoreDamage {
+      List<MappedFile> files = new ArrayList<>();
+      for (FileEntry file : entry.files()) {
+        MappedFile bytes = mapped.get(file);
+        if (bytes == null) {
+          bytes = MappedFile.open(disk, directory + "/" + file.name(), file.bytes());
+          mapped.put(file, bytes);
+        }
+        files.add(bytes);
       }
-    }
-    TableCheck check = new TableCheck(directory, entry);
-    while (!check.isDone()) {
-      check.readPiece(disk);
+      return of(entry, files.get(0), files.subList(1, files.size()), cache);
     }
   }
 
-  /** Opens the files of a manifest entry. Those without blocks must be verified. On a file loop. */
-  public static TableFile open(Disk disk, String directory, TableEntry entry, TableCache cache)
-      throws DiskException, StoreDamage {
-    return of(
-        entry,
-        MappedFile.open(disk, directory + "/" + entry.tableName(), entry.tableBytes()),
-        MappedFile.open(disk, directory + "/" + entry.valuesName(), entry.valuesBytes()),
-        cache);
-  }
-
-  static TableFile of(TableEntry entry, MappedFile table, MappedFile values, TableCache cache)
+  static TableFile of(TableEntry entry, MappedFile table, List<MappedFile> values, TableCache cache)
       throws StoreDamage {
     byte[] start = entry.start().toByteArray();
     if (entry.hasBlocks()) {
@@ -104,15 +112,11 @@ public final class TableFile {
     return new TableFile(entry.startingAt(ByteString.copyFrom(key)), table, values, records, key);
   }
 
-  /**
-   * Copies bytes at {@code offset} of the table followed by its values file; stops at a file's end.
-   */
-  public ByteString copy(long offset, int maxBytes) throws StoreDamage {
-    boolean isTable = offset < table.length();
-    MappedFile file = isTable ? table : values;
-    int start = (int) (isTable ? offset : offset - table.length());
+  /** Copies bytes of the file with this index in {@link TableEntry#files}, at most to its end. */
+  public ByteString copy(int index, int offset, int maxBytes) throws StoreDamage {
+    MappedFile file = index == 0 ? table : values.get(index - 1);
     return UnsafeByteOperations.unsafeWrap(
-        file.copy(start, Math.min(maxBytes, file.length() - start)));
+        file.copy(offset, Math.min(maxBytes, file.length() - offset)));
   }
 
   /** Whether the table may have a key with this {@link KeyFilter#fingerprint}. Reads no files. */
@@ -158,41 +162,12 @@ public final class TableFile {
   }
 
   private Found found(byte[] key, TableRecord record) {
-    Optional<FiledValue> elsewhere = record.large().map(place -> new LazyValue(this, place));
+    Optional<FiledValue> elsewhere = record.large().map(this::valueAt);
     return new Found(key, record.slot().row().map(row -> new StoredRow(row, elsewhere)));
   }
 
-  private record LazyValue(TableFile table, LargeValue place) implements FiledValue {
-    @Override
-    public int length() {
-      return place.length();
-    }
-
-    @Override
-    public ByteString read() throws StoreDamage {
-      return UnsafeByteOperations.unsafeWrap(table.fetch(place));
-    }
-  }
-
-  private byte[] fetch(LargeValue large) throws StoreDamage {
-    int offset = (int) large.offset();
-    if (!entry.hasBlocks()) {
-      return verified(large, large.length());
-    }
-    int packedBytes = Packing.packedBytes(values.copy(offset, Packing.HEAD_BYTES));
-    byte[] packed = verified(large, Math.min(packedBytes, Packing.HEAD_BYTES + large.length()));
-    return Packing.unpack(packed, 0, large.length())
-        .filter(value -> value.length == large.length())
-        .orElseThrow(() -> values.damage("a value has a wrong length"));
-  }
-
-  private byte[] verified(LargeValue large, int length) throws StoreDamage {
-    byte[] bytes = values.copy((int) large.offset(), length);
-    CRC32C crc = new CRC32C();
-    crc.update(bytes);
-    if ((int) crc.getValue() != large.crc()) {
-      throw values.damage("checksum of a value");
-    }
-    return bytes;
+  private FiledValue valueAt(TableRecord.Place place) {
+    FileEntry file = entry.values().get(place.file()).file();
+    return new LargeValue(file, values.get(place.file()), place, entry.hasBlocks());
   }
 }

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
  * @param slot the entry; a row without its value if that is elsewhere
  * @param large where the value is, if it is not in the row
  */
-record TableRecord(Slot slot, Optional<LargeValue> large) {
+record TableRecord(Slot slot, Optional<Place> large) {
   /**
    * Longest value kept in the table. Eight pairs with keys of the greatest length must fit a page.
    */
@@ -24,16 +24,21 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
 
   private static final int CRC_BYTES = 4;
   private static final int HEAD_BYTES = 1 + 8;
-  private static final int LARGE_BYTES = HEAD_BYTES + 8 + 4 + 4;
+  private static final int LARGE_BYTES = HEAD_BYTES + 4 * Integer.BYTES;
   private static final byte TOMBSTONE = 1;
   private static final byte LARGE = 2;
   private static final byte REMOVED = 4;
   private static final byte TYPED = 8;
 
-  private static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
+  static final TableRecord REMOVAL = new TableRecord(Slot.REMOVED, Optional.empty());
 
-  /** A byte range in a values file. */
-  record LargeValue(long offset, int length, int crc) {}
+  /**
+   * Where a large value is.
+   *
+   * @param file the index among the {@link TableEntry#values} of the table
+   * @param crc covers the stored bytes
+   */
+  record Place(int file, int offset, int length, int crc, int storedBytes) {}
 
   /**
    * The record with a CRC of its own, for a table without blocks. That also covers the key, so a
@@ -48,15 +53,20 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
   byte[] encode(int at) {
     Row row = slot.row().orElse(Row.tombstone(0));
     ByteString header = row.lifetime().isLimited() ? row.lifetime().header() : ByteString.EMPTY;
-    int plainBytes = large.isPresent() ? LARGE_BYTES : HEAD_BYTES + row.value().size();
+    boolean isPacked = large.isPresent() && large.get().storedBytes() != large.get().length();
+    int largeBytes = LARGE_BYTES + (isPacked ? Integer.BYTES : 0);
+    int plainBytes = large.isPresent() ? largeBytes : HEAD_BYTES + row.value().size();
     ByteBuffer out = ByteBuffer.allocate(at + header.size() + plainBytes);
     out.position(at);
     out.put(flags());
     out.putLong(row.counter());
     header.copyTo(out);
     if (large.isPresent()) {
-      LargeValue value = large.get();
-      out.putLong(value.offset()).putInt(value.length()).putInt(value.crc());
+      Place value = large.get();
+      out.putInt(value.file()).putInt(value.offset()).putInt(value.length()).putInt(value.crc());
+      if (isPacked) {
+        out.putInt(value.storedBytes());
+      }
     } else {
       row.value().copyTo(out);
     }
@@ -91,7 +101,10 @@ record TableRecord(Slot slot, Optional<LargeValue> large) {
     }
     Lifetime lifetime = (flags & TYPED) != 0 ? Lifetime.read(in) : Lifetime.FOREVER;
     if ((flags & LARGE) != 0) {
-      LargeValue value = new LargeValue(in.getLong(), in.getInt(), in.getInt());
+      int file = in.getInt();
+      int offset = in.getInt();
+      int length = in.getInt();
+      Place value = new Place(file, offset, length, in.getInt(), in.hasRemaining() ? in.getInt() : length);
       Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter, lifetime));
       return new TableRecord(elsewhere, Optional.of(value));
     }

@@ -1,12 +1,15 @@
 package io.flotilla.shardkv.store.table;
 
+import io.flotilla.shardkv.store.table.TableRecord.Place;
+import java.util.function.Predicate;
+import io.flotilla.shardkv.store.walk.StoredRow;
+import io.flotilla.shardkv.store.row.Row;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.MappedReads;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.table.TableRecord.LargeValue;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,10 +28,8 @@ public final class TableWriter implements AutoCloseable {
   /** A table that compresses very well ends early, which bounds its filter and its sweep. */
   private static final int UNPACKED_TIMES_MAX = 4;
 
-  private final Disk disk;
   private final String directory;
   private final long number;
-  private final TableFormat format;
   private final TableCache cache;
   private final AppendFile table;
   private final TableVolume volume;
@@ -37,20 +38,18 @@ public final class TableWriter implements AutoCloseable {
   private ByteString start = ByteString.EMPTY;
   private long storedBytes;
   private long unpackedBytes;
-  private Optional<AppendFile> values = Optional.empty();
-  private final CRC32C valuesCrc = new CRC32C();
+  private final ValuesSink values;
   private final KeyFilter.Builder keys = new KeyFilter.Builder();
   private long size;
 
   public TableWriter(Disk disk, String directory, long number, TableFormat format, TableCache cache)
       throws DiskException {
-    this.disk = disk;
     this.directory = directory;
     this.number = number;
-    this.format = format;
+    this.values = new ValuesSink(disk, directory, number, format);
     this.cache = cache;
     boolean hasBlocks = format != TableFormat.PLAIN;
-    this.table = AppendFile.create(disk, directory + "/" + TableEntry.tableName(number));
+    this.table = AppendFile.create(disk, directory + "/" + FileEntry.tableName(number));
     this.volume = new TableVolume(table, hasBlocks);
     this.sink =
         SortedTableMap.create(volume, BytesSerializer.BYTES, BytesSerializer.BYTES)
@@ -69,21 +68,50 @@ public final class TableWriter implements AutoCloseable {
     long pagesBytes = Math.max(bytesMax, TableFile.PAGE_BYTES);
     return storedBytes + Block.BYTES_MAX >= pagesBytes
         || unpackedBytes >= UNPACKED_TIMES_MAX * pagesBytes
-        || (values.isPresent() && values.get().length() >= bytesMax);
+        || values.writtenBytes() >= bytesMax;
   }
 
-  /** Adds the entry of the next key. */
-  public void put(byte[] key, Slot slot) throws DiskException {
-    TableRecord record = new TableRecord(slot, Optional.empty());
-    if (slot.row().isPresent() && slot.row().get().value().size() > TableRecord.INLINE_BYTES_MAX) {
-      LargeValue value = append(slot.row().get().value());
-      record = new TableRecord(slot, Optional.of(value));
+  /**
+   * Adds the entry of the next key, and returns how many bytes of its value that has written.
+   *
+   * @param row empty for the marker of a removed key
+   * @param staying the files whose large values the table may refer to
+   */
+  public int put(byte[] key, Optional<StoredRow> row, Predicate<FileEntry> staying)
+      throws DiskException, StoreDamage {
+    if (row.isEmpty()) {
+      put(key, TableRecord.REMOVAL);
+      return 0;
     }
+    if (blocks.isPresent() && mayStay(row, staying)) {
+      Place place = values.refer(LargeValue.of(row).orElseThrow());
+      put(key, new TableRecord(Slot.of(row.get().row()), Optional.of(place)));
+      return 0;
+    }
+    Row whole = row.get().whole();
+    boolean isLarge = whole.value().size() > TableRecord.INLINE_BYTES_MAX;
+    Optional<Place> place = isLarge ? Optional.of(values.append(whole.value())) : Optional.empty();
+    put(key, new TableRecord(Slot.of(whole), place));
+    unpackedBytes += whole.value().size();
+    return whole.value().size();
+  }
+
+  /** Whether a table with blocks would leave the row's value where it is. */
+  public static boolean mayStay(Optional<StoredRow> row, Predicate<FileEntry> staying) {
+    Optional<LargeValue> large = LargeValue.of(row);
+    // SAFETY shared-values-are-packed: a table with blocks would misread the others
+    if (large.isEmpty() || !large.get().isPacked()) {
+      return false;
+    }
+    return staying.test(large.get().entry());
+  }
+
+  private void put(byte[] key, TableRecord record) throws DiskException {
     keys.add(key);
     if (size++ == 0 && blocks.isPresent()) {
       start = ByteString.copyFrom(key);
     }
-    unpackedBytes += key.length + (slot.row().isPresent() ? slot.row().get().value().size() : 0);
+    unpackedBytes += key.length;
     try {
       if (blocks.isPresent()) {
         blocks.get().put(key, record.encode(0));
@@ -97,11 +125,7 @@ public final class TableWriter implements AutoCloseable {
 
   /** Syncs both files, but not their directory. */
   public TableFile finish() throws DiskException, StoreDamage {
-    ByteBuffer valueBytes = ByteBuffer.allocate(0);
-    if (values.isPresent()) {
-      values.get().finish();
-      valueBytes = values.get().map();
-    }
+    values.finish();
     byte[] filter = keys.build().encode();
     byte[] filterBytes = blocks.isPresent() ? BlockRecords.withChecksum(filter) : filter;
     volume.trailer(filterBytes);
@@ -109,54 +133,27 @@ public final class TableWriter implements AutoCloseable {
       blocks.ifPresent(BlockSink::finish);
       MappedReads.call(sink::create);
     } catch (InternalError e) {
-      throw new DiskException.Broken("cannot read back " + TableEntry.tableName(number), e);
+      throw new DiskException.Broken("cannot read back " + FileEntry.tableName(number), e);
     } catch (UncheckedIOException e) {
       throw unwrapped(e);
     }
-    TableEntry entry =
-        new TableEntry(
-            number,
-            volume.length(),
-            filterBytes.length,
-            volume.crc(),
-            valueBytes.capacity(),
-            (int) valuesCrc.getValue(),
-            size,
-            blocks.isPresent(),
-            start);
+    FileEntry file = new FileEntry(true, number, volume.length(), volume.crc());
     return TableFile.of(
-        entry,
-        new MappedFile(directory + "/" + entry.tableName(), volume.bytes()),
-        new MappedFile(directory + "/" + entry.valuesName(), valueBytes),
+        new TableEntry(file, filterBytes.length, size, blocks.isPresent(), start, values.shares()),
+        new MappedFile(directory + "/" + file.name(), volume.bytes()),
+        values.files(),
         cache);
   }
 
   @Override
   public void close() {
     table.close();
-    values.ifPresent(AppendFile::close);
+    values.close();
   }
 
   private void store(byte[] key, byte[] value) {
     storedBytes += key.length + value.length;
     sink.put(key, value);
-  }
-
-  private LargeValue append(ByteString value) throws DiskException {
-    if (values.isEmpty()) {
-      values =
-          Optional.of(AppendFile.create(disk, directory + "/" + TableEntry.valuesName(number)));
-    }
-    AppendFile file = values.get();
-    long offset = file.length();
-    CRC32C crc = new CRC32C();
-    ByteString stored =
-        blocks.isEmpty()
-            ? value
-            : UnsafeByteOperations.unsafeWrap(
-                Packing.pack(value.toByteArray(), format == TableFormat.COMPRESSED));
-    file.append(stored, crc, valuesCrc);
-    return new LargeValue(offset, value.size(), (int) crc.getValue());
   }
 
   /** MapDB lets only unchecked exceptions through; {@link TableVolume} wraps ours and no others. */

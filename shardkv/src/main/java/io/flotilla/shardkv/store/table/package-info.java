@@ -3,7 +3,8 @@
  *
  * <pre>
  * TableFile                               reads a table
- * ├ TableEntry, TableCheck                its files, sizes and checksums; compares them
+ * ├ TableEntry, FileEntry, FileCheck      its files with sizes and checksums; compares them
+ * ├ LargeValue                            reads a value from a values file
  * ├ Records                               the two layouts
  * │ ├ BlockRecords, Block, Packing        compressed blocks, verified when they are read
  * │ └ PlainRecords                        one pair for each row
@@ -13,7 +14,7 @@
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
  * └ MappedFile, BadSectors                turn failed reads into damage
  * TableWriter, TableFormat                write a table
- * ├ BlockSink                             gathers its blocks
+ * ├ BlockSink, ValuesSink                 gather its blocks; its large values
  * └ TableVolume, AppendFile               files while they are written
  * </pre>
  */

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import java.nio.ByteBuffer;
@@ -111,7 +111,7 @@ final class TableFileTest {
             TableFile.of(
                 whole.entry(),
                 new MappedFile("t", table),
-                new MappedFile("v", values),
+                List.of(new MappedFile("v", values)),
                 new TableCache(1 << 20, 0));
         file.loadFilter(false);
         for (Map.Entry<byte[], Row> row : rows.entrySet()) {
@@ -149,7 +149,7 @@ final class TableFileTest {
     List<TableFile> files = new ArrayList<>();
     for (boolean isOldest : List.of(true, true, false, false)) {
       MappedFile table = new MappedFile("t", bytes(written, true));
-      files.add(TableFile.of(written.entry(), table, table, small));
+      files.add(TableFile.of(written.entry(), table, List.of(), small));
       files.get(files.size() - 1).loadFilter(isOldest);
     }
 
@@ -177,8 +177,7 @@ final class TableFileTest {
   }
 
   private static ByteBuffer bytes(TableFile file, boolean isTable) throws StoreDamage {
-    long offset = isTable ? 0 : file.entry().tableBytes();
-    return ByteBuffer.wrap(file.copy(offset, Integer.MAX_VALUE).toByteArray());
+    return ByteBuffer.wrap(file.copy(isTable ? 0 : 1, 0, Integer.MAX_VALUE).toByteArray());
   }
 
   private static Optional<Row> find(TableFile file, byte[] key) throws StoreDamage {
@@ -197,7 +196,7 @@ final class TableFileTest {
   }
 
   private long size(TableFormat format) throws Exception {
-    return write(format).entry().bytes();
+    return write(format).entry().files().stream().mapToLong(FileEntry::bytes).sum();
   }
 
   private TableFile write(TableFormat format) throws Exception {
@@ -205,7 +204,7 @@ final class TableFileTest {
     disk.createDirectories("s");
     try (TableWriter writer = new TableWriter(disk, "s", 1, format, cache)) {
       for (Map.Entry<byte[], Row> row : rows.entrySet()) {
-        writer.put(row.getKey(), Slot.of(row.getValue()));
+        writer.put(row.getKey(), Optional.of(StoredRow.inMemory(row.getValue())), file -> false);
       }
       return writer.finish();
     }

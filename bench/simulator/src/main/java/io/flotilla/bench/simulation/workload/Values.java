@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.workload;
 
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,9 +26,9 @@ final class Values {
   String next() {
     String value = writer + "." + ++count;
     if (random.nextInt(HUGE_OF) == 0) {
-      return padded(value, HUGE_MAX);
+      return value + "/" + letters(random.nextInt(HUGE_MAX));
     }
-    return random.nextInt(LONG_OF) == 0 ? padded(value, LONG_MAX) : value;
+    return random.nextInt(LONG_OF) == 0 ? value + "/" + ".".repeat(random.nextInt(LONG_MAX)) : value;
   }
 
   /** The next value for an append. It is short, because appended keys only grow. */
@@ -35,7 +36,10 @@ final class Values {
     return "[" + writer + "." + ++count + "]";
   }
 
-  private String padded(String value, int max) {
-    return value + "/" + ".".repeat(random.nextInt(max));
+  /** They do not compress, so their values files are large enough for merges to share them. */
+  private static String letters(int length) {
+    StringBuilder text = new StringBuilder(length);
+    new SplittableRandom(length).ints(length, 'a', 'z' + 1).forEach(text::appendCodePoint);
+    return text.toString();
   }
 }

@@ -7,21 +7,31 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/**
- * Compares a table and then its values file with their checksums, piece by piece. Not thread-safe.
- */
-public final class TableCheck {
+/** Compares a table or a values file with its checksum, piece by piece. Not thread-safe. */
+public final class FileCheck {
   private static final int PIECE_BYTES = 256 << 10;
 
-  private final String directory;
-  private final TableEntry entry;
+  private final String path;
+  private final FileEntry entry;
   private final TableChecksum table = new TableChecksum();
   private final CRC32C values = new CRC32C();
   private long position;
 
-  public TableCheck(String directory, TableEntry entry) {
-    this.directory = directory;
+  public FileCheck(String directory, FileEntry entry) {
+    this.path = directory + "/" + entry.name();
     this.entry = entry;
+  }
+
+  /** Reads a whole file, and compares it with its entry. On a file loop. */
+  public static void verify(Disk disk, String directory, FileEntry entry)
+      throws DiskException, StoreDamage {
+    FileCheck check = new FileCheck(directory, entry);
+    if (!disk.exists(check.path)) {
+      throw new StoreDamage(check.path, "missing");
+    }
+    while (!check.isDone()) {
+      check.readPiece(disk);
+    }
   }
 
   /** How many bytes it has taken. */
@@ -38,42 +48,28 @@ public final class TableCheck {
    * unreadable page of a mapping would kill the JVM with SIGBUS. On the file loop.
    */
   public int readPiece(Disk disk) throws DiskException, StoreDamage {
-    long left = (isInTable() ? entry.tableBytes() : entry.bytes()) - position;
-    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
-    try (DiskFile file = disk.open(path())) {
-      BadSectors.read(path(), file, isInTable() ? position : position - entry.tableBytes(), piece);
+    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, entry.bytes() - position));
+    try (DiskFile file = disk.open(path)) {
+      BadSectors.read(path, file, position, piece);
     }
     if (!piece.flip().hasRemaining()) {
-      throw new StoreDamage(path(), "ends early");
+      throw new StoreDamage(path, "ends early");
     }
     int length = piece.remaining();
     take(piece);
     return length;
   }
 
-  /** Takes the next bytes, which all belong to one of the two files. */
+  /** Takes the next bytes. */
   public void take(ByteBuffer piece) throws StoreDamage {
-    String path = path();
-    boolean isTable = isInTable();
     position += piece.remaining();
-    boolean isWhole;
-    if (isTable) {
+    if (entry.isTable()) {
       table.update(piece);
-      isWhole = isInTable() || table.value() == entry.tableCrc();
     } else {
       values.update(piece);
-      isWhole = !isDone() || (int) values.getValue() == entry.valuesCrc();
     }
-    if (!isWhole) {
+    if (isDone() && (entry.isTable() ? table.value() : (int) values.getValue()) != entry.crc()) {
       throw new StoreDamage(path, "checksum");
     }
-  }
-
-  private boolean isInTable() {
-    return position < entry.tableBytes();
-  }
-
-  private String path() {
-    return directory + "/" + (isInTable() ? entry.tableName() : entry.valuesName());
   }
 }
