@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.row.Direction;
@@ -11,6 +10,7 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.KeyFilter;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;

@@ -1,10 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import io.flotilla.shardkv.store.table.FileCheck;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
@@ -12,6 +7,8 @@ import io.flotilla.base.runtime.DiskFile;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.AppendFile;
 import io.flotilla.shardkv.store.table.BadSectors;
+import io.flotilla.shardkv.store.table.FileCheck;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableCache;
 import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
@@ -19,11 +16,14 @@ import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 

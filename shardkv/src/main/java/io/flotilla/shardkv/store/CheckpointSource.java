@@ -1,23 +1,23 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import java.util.Set;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.table.FileCheck;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableFile;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A checkpoint as a byte stream: its manifest, then its {@link Manifest#files}. It verifies
- * what it sends, because the receiver would refuse a damaged file again and again.
+ * A checkpoint as a byte stream: its manifest, then its {@link Manifest#files}. It verifies what it
+ * sends, because the receiver would refuse a damaged file again and again.
  */
 final class CheckpointSource implements SnapshotSource {
   private final SnapshotHeader header;

@@ -1,8 +1,5 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import java.util.function.Predicate;
-import io.flotilla.shardkv.store.walk.StoredRow;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
@@ -11,19 +8,21 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.table.TableWriter;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
-import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Merges an overlay and the layers below it into one new layer. Runs on the file loop, in slices,
@@ -168,7 +167,8 @@ final class LayerWriter {
     return sources.walk(part);
   }
 
-  private long write(Part part, ByteString key, Optional<StoredRow> row) throws DiskException, StoreDamage {
+  private long write(Part part, ByteString key, Optional<StoredRow> row)
+      throws DiskException, StoreDamage {
     if (row.isEmpty() && sources.isOldest()) {
       return 0;
     }
@@ -183,7 +183,7 @@ final class LayerWriter {
     }
     count(part.kind(), key, row);
     byte[] tableKey = TableKey.of(part.namespace(), part.kind(), key);
-    return key.size() + writer.get().put(tableKey, row, sources.staying());
+    return (long) key.size() + writer.get().put(tableKey, row, sources.staying());
   }
 
   private void count(RowKind kind, ByteString key, Optional<StoredRow> row) {

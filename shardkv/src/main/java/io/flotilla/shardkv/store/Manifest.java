@@ -1,14 +1,14 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import java.util.TreeMap;
-import java.util.ArrayList;
-import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableEntry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The contents of a checkpoint.
@@ -51,7 +51,8 @@ record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers)
     LongUnaryOperator local = old -> numbers.computeIfAbsent(old, any -> fresh.getAsLong());
     List<LayerEntry> others = new ArrayList<>();
     for (LayerEntry layer : layers) {
-      List<TableEntry> tables = layer.tables().stream().map(each -> each.renumbered(local)).toList();
+      List<TableEntry> tables =
+          layer.tables().stream().map(each -> each.renumbered(local)).toList();
       others.add(new LayerEntry(tables, layer.namespaces()));
     }
     return new Manifest(header, meta, others);

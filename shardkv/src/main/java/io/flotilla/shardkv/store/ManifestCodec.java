@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import io.flotilla.shardkv.store.table.TableEntry.Share;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableEntry;
+import io.flotilla.shardkv.store.table.TableEntry.Share;
 import io.flotilla.shardkv.store.table.TableFile;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

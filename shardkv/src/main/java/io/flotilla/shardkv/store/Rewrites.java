@@ -135,7 +135,13 @@ final class Rewrites {
   private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {
     List<Layer> all = files.newest().layers();
     boolean isOldest = all.isEmpty() || inputs.contains(all.get(all.size() - 1));
-    return new LayerWriter.Sources(changes, inputs, isOldest, seams.sizes().fileBytes(), format(), ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()));
+    return new LayerWriter.Sources(
+        changes,
+        inputs,
+        isOldest,
+        seams.sizes().fileBytes(),
+        format(),
+        ValueRules.stayingInMerge(files.newest().manifest(), seams.sizes()));
   }
 
   /**

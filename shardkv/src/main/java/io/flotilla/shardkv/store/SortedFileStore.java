@@ -25,12 +25,10 @@ import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
 import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.WalkCursor;
-import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**

@@ -1,19 +1,19 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import io.flotilla.shardkv.store.table.TableEntry;
-import java.util.function.Predicate;
-import java.util.Set;
-import java.util.LinkedHashSet;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
+import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Frees the space of dead entries one table at a time, oldest layer first. Each table is committed
@@ -137,7 +137,9 @@ final class Sweeper {
       overheadBytes = 0;
       tablesLeft.addAll(layers.get(at).tables());
     }
-    sweep = Optional.of(new TableSweep(layers, at, tablesLeft.remove(), ValueRules.staying(seams.sizes())));
+    sweep =
+        Optional.of(
+            new TableSweep(layers, at, tablesLeft.remove(), ValueRules.staying(seams.sizes())));
     return true;
   }
 
@@ -179,7 +181,8 @@ final class Sweeper {
     if (isFirstPass && !MergeRules.isWorthACopy(table.deadBytes(), table.keptBytes())) {
       finishTable(table, table.deadBytes());
     } else if (seams.disk().freeSpace() < neededBytes) {
-      DiskException full = new DiskException.Full("no space to copy " + neededBytes + " bytes of rows");
+      DiskException full =
+          new DiskException.Full("no space to copy " + neededBytes + " bytes of rows");
       if (!isFirstPass) {
         throw full;
       }

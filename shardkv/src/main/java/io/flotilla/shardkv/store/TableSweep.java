@@ -1,23 +1,22 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.FileEntry;
-import io.flotilla.shardkv.store.table.TableEntry;
-import java.util.function.Predicate;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.KeyFilter;
+import io.flotilla.shardkv.store.table.TableEntry;
 import io.flotilla.shardkv.store.table.TableFile;
 import io.flotilla.shardkv.store.table.TableKey;
 import io.flotilla.shardkv.store.table.TableWriter;
-import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Takes the dead entries out of one table, in two walks: one counts them, and one copies the
@@ -52,7 +51,8 @@ final class TableSweep {
   }
 
   /**
-   * {@code layers} are the oldest of a checkpoint, newest first; number {@code at} has the table. The copy refers to the large values in the {@code staying} files.
+   * {@code layers} are the oldest of a checkpoint, newest first; number {@code at} has the table.
+   * The copy refers to the large values in the {@code staying} files.
    */
   TableSweep(List<Layer> layers, int at, TableFile table, Predicate<FileEntry> staying) {
     this.newer = List.copyOf(layers.subList(0, at));

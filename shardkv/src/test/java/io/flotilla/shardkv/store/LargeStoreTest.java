@@ -3,18 +3,23 @@ package io.flotilla.shardkv.store;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static io.flotilla.shardkv.store.row.RowKind.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.IoKind;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store of many tables: what its start and its merges cost, and a merge that stops halfway. */
 final class LargeStoreTest {
   private static final int SHARDS = 12;
+  private static final long WEEK_NANOS = 7 * 24 * 3_600_000_000_000L;
   private static final int ROWS = 150;
   private static final StoreSizes SIZES = new StoreSizes(1 << 30, 128 << 10, 0);
 
@@ -71,6 +76,48 @@ final class LargeStoreTest {
     }
     assertThat(world.simulation.meter().counted("flotilla_store_merge_failures_total"))
         .isPositive();
+  }
+
+  @Test
+  void aDiskThatFillsInMidMergeKeepsAllRowsAndALaterMergeEnds() throws Exception {
+    long once = world.disk().used();
+    change(1);
+    StoreWorld.Answer answer = StoreWorld.begin(store, ++index, "");
+    world.simulation.runUntil(() -> answer.isDurable, WEEK_NANOS);
+    long twice = world.disk().used();
+    world.simulation.runUntil(() -> world.disk().used() < twice, WEEK_NANOS);
+    // The second step has found room, which another program then takes.
+    long afterAStep = world.disk().used();
+    world.disk().capacity(afterAStep + (200 << 10));
+    world.settle();
+
+    assertThat(world.simulation.meter().counted("flotilla_store_merge_failures_total")).isOne();
+    assertThat(world.disk().used()).isBetween(once * 5 / 4, afterAStep);
+    assertThat(StoreWorld.rows(store).equals(model)).isTrue();
+    world.disk().capacity(4 * once);
+    change(1);
+    world.checkpoint(store, ++index, "");
+    assertThat(world.disk().used()).isLessThan(once * 5 / 4);
+    assertThat(StoreWorld.rows(SortedFileStore.open(seams, "s")).equals(model)).isTrue();
+  }
+
+  /** The places are in the index of the first page, in a block, and in the filter. */
+  @ParameterizedTest
+  @ValueSource(ints = {75, 8_000, -20})
+  void aFlippedBitThatIsFirstReadAfterAWeekIsNotServed(int offset) throws Exception {
+    String file = "s/sorted-1.sdb";
+    world.disk().flipBit(file, 8 * Math.floorMod(offset, world.disk().length(file)));
+    store = SortedFileStore.open(seams, "s");
+    world.simulation.runFor(WEEK_NANOS);
+
+    assertThatThrownBy(
+            () -> {
+              for (RowKey key : model.keySet()) {
+                assertThat(store.get(key.namespace(), DATA, key.key())).contains(model.get(key));
+              }
+            })
+        .isInstanceOf(StoreDamage.class)
+        .hasMessageContaining(file);
   }
 
   @Test

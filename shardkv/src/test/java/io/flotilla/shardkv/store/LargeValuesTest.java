@@ -123,7 +123,8 @@ final class LargeValuesTest {
   void damageInASharedFileIsNeitherServedNorOverlooked() throws Exception {
     fill(8);
     String file = valuesFiles().get(0);
-    assertThat(world.disk().files()).doesNotContain(file.replaceAll("values(.*)dat", "sorted$1sdb"));
+    assertThat(world.disk().files())
+        .doesNotContain(file.replaceAll("values(.*)dat", "sorted$1sdb"));
     world.disk().flipBit(file, 8_000);
     open();
     assertThatThrownBy(() -> StoreWorld.rows(store)).hasMessageContaining(file);

@@ -2,11 +2,9 @@ package io.flotilla.shardkv.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.MergeRules.Run;
 import io.flotilla.shardkv.store.row.Namespace;
-import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -8,22 +8,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The live data of a store, according to a map of its rows. */
-  record ModelRows(Map<RowKey, Row> model) implements KvStore.LiveRows {
-    @Override
-    public long rows(Namespace namespace) {
-      return data(namespace).count();
-    }
-
-    @Override
-    public long bytes(Namespace namespace) {
-      return data(namespace)
-          .mapToLong(row -> row.getKey().key().size() + row.getValue().value().size())
-          .sum();
-    }
-
-    private Stream<Map.Entry<RowKey, Row>> data(Namespace namespace) {
-      return model.entrySet().stream()
-          .filter(row -> row.getKey().namespace().equals(namespace))
-          .filter(row -> row.getKey().kind() == RowKind.DATA);
-    }
+record ModelRows(Map<RowKey, Row> model) implements KvStore.LiveRows {
+  @Override
+  public long rows(Namespace namespace) {
+    return data(namespace).count();
   }
+
+  @Override
+  public long bytes(Namespace namespace) {
+    return data(namespace)
+        .mapToLong(row -> row.getKey().key().size() + row.getValue().value().size())
+        .sum();
+  }
+
+  private Stream<Map.Entry<RowKey, Row>> data(Namespace namespace) {
+    return model.entrySet().stream()
+        .filter(row -> row.getKey().namespace().equals(namespace))
+        .filter(row -> row.getKey().kind() == RowKind.DATA);
+  }
+}

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,6 +48,23 @@ final class WriteAmplificationTest {
 
     assertThat((double) (world.disk().written() - before) / puts / valueBytes)
         .isBetween(1.0, bound);
+  }
+
+  /** A row is written about once more for each fourfold growth, and once for all doublings. */
+  @Test
+  void theBytesWrittenForANewKeyGrowWithTheLogarithmOfTheStore() throws Exception {
+    SortedFileStore store =
+        SortedFileStore.open(world.seams(new StoreSizes(1 << 30, 1 << 20, 0)), "s");
+    List<Double> times = new ArrayList<>();
+    for (int checkpoints = 1; checkpoints <= 96; checkpoints++) {
+      for (int row = 0; row < 1_200; row++) {
+        Namespace shard = new Namespace(row % 16, 1);
+        store.put(shard, RowKind.DATA, world.noise(16), Row.of(world.noise(984), ++index));
+      }
+      world.checkpoint(store, index, "");
+      times.add(world.disk().written() / 1e3 / index);
+    }
+    assertThat(times.get(95) - times.get(5)).as("%s", times).isBetween(1.0, 2.6);
   }
 
   private void put(int key, ByteString value) {

@@ -66,6 +66,7 @@ final class Block {
     }
     int packedAt = END_AT + in.getChar();
     return Packing.unpack(value, packedAt, BYTES_MAX)
+        .filter(Block::hasWholeRecords)
         .map(bytes -> new Block(start, Arrays.copyOfRange(value, END_AT, packedAt), bytes));
   }
 
@@ -120,6 +121,18 @@ final class Block {
   }
 
   private int length(int at) {
+    return length(bytes, at);
+  }
+
+  private static boolean hasWholeRecords(byte[] bytes) {
+    int at = 0;
+    while (at + LENGTHS_BYTES <= bytes.length) {
+      at += LENGTHS_BYTES + length(bytes, at) + length(bytes, at + Short.BYTES);
+    }
+    return at == bytes.length;
+  }
+
+  private static int length(byte[] bytes, int at) {
     return (bytes[at] & 0xff) << Byte.SIZE | (bytes[at + 1] & 0xff);
   }
 

@@ -1,9 +1,5 @@
 package io.flotilla.shardkv.store.table;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.runtime.Disk;
@@ -12,9 +8,12 @@ import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.StoredRow;
 import io.flotilla.shardkv.store.walk.StoredRow.FiledValue;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * An immutable sorted table and its files of large values, memory-mapped. It returns only what it
@@ -50,7 +49,11 @@ public final class TableFile {
   }
 
   private TableFile(
-      TableEntry entry, MappedFile table, List<MappedFile> values, Records records, byte[] firstKey) {
+      TableEntry entry,
+      MappedFile table,
+      List<MappedFile> values,
+      Records records,
+      byte[] firstKey) {
     this.entry = entry;
     this.table = table;
     this.values = values;

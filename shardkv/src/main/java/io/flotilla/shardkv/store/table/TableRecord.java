@@ -104,7 +104,8 @@ record TableRecord(Slot slot, Optional<Place> large) {
       int file = in.getInt();
       int offset = in.getInt();
       int length = in.getInt();
-      Place value = new Place(file, offset, length, in.getInt(), in.hasRemaining() ? in.getInt() : length);
+      Place value =
+          new Place(file, offset, length, in.getInt(), in.hasRemaining() ? in.getInt() : length);
       Slot elsewhere = Slot.of(Row.of(ByteString.EMPTY, counter, lifetime));
       return new TableRecord(elsewhere, Optional.of(value));
     }

@@ -1,20 +1,17 @@
 package io.flotilla.shardkv.store.table;
 
-import io.flotilla.shardkv.store.table.TableRecord.Place;
-import java.util.function.Predicate;
-import io.flotilla.shardkv.store.walk.StoredRow;
-import io.flotilla.shardkv.store.row.Row;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.MappedReads;
+import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.shardkv.store.table.TableRecord.Place;
 import io.flotilla.shardkv.store.walk.Slot;
+import io.flotilla.shardkv.store.walk.StoredRow;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
+import java.util.function.Predicate;
 import org.mapdb.SortedTableMap;
 
 /**
@@ -27,6 +24,9 @@ public final class TableWriter implements AutoCloseable {
 
   /** A table that compresses very well ends early, which bounds its filter and its sweep. */
   private static final int UNPACKED_TIMES_MAX = 4;
+
+  /** Each key takes eight bytes of heap until the table's filter is built. */
+  private static final int KEYS_MAX = 1 << 19;
 
   private final String directory;
   private final long number;
@@ -67,6 +67,7 @@ public final class TableWriter implements AutoCloseable {
     // A smaller table would take a whole page too. The last block should still fit into it.
     long pagesBytes = Math.max(bytesMax, TableFile.PAGE_BYTES);
     return storedBytes + Block.BYTES_MAX >= pagesBytes
+        || size >= KEYS_MAX
         || unpackedBytes >= UNPACKED_TIMES_MAX * pagesBytes
         || values.writtenBytes() >= bytesMax;
   }

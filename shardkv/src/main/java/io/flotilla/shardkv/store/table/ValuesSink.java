@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Gathers the large values of a new table. Some go into a new file beside it, and the others stay in
- * the files that they are in. On the file loop.
+ * Gathers the large values of a new table. Some go into a new file beside it, and the others stay
+ * in the files that they are in. On the file loop.
  */
 final class ValuesSink implements AutoCloseable {
   private final Disk disk;
@@ -69,7 +69,10 @@ final class ValuesSink implements AutoCloseable {
     own.get().append(stored, crc, ownCrc);
     // The entry and the mapping of the new file are known only at the end.
     int index =
-        use(new FileEntry(false, number, 0, 0), new MappedFile(path, ByteBuffer.allocate(0)), stored.size());
+        use(
+            new FileEntry(false, number, 0, 0),
+            new MappedFile(path, ByteBuffer.allocate(0)),
+            stored.size());
     return new Place(index, offset, value.size(), (int) crc.getValue(), stored.size());
   }
 

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.store.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Row;
@@ -138,6 +139,31 @@ final class TableFileTest {
         assertThat(Packing.unpack(lying, 0, Block.BYTES_MAX)).isEmpty();
       }
     }
+  }
+
+  @Test
+  void aBlockWithAValidChecksumWhoseRowLiesAboutItsSizeIsRefused() {
+    byte[] key = {1};
+    for (int lie : List.of(0, 19, 21, 0xffff)) {
+      ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
+      Block.append(block, key, noise(20).toByteArray());
+      assertThat(Block.decode(key, Block.encode(key, key, block, true))).isPresent();
+      block.putChar(Character.BYTES, (char) lie);
+      assertThat(Block.decode(key, Block.encode(key, key, block, true))).isEmpty();
+    }
+  }
+
+  @Test // its writer holds a fingerprint of each key
+  void aTableOfTinyRowsEndsAtHalfAMillionKeys() throws Exception {
+    SimDisk disk = new Simulation(1).node("n1").disk();
+    disk.createDirectories("s");
+    int keys = 0;
+    try (TableWriter writer = new TableWriter(disk, "s", 1, TableFormat.BLOCKS, cache)) {
+      while (!writer.isFull(64 << 20)) {
+        writer.put(Ints.toByteArray(keys++), Optional.empty(), file -> false);
+      }
+    }
+    assertThat(keys).isEqualTo(1 << 19);
   }
 
   @Test
