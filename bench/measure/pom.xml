@@ -26,6 +26,10 @@
       <artifactId>flotilla-simulator</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -41,6 +45,7 @@
           <java>
             <includes combine.children="append">
               <include>peers/src/**/*.java</include>
+              <include>rocksdb/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

@@ -27,6 +27,23 @@ final class IsolatedClient implements Target, AutoCloseable {
 
   IsolatedClient(List<Path> classPath, String className, String addresses)
       throws IOException, ReflectiveOperationException {
+    this(load(classPath, className), addresses);
+  }
+
+  IsolatedClient(Class<?> type, String addresses) throws ReflectiveOperationException {
+    get = type.getMethod("get", byte[].class);
+    put = type.getMethod("put", byte[].class, byte[].class);
+    ClassLoader ours = Thread.currentThread().getContextClassLoader();
+    Thread.currentThread().setContextClassLoader(type.getClassLoader());
+    try {
+      calls = (Closeable) type.getConstructor(String.class).newInstance(addresses);
+    } finally {
+      Thread.currentThread().setContextClassLoader(ours);
+    }
+  }
+
+  static Class<?> load(List<Path> classPath, String className)
+      throws IOException, ClassNotFoundException {
     List<URL> urls = new ArrayList<>();
     for (Path entry : classPath) {
       urls.add(entry.toUri().toURL());
@@ -34,16 +51,7 @@ final class IsolatedClient implements Target, AutoCloseable {
     // It stays open, because the client's threads load classes while they end.
     ClassLoader loader =
         new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    Class<?> type = loader.loadClass(className);
-    get = type.getMethod("get", byte[].class);
-    put = type.getMethod("put", byte[].class, byte[].class);
-    ClassLoader ours = Thread.currentThread().getContextClassLoader();
-    Thread.currentThread().setContextClassLoader(loader);
-    try {
-      calls = (Closeable) type.getConstructor(String.class).newInstance(addresses);
-    } finally {
-      Thread.currentThread().setContextClassLoader(ours);
-    }
+    return loader.loadClass(className);
   }
 
   /** Some classes, followed by all jars of a directory. */

@@ -1,9 +1,12 @@
 package io.flotilla.bench.measure;
 
 import com.sun.management.OperatingSystemMXBean;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -40,6 +43,53 @@ final class Linux {
   static double peakMib(long pid) {
     Matcher peak = PEAK.matcher(read(Path.of("/proc/" + pid + "/status")));
     return peak.find() ? Long.parseLong(peak.group(1)) / 1024.0 : 0;
+  }
+
+  /** What a process has caused to be read from disks, or 0 once it has ended. */
+  static long readBytes(long pid) {
+    return io(pid, "read_bytes");
+  }
+
+  /** What a process has given to be written to disks. */
+  static long writtenBytes(long pid) {
+    return io(pid, "write_bytes");
+  }
+
+  /** Unlike a walk of {@code Files}, this tolerates files that vanish meanwhile. */
+  static long bytesIn(File file) {
+    File[] children = file.listFiles();
+    return children == null ? file.length() : Stream.of(children).mapToLong(Linux::bytesIn).sum();
+  }
+
+  /** Drops the files of a stopped store from the page cache, and no others. */
+  static void evict(Site site, Path directory) throws IOException, InterruptedException {
+    String each =
+        "for file; do sync \"$file\" && dd if=\"$file\" iflag=nocache count=0 status=none || exit; done";
+    site.run(
+        "evict", "find", "" + directory, "-type", "f", "-exec", "sh", "-c", each, "sh", "{}", "+");
+  }
+
+  /** Reads the files of a store at rest into the page cache. */
+  static void cache(File file) throws IOException {
+    File[] children = file.listFiles();
+    if (children != null) {
+      for (File child : children) {
+        cache(child);
+      }
+    } else {
+      try {
+        Files.copy(file.toPath(), OutputStream.nullOutputStream());
+      } catch (NoSuchFileException replaced) {
+        // Its successor was written through the page cache.
+      }
+    }
+  }
+
+  private static long io(long pid, String name) {
+    Matcher bytes =
+        Pattern.compile("(?m)^" + name + ": (\\d+)$")
+            .matcher(read(Path.of("/proc/" + pid + "/io")));
+    return bytes.find() ? Long.parseLong(bytes.group(1)) : 0;
   }
 
   static String machine() {

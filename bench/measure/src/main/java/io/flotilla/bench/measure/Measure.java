@@ -41,7 +41,10 @@ public final class Measure implements Callable<Integer> {
   @Option(names = "--nodes", paramLabel = "N", description = "Size of the fleet (default 30).")
   private int nodes = 30;
 
-  @Option(names = "--gigabytes", paramLabel = "N", description = "Data to back up (default 5).")
+  @Option(
+      names = "--gigabytes",
+      paramLabel = "N",
+      description = "Data of the parts backup and large (default 5).")
   private double gigabytes = BackupPart.GIGABYTES_DEFAULT;
 
   @Option(names = "--out", paramLabel = "DIR", description = "Write copies of the pages there.")

@@ -28,6 +28,7 @@ enum Part {
   FAILOVER,
   SPACE,
   BACKUP,
+  LARGE,
   JMH,
   FLEET;
 
@@ -54,6 +55,7 @@ enum Part {
       case FAILOVER -> EventParts.failover(lab, section);
       case SPACE -> SpacePart.measure(lab, section);
       case BACKUP -> BackupPart.measure(lab, section);
+      case LARGE -> LargePart.measure(lab, section);
       case JMH -> JmhPart.measure(lab, section);
       case FLEET -> FleetPart.measure(lab, section);
     }

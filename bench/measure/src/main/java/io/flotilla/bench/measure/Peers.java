@@ -121,9 +121,9 @@ final class Peers {
     return ready(site, new Store("RheaKV", servers, List.of(client)));
   }
 
-  /** Builds the code that calls Redis and RheaKV, and returns its class path. */
-  static List<Path> build(Lab lab) throws IOException, InterruptedException {
-    Path project = lab.root.resolve("bench/measure/peers");
+  /** Builds a project with code that calls other stores, and returns its class path. */
+  static List<Path> build(Lab lab, String name) throws IOException, InterruptedException {
+    Path project = lab.root.resolve("bench/measure").resolve(name);
     Site site = lab.site();
     site.run("mvn", "mvn", "-B", "-f", "" + project, "compile", "dependency:copy-dependencies");
     return IsolatedClient.classPath(
@@ -146,7 +146,7 @@ final class Peers {
     return IntStream.range(base, base + SERVERS).mapToObj(port -> Site.HOST + ":" + port).toList();
   }
 
-  private static String version(String text) {
+  static String version(String text) {
     Matcher version = Pattern.compile("\\d+\\.\\d+\\.\\d+").matcher(text);
     return version.find() ? version.group() : "of an unknown version";
   }

@@ -9,7 +9,7 @@ final class PeersPart {
   private PeersPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
-    List<Path> peers = Peers.build(lab);
+    List<Path> peers = Peers.build(lab, "peers");
     Store library = lab.cluster().store;
     Store unary = lab.cluster().connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, 1);
     Store rheaKv = Peers.rheaKv(lab, peers);

@@ -20,6 +20,9 @@ final class Section {
   /** The arguments of {@code bench/run} that write this section. Its marker repeats them. */
   private String arguments;
 
+  /** Further options that the figures depend on. */
+  private String named = "";
+
   private final List<String> paragraphs = new ArrayList<>();
   private final Map<String, String> images = new LinkedHashMap<>();
   private Optional<String> headline = Optional.empty();
@@ -31,6 +34,11 @@ final class Section {
   /** Gives a run with this option a section of its own. */
   void dependsOn(String option) {
     arguments += " " + option;
+  }
+
+  /** Names an option below the section, which takes the place of a run without it. */
+  void signWith(String option) {
+    named += " " + option;
   }
 
   void add(Table table) {
@@ -67,7 +75,7 @@ final class Section {
   void sign(String options, Collection<String> versions, List<String> remarks) {
     add(
         "`bench/run {}` measured this on {}, on {}. It used {} and JDK {}.{}",
-        arguments + options,
+        arguments + named + options,
         LocalDate.now(ZoneOffset.UTC),
         Linux.machine(),
         String.join(", ", versions),

@@ -39,6 +39,7 @@ final class Site implements AutoCloseable {
   private final Path logs;
   private final Map<Process, Path> processes = new LinkedHashMap<>();
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
+  private final List<AutoCloseable> holders = new ArrayList<>();
   private boolean isClosed;
 
   Site(Path directory, Path logs) {
@@ -79,6 +80,18 @@ final class Site implements AutoCloseable {
   synchronized <T extends AutoCloseable> T own(T client) {
     clients.push(client);
     return client;
+  }
+
+  /** Owns something that can be closed only when the processes have ended. */
+  synchronized <T extends AutoCloseable> T ownAfterProcesses(T holder) {
+    holders.add(holder);
+    return holder;
+  }
+
+  /** Ends one of its processes as a crash does. */
+  synchronized void kill(Process process) throws InterruptedException {
+    process.destroyForcibly().waitFor();
+    processes.remove(process);
   }
 
   /** Starts a process whose output goes to the log {@code name}. */
@@ -131,6 +144,8 @@ final class Site implements AutoCloseable {
     all.forEach(ProcessHandle::destroyForcibly);
     all.forEach(process -> attempt(() -> process.onExit().get(1, TimeUnit.MINUTES)));
     processes.clear();
+    holders.forEach(Site::attempt);
+    holders.clear();
     if (Files.exists(directory)) {
       attempt(() -> MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE));
     }

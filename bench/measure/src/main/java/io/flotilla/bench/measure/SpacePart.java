@@ -1,9 +1,7 @@
 package io.flotilla.bench.measure;
 
 import com.google.protobuf.ByteString;
-import java.io.File;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** Fills a new cluster, deletes most of its data, and waits for the space to return. */
 final class SpacePart {
@@ -44,14 +42,8 @@ final class SpacePart {
     long most = 0;
     for (int i = 0; i < cluster.servers.size(); i++) {
       Path node = cluster.directory.resolve("node" + (i + 1));
-      most = Math.max(most, bytes(node.toFile()));
+      most = Math.max(most, Linux.bytesIn(node.toFile()));
     }
     return most / MIB;
-  }
-
-  /** Unlike a walk of {@code Files}, this tolerates files that vanish meanwhile. */
-  private static long bytes(File file) {
-    File[] children = file.listFiles();
-    return children == null ? file.length() : Stream.of(children).mapToLong(SpacePart::bytes).sum();
   }
 }

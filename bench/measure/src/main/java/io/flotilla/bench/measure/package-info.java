@@ -14,6 +14,9 @@
  * ├ Peers                           etcd, Redis and RheaKV, with the project bench/measure/peers
  * ├ BareExchange, BareServer        only the messages and syncs of a put
  * └ IsolatedClient, LibraryCalls    a client with its own libraries; that of a Flotilla release
+ * Growth, Documents, Timing         loads one large store in stages; its rows; times its calls
+ * ├ DiskStore, SoloNode, Rocks      one server, or RocksDB with the project bench/measure/rocksdb
+ * └ MemoryLimit                     a control group for that server
  * Section, Table, Text              the results of a part as Markdown
  * Manual                            writes them between the markers of the pages
  * </pre>

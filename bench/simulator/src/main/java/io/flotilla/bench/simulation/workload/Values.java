@@ -28,7 +28,9 @@ final class Values {
     if (random.nextInt(HUGE_OF) == 0) {
       return value + "/" + letters(random.nextInt(HUGE_MAX));
     }
-    return random.nextInt(LONG_OF) == 0 ? value + "/" + ".".repeat(random.nextInt(LONG_MAX)) : value;
+    return random.nextInt(LONG_OF) == 0
+        ? value + "/" + ".".repeat(random.nextInt(LONG_MAX))
+        : value;
   }
 
   /** The next value for an append. It is short, because appended keys only grow. */
