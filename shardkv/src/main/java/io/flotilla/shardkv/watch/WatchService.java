@@ -83,7 +83,7 @@ public final class WatchService {
 
   /** Binds the methods and starts the clock. {@code client} takes the cuts of plain feeds. */
   public void start(RpcServer server, FlotillaClient client) {
-    FlotillaClient cuts = client.withDeadline(Duration.ofNanos(PlainWatch.DEADLINE_NANOS));
+    FlotillaClient cuts = client.withDeadline(Duration.ofNanos(PlainStream.DEADLINE_NANOS));
     server.bindStream(
         "flotilla.v1.Watches/Feed", stream -> new PlainFeed(stream, watchers, cuts::cut, stats));
     server.bindStream(

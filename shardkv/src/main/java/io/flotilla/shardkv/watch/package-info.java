@@ -11,7 +11,7 @@
  *       changes.
  *   <li>{@code WatchService} binds the methods and keeps time. {@code LeaderProbe} detects a
  *       cut-off leader, and {@code PlainWatch} and {@code PlainFeed} run the client's code for a
- *       plain gRPC caller.
+ *       plain gRPC caller, each on a {@code PlainStream}.
  * </ul>
  */
 package io.flotilla.shardkv.watch;

@@ -1,0 +1,144 @@
+package io.flotilla.shardkv.watch;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.shardkv.service.message.ClientFailures;
+import java.util.Optional;
+
+/**
+ * The stream of a watch or a feed for a plain gRPC caller. It buffers nothing: its source pauses
+ * while the stream has no room. Owned by the loop.
+ */
+abstract class PlainStream implements RpcStream.Listener {
+  static final long DEADLINE_NANOS = 10_000_000_000L;
+
+  /** The longest silence of a healthy stream. It lets the caller detect a frozen node. */
+  static final long SILENCE_NANOS_MAX = 5_000_000_000L;
+
+  final EventLoop loop;
+  final RpcStream stream;
+  private final WatchStats stats;
+  private Optional<Timeout> silence = Optional.empty();
+  private long sentNanos;
+  private boolean hasAsked;
+  private boolean isRunning;
+
+  PlainStream(EventLoop loop, RpcStream stream, WatchStats stats) {
+    this.loop = loop;
+    this.stream = stream;
+    this.stats = stats;
+  }
+
+  /** Reads the request, and starts the source if {@link #admit} allows it. */
+  abstract void begin(ByteString request) throws InvalidProtocolBufferException;
+
+  /** Why the caller may not read what it has asked for, if that is so now. */
+  abstract Optional<RpcFailure> denial();
+
+  /** Continues the source, because the stream has room again. */
+  abstract void resume();
+
+  /** Ends the source. */
+  abstract void stop();
+
+  /** A response that says nothing new. */
+  abstract Message heartbeat();
+
+  @Override
+  public final void onFrame(ByteString frame, Runnable taken) {
+    loop.execute(
+        () -> {
+          if (!hasAsked) {
+            hasAsked = true;
+            start(frame);
+          }
+          taken.run();
+        });
+  }
+
+  @Override
+  public final void onReady() {
+    loop.execute(
+        () -> {
+          if (isRunning) {
+            resume();
+          }
+        });
+  }
+
+  @Override
+  public final void onClosed(RpcFailure reason) {
+    loop.execute(this::close);
+  }
+
+  /** Checks the caller's right and rate, and fails the stream if either refuses it. */
+  final boolean admit() {
+    Optional<RpcFailure> refusal = denial().or(() -> stream.access().charge(1));
+    if (refusal.isPresent()) {
+      fail(refusal.get());
+      return false;
+    }
+    isRunning = true;
+    stats.streams++;
+    return true;
+  }
+
+  /** Checks the right again, because it may have been revoked. */
+  final void send(Message response) {
+    Optional<RpcFailure> denial = denial();
+    if (denial.isPresent() || !WatchService.fits(response, stream)) {
+      fail(denial.orElse(CallerMemory.FULL));
+    } else if (isRunning) {
+      sentNanos = loop.nanoTime();
+      stream.send(response.toByteString());
+    }
+  }
+
+  /** From now on, sends a heartbeat whenever the stream has been silent for too long. */
+  final void beginHeartbeats() {
+    sentNanos = loop.nanoTime();
+    breakSilence();
+  }
+
+  final void fail(RpcFailure failure) {
+    stream.fail(failure);
+    close();
+  }
+
+  private void start(ByteString frame) {
+    try {
+      begin(frame);
+    } catch (InvalidProtocolBufferException malformed) {
+      fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+    } catch (FlotillaException invalid) {
+      fail(ClientFailures.ofRead(invalid));
+    }
+  }
+
+  private void breakSilence() {
+    long leftNanos = sentNanos + SILENCE_NANOS_MAX - loop.nanoTime();
+    if (leftNanos <= 0 && stream.isReady()) {
+      send(heartbeat());
+    }
+    if (isRunning) {
+      long delayNanos = leftNanos > 0 ? leftNanos : SILENCE_NANOS_MAX;
+      silence = Optional.of(loop.schedule(delayNanos, this::breakSilence));
+    }
+  }
+
+  private void close() {
+    silence.ifPresent(Timeout::cancel);
+    if (isRunning) {
+      isRunning = false;
+      stats.streams--;
+      stop();
+    }
+  }
+}
