@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * the file loop writes in batches. Owned by the loop.
  */
 public final class DiskHistory {
+  /** The folder of the files, in the node's data directory. */
+  public static final String DIRECTORY = "changes";
+
   /** A run ends with the log entry that exceeds this. A read may waste that much. */
   private static final int RUN_BYTES = 64 << 10;
 

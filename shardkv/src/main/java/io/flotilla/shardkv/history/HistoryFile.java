@@ -14,8 +14,6 @@ import java.util.Optional;
  * loop.
  */
 final class HistoryFile {
-  static final String DIRECTORY = "changes";
-
   /** Until the file is sealed, each run takes memory. */
   private static final int RUNS_MAX = 32_768;
 
@@ -35,7 +33,7 @@ final class HistoryFile {
   }
 
   static String pathOf(long number) {
-    return String.format(Locale.ROOT, "%s/%016d", DIRECTORY, number);
+    return String.format(Locale.ROOT, "%s/%016d", DiskHistory.DIRECTORY, number);
   }
 
   long bytes() {

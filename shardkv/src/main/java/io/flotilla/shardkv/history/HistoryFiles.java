@@ -158,19 +158,19 @@ final class HistoryFiles {
 
   private DiskFile create(long millis) throws DiskException {
     if (files.isEmpty()) {
-      disk.createDirectories(HistoryFile.DIRECTORY);
+      disk.createDirectories(DiskHistory.DIRECTORY);
       disk.dirSync("");
     }
     long number = ++lastNumber;
     DiskFile file = disk.create(HistoryFile.pathOf(number));
     files.put(number, new HistoryFile(number, millis));
     open = Optional.of(file);
-    disk.dirSync(HistoryFile.DIRECTORY);
+    disk.dirSync(DiskHistory.DIRECTORY);
     return file;
   }
 
   private void load(long millis) throws DiskException {
-    for (String name : disk.list(HistoryFile.DIRECTORY)) {
+    for (String name : disk.list(DiskHistory.DIRECTORY)) {
       if (NAME.matcher(name).matches()) {
         lastNumber = Long.parseLong(name);
         HistoryFile file = recover(lastNumber, millis);

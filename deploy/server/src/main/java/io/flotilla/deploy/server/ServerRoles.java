@@ -1,11 +1,14 @@
 package io.flotilla.deploy.server;
 
 import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
 import io.flotilla.raft.host.NodeRole;
 import io.flotilla.shardctrler.service.ControllerConfig;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
 import java.nio.file.Path;
@@ -31,8 +34,20 @@ final class ServerRoles {
     roles.add(controller);
     Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
+    warnOfDroppedHistory(config, monitoring.events());
     roles.add(monitoring.watching(controller, data));
     return roles;
+  }
+
+  private static void warnOfDroppedHistory(ServerConfig config, EventLog events) {
+    String[] files = config.dir().resolve(DiskHistory.DIRECTORY).toFile().list();
+    if (config.feedHistory().bytes() == 0 && files != null && files.length > 0) {
+      events.warn(
+          Kind.DISK,
+          "node %d deletes its history of changes, because feed.history-size is not set;"
+              + " without it on other nodes, feeds, archives and standbys get a gap",
+          config.node());
+    }
   }
 
   private static DataRole dataRole(ServerConfig config) {
