@@ -171,8 +171,7 @@ final class Backup {
   }
 
   /** Returns whether there was a group to ask. */
-  private boolean round(ShardMap map, Set<Integer> down, Set<Integer> unresolved)
-      throws IOException {
+  boolean round(ShardMap map, Set<Integer> down, Set<Integer> unresolved) throws IOException {
     List<GroupMembers> owners =
         missing(map).stream()
             .map(shard -> map.shard(shard).owner())
