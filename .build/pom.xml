@@ -15,26 +15,59 @@
   <packaging>pom</packaging>
   <name>Flotilla lint</name>
   <!-- Error Prone takes several times as long as the compiler, and starts anew in each module. Here
-       it starts once, only in `mvn verify`, and runs while the last modules test and package. -->
+       it starts once, only in `mvn verify`, and runs beside the modules that wait for each other. -->
   <description>Error Prone and NullAway for the handwritten production code of all modules.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
-  <!-- The libraries of all sources. A dependency on deploy/cli would wait for its tests. -->
+  <!-- The generated messages and the libraries of all sources. A dependency on a later module would
+       make the lint wait for that module's tests. -->
   <dependencies>
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-server</artifactId>
+      <artifactId>flotilla-client-unshaded</artifactId>
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-simulator</artifactId>
+      <artifactId>flotilla-raft</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.flotilla</groupId>
-      <artifactId>flotilla-load</artifactId>
+      <groupId>org.mapdb</groupId>
+      <artifactId>mapdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
