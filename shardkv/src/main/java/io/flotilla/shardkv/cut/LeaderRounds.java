@@ -29,7 +29,6 @@ final class LeaderRounds {
   /** No round may wait, or make others wait, for longer. */
   static final long LIMIT_NANOS_MAX = 1_000_000_000L;
 
-  private static final int REST_FACTOR = 10;
   private static final double SECOND_NANOS = 1e9;
 
   private final EventLoop loop;
@@ -37,8 +36,8 @@ final class LeaderRounds {
   private final CutPins pins;
   private final Meter meter;
   private final IntConsumer onDrain;
+  private final Rest rest;
   private Optional<Participation> current = Optional.empty();
-  private long restedAtNanos;
 
   /**
    * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
@@ -50,7 +49,7 @@ final class LeaderRounds {
     this.pins = pins;
     this.meter = meter;
     this.onDrain = onDrain;
-    this.restedAtNanos = loop.nanoTime();
+    this.rest = new Rest(loop.nanoTime());
   }
 
   /** A group has applied entries or changed its role. */
@@ -118,15 +117,13 @@ final class LeaderRounds {
     return current.filter(participation -> participation.isOf(request.getAttempt()));
   }
 
-  private void paused(long nanos, long limitsNanos) {
-    meter.observe("flotilla_cut_pause_seconds", nanos / SECOND_NANOS);
-    // A stall of the process is not the cut's cost, and must not delay the next one tenfold.
-    long counted = Math.min(nanos, limitsNanos);
-    restedAtNanos = loop.nanoTime() + restNanos() + REST_FACTOR * counted;
+  private void paused(long nanos, long waitedNanos) {
+    meter.observe("flotilla_cut_pause_seconds", waitedNanos / SECOND_NANOS);
+    rest.afterPause(loop.nanoTime(), nanos);
   }
 
   private long restNanos() {
-    return Math.max(0, restedAtNanos - loop.nanoTime());
+    return rest.leftNanos(loop.nanoTime());
   }
 
   private static long limitOf(CutRoundRequest request) {

@@ -52,6 +52,7 @@ public record Obstacle(Cause cause, String text) {
       case SLOW -> "did not finish its pending work in time";
       case CHANGED -> "changed while the other groups were looked at";
       case RESTING -> "serves its writers after the pause for the last cut";
+      case MIXED -> "says that a restore or a mirror has written only a part of its changes";
       case UNRECOGNIZED -> "is not ready";
     };
   }

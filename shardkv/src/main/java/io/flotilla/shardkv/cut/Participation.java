@@ -14,6 +14,7 @@ import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.PausableGroup.Pause;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -38,13 +39,19 @@ final class Participation {
   private Optional<Consumer<CutRoundResponse.Builder>> caller = Optional.empty();
   private Optional<Timeout> timer = Optional.empty();
   private OptionalLong pausedAtNanos = OptionalLong.empty();
+  private OptionalLong firstWaitNanos = OptionalLong.empty();
   private long limitsNanos;
   private boolean isOver;
 
   /** Observes the pauses of writers. */
   interface PauseListener {
-    /** A pause has ended. It outlasts its limits only if the process was stalled. */
-    void ended(long nanos, long limitsNanos);
+    /**
+     * A pause has ended.
+     *
+     * @param nanos its length, without the time by which a stalled process overran its limits
+     * @param waitedNanos the longest time that a write has waited in it
+     */
+    void ended(long nanos, long waitedNanos);
   }
 
   private static final class Member {
@@ -135,10 +142,16 @@ final class Participation {
     timer.ifPresent(Timeout::cancel);
     timer = Optional.of(loop.schedule(limitNanos, this::expire));
     for (Member member : members.values()) {
-      member.group.raft().pause(pause);
+      member.group.raft().pause(pause, this::writeWaits);
       member.awaitedIndex = member.group.raft().status().last().index();
     }
     unready.putAll(members);
+  }
+
+  private void writeWaits() {
+    if (firstWaitNanos.isEmpty()) {
+      firstWaitNanos = OptionalLong.of(loop.nanoTime());
+    }
   }
 
   private void prepared(Member member, PinOrder order, Optional<String> refusal) {
@@ -193,10 +206,22 @@ final class Participation {
     } else if (round == Round.DRAIN && !machine.transactions().decisions().isEmpty()) {
       return Optional.of(Cause.DECIDING);
     }
+    // SAFETY a-standby-cuts-between-intervals: its keys may hold half a transaction of the primary
+    if (isBetweenMoments(machine)) {
+      return Optional.of(Cause.MIXED);
+    }
     // A hold keeps a move from ending, so waiting for it there would be in vain.
     return round != Round.HOLD && parksCalls(machine)
         ? Optional.of(Cause.MOVING)
         : Optional.empty();
+  }
+
+  private static boolean isBetweenMoments(KvMachine machine) {
+    try {
+      return machine.shard(0).phase().serves() && machine.reservation(0).isBetweenMoments();
+    } catch (StoreDamage damage) {
+      return true; // The replica stops, and the next attempt asks another.
+    }
   }
 
   private static boolean parksCalls(KvMachine machine) {
@@ -237,8 +262,12 @@ final class Participation {
 
   private void expire() {
     timer.ifPresent(Timeout::cancel);
-    pausedAtNanos.ifPresent(since -> onPaused.ended(loop.nanoTime() - since, limitsNanos));
+    long now = loop.nanoTime();
+    long waitedNanos = now - firstWaitNanos.orElse(now);
+    pausedAtNanos.ifPresent(
+        since -> onPaused.ended(Math.min(now - since, limitsNanos), waitedNanos));
     pausedAtNanos = OptionalLong.empty();
+    firstWaitNanos = OptionalLong.empty();
     answer();
     members.values().forEach(member -> member.group.raft().resume());
     if (isOver) {

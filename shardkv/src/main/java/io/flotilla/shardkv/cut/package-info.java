@@ -10,6 +10,7 @@
  * │   └ Obstacle     why an attempt has failed
  * └ LeaderRounds     answers the rounds for the groups that this node leads
  *   ├ Participation  pauses these groups for one attempt, until they are ready
+ *   ├ Rest           says when the writers have had their time
  *   └ CutPins        keeps their state at the cut, for those who ask
  * Looks              the pure rules that say whether looks form a cut
  * </pre>

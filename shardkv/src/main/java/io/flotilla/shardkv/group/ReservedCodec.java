@@ -54,7 +54,9 @@ public final class ReservedCodec {
           given(
               isTime(request.getRemember().getMomentMs()),
               new ReservedStep.Remember(
-                  request.getRemember().getMemo(), request.getRemember().getMomentMs()));
+                  request.getRemember().getMemo(),
+                  request.getRemember().getMomentMs(),
+                  request.getRemember().getReached()));
       case PUT_NOTE ->
           given(
               request.getPutNote().getNumber() > 0,
@@ -113,7 +115,11 @@ public final class ReservedCodec {
           .getWriteBuilder()
           .addAllRows(write.entries().stream().map(ReservedCodec::row).toList());
     } else if (step instanceof ReservedStep.Remember remember) {
-      request.getRememberBuilder().setMemo(remember.memo()).setMomentMs(remember.momentMillis());
+      request
+          .getRememberBuilder()
+          .setMemo(remember.memo())
+          .setMomentMs(remember.momentMillis())
+          .setReached(remember.isMoment());
     } else if (step instanceof ReservedStep.PutNote note) {
       request.getPutNoteBuilder().setNumber(note.number()).setContent(note.content());
     } else if (step instanceof ReservedStep.Release release) {

@@ -66,11 +66,12 @@ public final class Mirror {
     }
     Optional<StandbyState> state = Standby.stateOf(seen.memo());
     checkNotPromoted(state);
+    boolean hadAllShards = state.filter(known -> !known.getToken().isEmpty()).isPresent();
+    if (seen.isRecovered() || (hadAllShards && !seen.isWhole())) {
+      throw Standby.lost();
+    }
     if (writer != 0 && seen.writer() > writer) {
       throw takenOver();
-    }
-    if (!seen.isWhole() && state.filter(known -> !known.getToken().isEmpty()).isPresent()) {
-      throw Standby.lost();
     }
   }
 
@@ -174,7 +175,11 @@ public final class Mirror {
       return CompletableFuture.failedFuture(cause);
     }
     if (failure.code() == Code.RESERVED) {
-      return CompletableFuture.failedFuture(takenOver());
+      return reservations
+          .look()
+          .handle((seen, unknown) -> seen != null && seen.isRecovered())
+          .thenCompose(
+              isLost -> CompletableFuture.failedFuture(isLost ? Standby.lost() : takenOver()));
     }
     String problem = (isOfPrimary ? "the primary: " : "the standby: ") + failure.getMessage();
     if (writer == 0 || failure.isDenial() || failure.code() == Code.INVALID_ARGUMENT) {

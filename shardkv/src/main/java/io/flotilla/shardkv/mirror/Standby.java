@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.mirror;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.runtime.EventLoop;
@@ -11,6 +12,7 @@ import io.flotilla.v1.Purpose;
 import io.flotilla.v1.ReservedRow;
 import io.flotilla.v1.ReservedStepRequest;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,9 @@ final class Standby {
   private static final ByteString MARK = ByteString.copyFromUtf8("standby:");
 
   private static final int NOTE_BYTES = 512 << 10;
+
+  /** Each round of writes costs a log entry in every shard, however few rows it has. */
+  private static final int NOTES_AT_ONCE = 8;
 
   /** The framing of a row in a note. */
   private static final int ROW_BYTES = 4;
@@ -78,8 +83,9 @@ final class Standby {
   }
 
   CompletableFuture<Void> record(StandbyState next) {
+    boolean isReached = next.getPhase() != StandbyState.Phase.COPYING && next.getStaged() == 0;
     return writer
-        .remember(MARK.concat(next.toByteString()), next.getCutMs())
+        .remember(MARK.concat(next.toByteString()), next.getCutMs(), isReached)
         .thenRun(() -> state = Optional.of(next));
   }
 
@@ -133,15 +139,29 @@ final class Standby {
   /** Changes hold whole values, so it does no harm that some were applied before. */
   private CompletableFuture<Void> apply() {
     StandbyState staged = state.orElseThrow();
-    Iterator<Integer> numbers = IntStream.rangeClosed(1, staged.getStaged()).iterator();
+    Iterator<List<Integer>> rounds =
+        Iterators.partition(IntStream.rangeClosed(1, staged.getStaged()).iterator(), NOTES_AT_ONCE);
     return Steps.repeat(
             loop,
             () ->
-                writer
-                    .note(numbers.next())
-                    .thenCompose(found -> writer.write(rowsOf(found.orElseThrow(Standby::lost))))
-                    .thenApply(done -> numbers.hasNext()))
+                read(rounds.next()).thenCompose(writer::write).thenApply(done -> rounds.hasNext()))
         .thenCompose(done -> record(staged.toBuilder().clearStaged().build()));
+  }
+
+  /** Reads notes side by side, and returns their rows in order. */
+  private CompletableFuture<List<ReservedRow>> read(List<Integer> numbers) {
+    CompletableFuture<List<ReservedRow>> rows =
+        CompletableFuture.completedFuture(new ArrayList<>());
+    for (int number : numbers) {
+      rows =
+          rows.thenCombine(
+              writer.note(number),
+              (earlier, found) -> {
+                earlier.addAll(rowsOf(found.orElseThrow(Standby::lost)));
+                return earlier;
+              });
+    }
+    return rows;
   }
 
   private static List<ReservedRow> rowsOf(ByteString note) {

@@ -25,12 +25,15 @@ public record Renumbering(long committed, long changes, long base) {
     return base + changes;
   }
 
-  /** The value of a row of the session table, with new versions in its recorded answers. */
+  /**
+   * The value of a row of the session table, with new versions in its recorded answers. A
+   * reservation is marked as recovered.
+   */
   public ByteString ofSessionTable(ByteString key, ByteString value) {
     boolean isSession = key.size() == SessionRows.KEY_BYTES && key.byteAt(0) >= 0;
     return isSession
         ? SessionRow.decode(value).map(row -> row.renumbered(this).encode()).orElse(value)
-        : value;
+        : ReservationRows.recovered(key, value);
   }
 
   Answer of(Answer answer) {

@@ -95,6 +95,15 @@ public final class ReservationRows {
     states.countSessions(shard, -notes.size());
   }
 
+  /** A row of the session table as a forced recovery imports it. */
+  static ByteString recovered(ByteString key, ByteString value) {
+    // SAFETY a-recovered-standby-is-marked: its mirror would never send the lost changes again
+    boolean isReservation = key.equals(key(RESERVATION));
+    return isReservation
+        ? Reservation.decode(value).map(found -> found.recovered().encode()).orElse(value)
+        : value;
+  }
+
   private Reservation read(int shard) throws StoreDamage {
     Optional<ByteString> stored = note(shard, RESERVATION);
     return stored.isEmpty()

@@ -47,9 +47,7 @@ final class ReservationRules {
     if (step instanceof ReservedStep.Write write) {
       return write(shard, write.entries());
     } else if (step instanceof ReservedStep.Remember remember) {
-      reservations.set(
-          shard,
-          new Reservation(now.use(), now.writer(), remember.momentMillis(), remember.memo()));
+      reservations.set(shard, now.remembering(remember));
     } else if (step instanceof ReservedStep.PutNote note) {
       reservations.put(shard, note.number(), note.content());
     } else if (step instanceof ReservedStep.Release release) {

@@ -19,8 +19,8 @@ public sealed interface ReservedStep {
   /** The new state of one key; without a value, the key is removed. */
   record Entry(ByteString key, Optional<ByteString> value, long expiresAt) {}
 
-  /** Replaces the memo and the moment of the reservation. */
-  record Remember(ByteString memo, long momentMillis) implements ReservedStep {}
+  /** Replaces the memo and the moment, and says whether the keys are exactly at that moment. */
+  record Remember(ByteString memo, long momentMillis, boolean isMoment) implements ReservedStep {}
 
   /** Stores a hidden row. */
   record PutNote(int number, ByteString content) implements ReservedStep {}

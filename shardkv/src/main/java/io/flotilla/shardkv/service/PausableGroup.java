@@ -35,6 +35,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   private final RaftGroup<KvResult> raft;
   private List<Runnable> proposals = new ArrayList<>();
   private List<Runnable> decides = new ArrayList<>();
+  private Runnable onWait = () -> {};
   private long waitingBytes;
   private Pause pause = Pause.NOTHING;
 
@@ -47,8 +48,13 @@ public final class PausableGroup implements RaftGroup<KvResult> {
     return pause.compareTo(what) >= 0;
   }
 
-  /** Begins or widens a pause. The caller must {@link #resume} within a bounded time. */
-  public void pause(Pause what) {
+  /**
+   * Begins or widens a pause. The caller must {@link #resume} within a bounded time.
+   *
+   * @param onWait runs whenever a write begins to wait
+   */
+  public void pause(Pause what, Runnable onWait) {
+    this.onWait = onWait;
     if (!pauses(what)) {
       pause = what;
     }
@@ -93,6 +99,7 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   private void charge(int bytes) {
+    onWait.run();
     waitingBytes += bytes;
     if (proposals.size() + decides.size() > WAITING_MAX || waitingBytes > WAITING_BYTES_MAX) {
       resume();

@@ -19,10 +19,10 @@ final class PausableGroupTest {
 
   @Test
   void proposalsWaitOnlyForAHoldAndKeepTheirOrderBeforeTheDecides() {
-    group.pause(Pause.DECIDES);
+    group.pause(Pause.DECIDES, () -> {});
     group.postpone(1, () -> propose("decide"));
     propose("first");
-    group.pause(Pause.ALL);
+    group.pause(Pause.ALL, () -> {});
     propose("second");
     propose("third");
     assertThat(logged()).containsExactly("first");
@@ -33,7 +33,7 @@ final class PausableGroupTest {
 
   @Test
   void tooManyWaitingBytesEndThePauseAndFailNoWrite() {
-    group.pause(Pause.ALL);
+    group.pause(Pause.ALL, () -> {});
     String large = "x".repeat(1 << 20);
     for (int count = 0; count < 17; count++) {
       assertThat(log.proposals).isZero();
@@ -46,7 +46,7 @@ final class PausableGroupTest {
 
   @Test
   void aHeldProposalStaysOutOfTheLogOfALaterTerm() {
-    group.pause(Pause.ALL);
+    group.pause(Pause.ALL, () -> {});
     propose("old");
     log.term++;
     group.resume();

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 final class Cluster {
   static final int GROUPS = 4;
 
-  private static final List<Integer> NODES = List.of(1, 2, 3);
+  static final List<Integer> NODES = List.of(1, 2, 3);
 
   /**
    * A playground limits inlining unless one of its options is set, and a real server does not.
@@ -132,16 +132,22 @@ final class Cluster {
   Map<String, Double> metrics(String prefix) throws IOException {
     Map<String, Double> sums = new TreeMap<>();
     for (int node : NODES) {
-      URI page = URI.create("http://" + Site.HOST + ":" + (base + 100 + node) + "/metrics");
-      for (String line : Resources.readLines(page.toURL(), StandardCharsets.UTF_8)) {
-        if (line.startsWith(prefix)) {
-          int space = line.lastIndexOf(' ');
-          sums.merge(
-              line.substring(0, space), Double.parseDouble(line.substring(space)), Double::sum);
-        }
-      }
+      metrics(node, prefix).forEach((series, value) -> sums.merge(series, value, Double::sum));
     }
     return sums;
+  }
+
+  /** The series of one node whose names begin with {@code prefix}. */
+  Map<String, Double> metrics(int node, String prefix) throws IOException {
+    Map<String, Double> values = new TreeMap<>();
+    URI page = URI.create("http://" + Site.HOST + ":" + (base + 100 + node) + "/metrics");
+    for (String line : Resources.readLines(page.toURL(), StandardCharsets.UTF_8)) {
+      if (line.startsWith(prefix)) {
+        int space = line.lastIndexOf(' ');
+        values.put(line.substring(0, space), Double.parseDouble(line.substring(space)));
+      }
+    }
+    return values;
   }
 
   private static int leaderOf(GroupStatusMessage group) {

@@ -1,10 +1,13 @@
 package io.flotilla.bench.measure;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.math.Quantiles;
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.Workload;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +18,14 @@ import java.util.concurrent.TimeoutException;
 /** How long cuts pause the writers of a cluster under full load, and how often they succeed. */
 final class CutsPart {
   private static final Load TRANSFERS = Load.of(Workload.TRANSFER, 64).over(1_000, 0);
-  private static final int CUTS = 30;
+  private static final int CUTS = 100;
 
-  /** Longer than the rest after a pause of 50 ms, so that no call includes that rest. */
-  private static final long BETWEEN_MILLIS = 500;
+  private static final long BETWEEN_MILLIS = 400;
 
   /** Each turn opens a feed, which begins with a cut. */
-  private static final int FEED_TURN_MILLIS = 3_000;
+  private static final int FEED_TURN_MILLIS = 10_000;
 
-  private static final String PAUSE = "flotilla_cut_pause_seconds";
+  private static final String PAUSE = "flotilla_cut_pause_seconds_sum";
 
   private final Lab lab;
   private final Cluster cluster;
@@ -44,8 +46,9 @@ final class CutsPart {
             "load",
             "attempts",
             "successes",
-            "mean pause, ms",
-            "p99 of pauses at most, ms",
+            "median pause, ms",
+            "p90, ms",
+            "p99, ms",
             "calls a second",
             "slowest call, ms");
     part.underLoad(Load.PUT_MANY, table);
@@ -71,14 +74,20 @@ final class CutsPart {
       turn(feeding, () -> consume(reader, quiet), onlyCuts);
       turn(feeding, () -> consume(reader, FeedSpec.all()), allChanges);
     }
-    Table table = new Table("the cluster", "puts a second", "share");
-    table.row("keeps no history", plain.rate(), 1.0);
-    table.row(
-        "keeps it, and a feed reads only cuts", onlyCuts.rate(), onlyCuts.rate() / plain.rate());
-    table.row(
-        "keeps it, and a feed reads all changes",
-        allChanges.rate(),
-        allChanges.rate() / plain.rate());
+    Table table =
+        new Table("the cluster", "puts a second", "share", "server CPU, us", "client CPU, us");
+    ImmutableMap.of(
+            "keeps no history", plain,
+            "keeps it, and a feed reads only cuts", onlyCuts,
+            "keeps it, and a feed reads all changes", allChanges)
+        .forEach(
+            (name, turns) ->
+                table.row(
+                    name,
+                    turns.rate(),
+                    turns.rate() / plain.rate(),
+                    turns.serverMicros(),
+                    turns.clientMicros()));
     return table;
   }
 
@@ -99,42 +108,41 @@ final class CutsPart {
 
   private void underLoad(Load load, Table table) throws Exception {
     Map<String, Double> before = cluster.metrics("flotilla_cut_");
-    List<Double> callMillis = new ArrayList<>();
+    List<Double> pauses = new ArrayList<>();
+    Map<Integer, Double> paused = new TreeMap<>();
+    longestPauseMillis(paused);
     Driver.Event cuts =
         () -> {
           for (int cut = 0; cut < lab.sized(CUTS); cut++) {
             Thread.sleep(BETWEEN_MILLIS);
-            long start = System.nanoTime();
             cutter.cut().join();
-            callMillis.add(Driver.secondsSince(start) * 1e3);
+            pauses.add(longestPauseMillis(paused));
           }
         };
     Turns turns = lab.driver.during(cuts, cluster.store, load);
     Map<String, Double> grown = new TreeMap<>(cluster.metrics("flotilla_cut_"));
     grown.replaceAll((series, value) -> value - before.getOrDefault(series, 0.0));
     long attempts = Math.round(sum(grown, "flotilla_cut_attempts_total"));
-    // Every pause lies within a call, which is often the closer bound.
-    double longestCall = callMillis.stream().mapToDouble(millis -> millis).max().orElseThrow();
     table.row(
         load,
         attempts,
         attempts - Math.round(sum(grown, "flotilla_cut_failures_total")),
-        1e3 * sum(grown, PAUSE + "_sum") / sum(grown, PAUSE + "_count"),
-        Math.min(longestCall, bucketOfP99Millis(grown)),
+        Quantiles.percentiles().index(50).compute(pauses),
+        Quantiles.percentiles().index(90).compute(pauses),
+        Quantiles.percentiles().index(99).compute(pauses),
         turns.rate(),
         turns.longestMillis());
   }
 
-  /** The upper bound of the histogram's bucket that holds the 99th percentile. */
-  private static double bucketOfP99Millis(Map<String, Double> grown) {
-    double enough = 0.99 * sum(grown, PAUSE + "_count");
-    return grown.entrySet().stream()
-        .filter(series -> series.getKey().startsWith(PAUSE + "_bucket"))
-        .filter(series -> series.getValue() >= enough)
-        .map(series -> series.getKey().replaceAll(".*le=\"|\".*", "").replace("Inf", "Infinity"))
-        .mapToDouble(bound -> 1e3 * Double.parseDouble(bound))
-        .min()
-        .orElseThrow();
+  /** The most that any node has paused since {@code totals} was last brought up to date. */
+  private double longestPauseMillis(Map<Integer, Double> totals) throws IOException {
+    double longest = 0;
+    for (int node : Cluster.NODES) {
+      double total = sum(cluster.metrics(node, PAUSE), PAUSE);
+      longest = Math.max(longest, total - totals.getOrDefault(node, total));
+      totals.put(node, total);
+    }
+    return 1e3 * longest;
   }
 
   private static double sum(Map<String, Double> series, String name) {

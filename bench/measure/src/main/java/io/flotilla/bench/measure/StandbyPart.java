@@ -26,6 +26,10 @@ final class StandbyPart {
     lab.site().start("mirror", new ProcessBuilder(command, "mirror", source, target));
     lab.site().await("the first copy is done", () -> moment(standby) > 0);
 
+    // This warms the standby and the mirror up.
+    lab.driver.paced(primary.store, Load.PUT_MANY, highest / 3, SECONDS);
+    long warm = System.currentTimeMillis();
+    lab.site().await("the standby has caught up", () -> moment(standby) >= warm);
     List<Double> lags = new ArrayList<>();
     FutureTask<Turns> load =
         new FutureTask<>(

@@ -128,10 +128,12 @@ public final class ReservedWriter {
    * Stores what a later writer needs to continue.
    *
    * @param momentMillis the moment of the source that the data has reached; 0 for none
+   * @param isReached whether the keys are exactly at that moment; only then does the cluster take
+   *     cuts
    */
-  public CompletableFuture<Void> remember(ByteString memo, long momentMillis) {
+  public CompletableFuture<Void> remember(ByteString memo, long momentMillis, boolean isReached) {
     ReservedStepRequest.Builder step = ReservedStepRequest.newBuilder();
-    step.getRememberBuilder().setMemo(memo).setMomentMs(momentMillis);
+    step.getRememberBuilder().setMemo(memo).setMomentMs(momentMillis).setReached(isReached);
     return take(0, step);
   }
 

@@ -25,9 +25,14 @@ public record Standing(List<ReservationResponse> shards) {
         .findFirst();
   }
 
-  /** Whether every shard is reserved. */
+  /** Whether every shard is reserved, and has all that was written to it. */
   public boolean isWhole() {
-    return shards.stream().allMatch(Standing::isHeld);
+    return shards.stream().allMatch(Standing::isHeld) && !isRecovered();
+  }
+
+  /** Whether a reserved shard has been recovered by force. */
+  public boolean isRecovered() {
+    return shards.stream().anyMatch(ReservationResponse::getRecovered);
   }
 
   /** What a writer has last {@link ReservedWriter#remember remembered}. */

@@ -183,8 +183,8 @@ final class ClusterDestination implements Destination {
       throw holdsData();
     }
     writer = Optional.of(reserved);
-    Await.end(
-        reserved.remember(memo, backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L)));
+    long moment = backup.cut().map(cut -> cut.time().toEpochMilli()).orElse(0L);
+    Await.end(reserved.remember(memo, moment, /* isReached= */ false));
   }
 
   /** The first user turns the checks on and may lock this command out, so it must come last. */

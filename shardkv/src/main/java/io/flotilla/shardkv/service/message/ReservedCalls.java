@@ -40,6 +40,7 @@ public final class ReservedCalls {
           ReservationResponse.newBuilder()
               .setPurposeValue(reservation.use().code())
               .setWriter(reservation.writer())
+              .setRecovered(reservation.content() == Reservation.Content.RECOVERED)
               .setMemo(reservation.memo())
               .setMomentMs(reservation.momentMillis())
               .setRows(machine.shard(shard).tally().rows())

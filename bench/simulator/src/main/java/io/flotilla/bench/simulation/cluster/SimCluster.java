@@ -168,7 +168,7 @@ public final class SimCluster {
     return site + NAME;
   }
 
-  private List<String> addresses() {
+  List<String> addresses() {
     return nodes.stream().map(node -> site + ClusterNode.clientAddress(node.id())).toList();
   }
 

@@ -37,8 +37,13 @@ public final class SimStandby {
 
   /** Returns when the standby is at the newest feature level. */
   public SimStandby(SimCluster primary, ClusterConfig config) {
+    this(primary, config, "standby-");
+  }
+
+  /** The names of the standby's machines begin with {@code site}. */
+  SimStandby(SimCluster primary, ClusterConfig config, String site) {
     this.primary = primary;
-    this.standby = new SimCluster(primary.simulation(), config, "standby-");
+    this.standby = new SimCluster(primary.simulation(), config, site);
     standby.bootstrap();
     standby.awaitLatestLevel();
   }

@@ -10,6 +10,7 @@ import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardkv.mirror.MirrorListener;
@@ -21,8 +22,11 @@ import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +84,39 @@ final class MirrorTest implements MirrorListener {
     assertThat(values()).isEqualTo(taken.stream().map(isNew -> isNew ? "new" : "old").toList());
     assertThat(await(standby.promote(false).end())).isPresent().isEqualTo(reached);
     assertThat(await(reader.reservations().look()).purpose()).isEmpty();
+  }
+
+  @Test
+  void aViewOfAStandbyNeverShowsHalfAnInterval() {
+    writeAll("old");
+    SimStandby.Job<Void> mirror = follow();
+    long before = counters();
+    writeAll("new");
+    until(() -> counters() > before);
+    mirror.kill();
+
+    assertThatThrownBy(() -> await(reader.withDeadline(Duration.ofSeconds(3)).view()))
+        .hasMessageContaining("has written only a part of its changes");
+    follow();
+    assertThat(valuesIn(await(reader.view()))).containsExactly("new");
+  }
+
+  @Test
+  void aStandbyThatWasRecoveredByForceSaysSo() {
+    SimStandby wide = new SimStandby(primary, ClusterConfig.smallest().with(5, 5), "wide-");
+    writeAll("old");
+    SimStandby.Job<Void> mirror = wide.mirror(INTERVAL, this);
+    awaitCuts(3);
+    wide.cluster().nodes().subList(3, 5).forEach(node -> node.process().crash(true));
+
+    assertThat(new RecoveryTool(wide.cluster(), "tool").run()).isEmpty();
+
+    IntStream.range(0, 64).forEach(key -> await(writer.put("key" + key, "new")));
+    assertRefused(mirror, "has lost data of its own");
+    assertRefused(wide.mirror(INTERVAL, this), "has lost data of its own");
+    assertRefused(wide.promote(false), "give --force");
+    assertThat(await(wide.promote(true).end())).isEmpty();
+    await(wide.cluster().operator().put("a", "new"));
   }
 
   @Test
@@ -227,6 +264,17 @@ final class MirrorTest implements MirrorListener {
     return entries;
   }
 
+  /** Grows when the standby changes a key. */
+  private long counters() {
+    long sum = 0;
+    for (OpenGroup group : standby.cluster().nodes().get(0).operations().orElseThrow().groups()) {
+      for (int shard : group.machine().servedShards()) {
+        sum += group.machine().shard(shard).tally().counter();
+      }
+    }
+    return sum;
+  }
+
   private void writeAll(String value) {
     await(
         writer.transact(
@@ -237,6 +285,10 @@ final class MirrorTest implements MirrorListener {
 
   private List<String> values() {
     return KEYS.stream().flatMap(key -> await(reader.get(key)).stream()).toList();
+  }
+
+  private Set<String> valuesIn(View view) {
+    return KEYS.stream().map(key -> await(view.get(key)).orElseThrow()).collect(Collectors.toSet());
   }
 
   private long deadline(FlotillaClient client, String key) {

@@ -66,11 +66,11 @@ final class RecoveryTool implements SaveDirectory, RecoveryListener {
     ClientSeams network =
         new ClientSeams(
             machine.loop("client"), simulation.network().rpc(machine), machine.random("client"));
-    List<String> endpoints =
-        cluster.nodes().stream().map(node -> ClusterNode.clientAddress(node.id())).toList();
     RecoverySeams seams =
         new RecoverySeams(
-            FlotillaClient.over(network, ClientConfig.of(endpoints)), network, this::await);
+            FlotillaClient.over(network, ClientConfig.of(cluster.addresses())),
+            network,
+            this::await);
     try {
       return new Recovery(seams, this)
           .run(new RecoveryOrder(List.of(gids), Optional.of(this), nothingLeft, 120 * SECOND));
