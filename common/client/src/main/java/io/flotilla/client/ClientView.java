@@ -8,6 +8,7 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** A view whose reads have the deadline, the limits and the executor of the client's calls. */
 final class ClientView implements View {
@@ -29,21 +30,25 @@ final class ClientView implements View {
   @Override
   public CompletableFuture<GetResponse> getResponse(ByteString key) {
     GetRequest get = GetRequest.newBuilder().setKey(key).build();
-    return core.admit(options, () -> opened.view().get(get, options.deadlineNanos()));
+    return counted(() -> opened.view().get(get, options.deadlineNanos()));
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return core.admit(options, () -> opened.view().scan(request, options.deadlineNanos()));
+    return counted(() -> opened.view().scan(request, options.deadlineNanos()));
   }
 
   @Override
   public CompletableFuture<Long> count(Range range) {
-    return core.admit(options, () -> opened.view().count(range.request(), options.deadlineNanos()));
+    return counted(() -> opened.view().count(range.request(), options.deadlineNanos()));
   }
 
   @Override
   public CompletableFuture<Void> release() {
     return options.deliver(opened.view().drop());
+  }
+
+  private <T> CompletableFuture<T> counted(Supplier<CompletableFuture<T>> read) {
+    return options.deliver(core.admission.counted(options, read));
   }
 }

@@ -137,7 +137,7 @@ public final class FlotillaClient implements KeyValueStore {
    * only its own failures.
    */
   public CompletableFuture<Void> flush() {
-    return core.flush(options);
+    return core.flushes.flush(options);
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class FlotillaClient implements KeyValueStore {
       ByteString key, Supplier<Operation.Builder> request, Function<Outcome, T> result) {
     int slot = KeySlot.slot(key);
     if (options.listeners().all().isEmpty()) {
-      return core.call(options, slot, request, result);
+      return core.keys.call(options, slot, request, result);
     }
     Operation.Builder operation;
     try {
@@ -155,32 +155,30 @@ public final class FlotillaClient implements KeyValueStore {
           () -> {
             throw invalid;
           };
-      return observed("invalid", own -> core.call(own, slot, again, result));
+      return observed("invalid", own -> core.keys.call(own, slot, again, result));
     }
     if (FunctionRunner.isAskedFor(operation)) {
-      return core.call(options, slot, () -> operation, result);
+      return core.keys.call(options, slot, () -> operation, result);
     }
     String name = operation.getRequestCase().name().toLowerCase(Locale.ROOT);
-    return observed(name, own -> core.call(own, slot, () -> operation, result));
+    return observed(name, own -> core.keys.call(own, slot, () -> operation, result));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(
       ByteString prefix, int limit, Optional<ByteString> token) {
     return observed(
-        "scan", own -> core.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
+        "scan", own -> core.scans.scan(own, Requests.scan(prefix, limit, token), ScanRows::page));
   }
 
   @Override
   public CompletableFuture<ScanPage> scan(Range range) {
-    return observed("scan", own -> core.page(own, range.request()));
+    return observed("scan", own -> core.scans.page(own, range.request()));
   }
 
   @Override
   public CompletableFuture<ScanResponse> scan(ScanRequest request) {
-    return observed(
-        "scan",
-        own -> core.scan(own, request, rows -> rows.response(core.cluster(), core.shardCount())));
+    return observed("scan", own -> core.scans.scan(own, request, core.scans::response));
   }
 
   @Override
@@ -209,12 +207,12 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return observed("transact", own -> core.transact(own, transaction.request()));
+    return observed("transact", own -> core.transactions.transact(own, transaction.request()));
   }
 
   @Override
   public CompletableFuture<Long> count(Range range) {
-    return observed("count", own -> core.count(own, range.request()));
+    return observed("count", own -> core.scans.count(own, range.request()));
   }
 
   @Override
@@ -222,7 +220,8 @@ public final class FlotillaClient implements KeyValueStore {
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
     return observed(
         "atomically",
-        own -> core.atomically(own, function, new FlotillaClient(core, own.forParts())));
+        own ->
+            core.transactions.atomically(own, function, new FlotillaClient(core, own.forParts())));
   }
 
   @Override
@@ -253,7 +252,7 @@ public final class FlotillaClient implements KeyValueStore {
   private CompletableFuture<Long> delete(Function<RangeDelete, CompletableFuture<Long>> start) {
     return observed(
         "delete_range",
-        own -> core.deleteRange(own, new FlotillaClient(core, own.forParts()), start));
+        own -> core.keys.deleteRange(own, new FlotillaClient(core, own.forParts()), start));
   }
 
   private <T> CompletableFuture<T> observed(
@@ -265,7 +264,8 @@ public final class FlotillaClient implements KeyValueStore {
   }
 
   private <T> CompletableFuture<T> bulk(String name, Bulk<?, T> bulk) {
-    return observed(name, own -> core.bulk(own, bulk, new FlotillaClient(core, own.forParts())));
+    return observed(
+        name, own -> core.keys.bulk(own, bulk, new FlotillaClient(core, own.forParts())));
   }
 
   /**
@@ -324,7 +324,7 @@ public final class FlotillaClient implements KeyValueStore {
   public Reservations reservations() {
     CallOptions parts = options.forParts();
     return new Reservations(
-        (slot, request) -> core.call(parts, slot, () -> request, outcome -> outcome),
+        (slot, request) -> core.keys.call(parts, slot, () -> request, outcome -> outcome),
         core.admin,
         core.seams);
   }

@@ -46,8 +46,8 @@ final class Flushes {
     this.inbox = new Inbox<>(loop, this::start, Flushes::refuse);
   }
 
-  /** Includes a write that consists of several calls. */
-  void track(CallOptions options, CompletableFuture<?> write) {
+  /** Includes a write that consists of several calls, and returns the future for its caller. */
+  <T> CompletableFuture<T> track(CallOptions options, CompletableFuture<T> write) {
     long id = lastId.incrementAndGet();
     CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
     Tracked entry =
@@ -56,12 +56,13 @@ final class Flushes {
     tracked.put(id, entry);
     var unused = entry.recorded().thenRun(() -> tracked.remove(id));
     entry.follow();
+    return options.deliver(write);
   }
 
   CompletableFuture<Void> flush(CallOptions options) {
     Flush flush = new Flush(options, loop.newFuture());
     inbox.add(flush);
-    return flush.result();
+    return options.deliver(flush.result());
   }
 
   void close() {

@@ -49,8 +49,9 @@
 package io.flotilla.client;
 
 // The map for contributors. ClientCore assembles the subpackages for all variants of one client,
-// CallOptions holds what differs between variants, and Flushes waits for their writes. Listeners
-// reports the calls of a view that is observed.
+// and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
+// start the calls that Admission has room for. Flushes waits for the writes, and Listeners reports
+// the calls of a variant that is observed.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   atomically    runs an application's function until it commits

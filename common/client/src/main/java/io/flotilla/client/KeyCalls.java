@@ -1,0 +1,140 @@
+package io.flotilla.client;
+
+import io.flotilla.client.call.PendingCall;
+import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.RangeDelete;
+import io.flotilla.client.request.Requests;
+import io.flotilla.v1.Operation;
+import io.flotilla.v1.Outcome;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Starts the calls of a client on one key, and those that consist of many of them. Any thread. */
+final class KeyCalls {
+  private final ClientSeams seams;
+  private final Admission admission;
+  private final Flushes flushes;
+  private final TransactionCalls transactions;
+  private final Inbox<PendingCall> inbox;
+
+  KeyCalls(
+      ClientSeams seams,
+      Admission admission,
+      Flushes flushes,
+      TransactionCalls transactions,
+      Inbox<PendingCall> inbox) {
+    this.seams = seams;
+    this.admission = admission;
+    this.flushes = flushes;
+    this.transactions = transactions;
+    this.inbox = inbox;
+  }
+
+  <T> CompletableFuture<T> call(
+      CallOptions options,
+      int slot,
+      Supplier<Operation.Builder> request,
+      Function<Outcome, T> result) {
+    CompletableFuture<T> future = seams.loop().newFuture();
+    // An invalid call has no operation that says whether it writes.
+    boolean isWrite = true;
+    try {
+      Operation.Builder operation = request.get();
+      if (FunctionRunner.isAskedFor(operation)) {
+        return transactions.runner(options).asAnswer();
+      }
+      isWrite = !Requests.isRead(operation);
+      int bytes = Requests.bytes(operation);
+      admission.enter(options, bytes);
+      PendingCall call =
+          new PendingCall(
+              operation,
+              isWrite,
+              slot,
+              seams.loop().nanoTime() + options.deadlineNanos(),
+              new FutureCompletion<>(future, result, admission, bytes, options, isWrite));
+      inbox.add(call);
+    } catch (FlotillaException refused) {
+      if (isWrite) {
+        options.writeFailed(refused);
+      }
+      future.completeExceptionally(refused);
+    }
+    return options.deliver(future);
+  }
+
+  /**
+   * @param parts makes the calls for the single keys
+   */
+  <T> CompletableFuture<T> bulk(CallOptions options, Bulk<?, T> bulk, KeyValueStore parts) {
+    CompletableFuture<T> result = seams.loop().newFuture();
+    try {
+      admission.check(options);
+      bulk.run(parts, admission::hasRoomForBulk, result);
+    } catch (FlotillaException busy) {
+      result.completeExceptionally(busy);
+    }
+    return bulk.isWrite() ? flushes.track(options, result) : options.deliver(result);
+  }
+
+  CompletableFuture<Long> deleteRange(
+      CallOptions options,
+      KeyValueStore parts,
+      Function<RangeDelete, CompletableFuture<Long>> start) {
+    try {
+      admission.check(options);
+    } catch (FlotillaException busy) {
+      return flushes.track(options, CompletableFuture.failedFuture(busy));
+    }
+    return flushes.track(options, start.apply(new RangeDelete(parts, seams.loop().newFuture())));
+  }
+
+  /** Converts an outcome to the caller's result and completes the future. */
+  private record FutureCompletion<T>(
+      CompletableFuture<T> future,
+      Function<Outcome, T> convert,
+      Admission admission,
+      int bytes,
+      CallOptions options,
+      boolean isWrite)
+      implements PendingCall.Completion {
+    @Override
+    public void answered(Outcome outcome) {
+      admission.leave(bytes);
+      try {
+        future.complete(convert.apply(outcome));
+      } catch (RuntimeException unconvertible) {
+        // The function is the caller's, and must not stop the loop.
+        future.completeExceptionally(unconvertible);
+      }
+    }
+
+    @Override
+    public Optional<CallTrace> trace() {
+      return options.trace();
+    }
+
+    @Override
+    public void failed(FlotillaException failure) {
+      admission.leave(bytes);
+      if (isWrite && !future.isCancelled()) {
+        options.writeFailed(failure);
+      }
+      future.completeExceptionally(failure);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return future.isCancelled();
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> result() {
+      return Optional.of(future);
+    }
+  }
+}

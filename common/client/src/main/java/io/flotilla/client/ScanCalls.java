@@ -1,0 +1,123 @@
+package io.flotilla.client;
+
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.client.call.Calls;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.request.Requests;
+import io.flotilla.client.routing.ShardRouter;
+import io.flotilla.client.scan.Count;
+import io.flotilla.client.scan.LiveOwners;
+import io.flotilla.client.scan.RangeCall;
+import io.flotilla.client.scan.Scan;
+import io.flotilla.client.scan.ScanRows;
+import io.flotilla.v1.ScanRequest;
+import io.flotilla.v1.ScanResponse;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/** Starts the scans and counts of a client, and knows those that are running. */
+final class ScanCalls {
+  private final ClientSeams seams;
+  private final Admission admission;
+  private final ShardRouter router;
+  private final MapWatch watch;
+  private final RangeCall.Context ranges;
+  private final Inbox<RangeCall> inbox;
+  private final Set<RangeCall> running = new LinkedHashSet<>();
+
+  ScanCalls(
+      ClientSeams seams, Admission admission, ShardRouter router, MapWatch watch, Calls calls) {
+    this.seams = seams;
+    this.admission = admission;
+    this.router = router;
+    this.watch = watch;
+    this.ranges = new RangeCall.Context(seams, new LiveOwners(router, watch, calls), this::over);
+    this.inbox =
+        new Inbox<>(
+            seams.loop(),
+            this::start,
+            call -> {
+              admission.leave(0);
+              call.refuse();
+            });
+  }
+
+  /** On the loop, once a call has been answered. */
+  ScanResponse response(ScanRows rows) {
+    return rows.response(watch.cluster(), router.map().orElseThrow().shardCount());
+  }
+
+  <T> CompletableFuture<T> scan(
+      CallOptions options, ScanRequest request, Function<ScanRows, T> result) {
+    CompletableFuture<T> page = seams.loop().newFuture();
+    return read(
+        options,
+        request,
+        page,
+        deadline ->
+            new Scan(ranges, deadline, request, page, rows -> page.complete(result.apply(rows))));
+  }
+
+  CompletableFuture<ScanPage> page(CallOptions options, ScanRequest request) {
+    CompletableFuture<ScanPage> page = seams.loop().newFuture();
+    Consumer<ScanRows> answer = rows -> page.complete(ScanPage.of(response(rows)));
+    return read(
+        options,
+        request,
+        page,
+        deadline -> new Scan(ranges, deadline, request, page, answer).withoutToken());
+  }
+
+  CompletableFuture<Long> count(CallOptions options, ScanRequest range) {
+    ScanRequest request =
+        range.toBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).clearLimitBytes().build();
+    CompletableFuture<Long> count = seams.loop().newFuture();
+    return read(options, request, count, deadline -> new Count(ranges, deadline, request, count));
+  }
+
+  private <T> CompletableFuture<T> read(
+      CallOptions options,
+      ScanRequest request,
+      CompletableFuture<T> result,
+      LongFunction<RangeCall> withDeadline) {
+    try {
+      Requests.checkScan(request);
+      admission.enter(options, 0);
+      RangeCall call = withDeadline.apply(seams.loop().nanoTime() + options.deadlineNanos());
+      call.traceIn(options.trace());
+      inbox.add(call);
+      Futures.onCancel(result, () -> seams.loop().execute(call::cancel));
+    } catch (FlotillaException refused) {
+      result.completeExceptionally(refused);
+    }
+    return options.deliver(result);
+  }
+
+  /** Refuses the calls that have not started, and all later ones. Any thread. */
+  void refuse() {
+    inbox.close();
+  }
+
+  /** On the loop. */
+  void failAll(FlotillaException failure) {
+    List.copyOf(running).forEach(scan -> scan.fail(failure));
+  }
+
+  private void start(RangeCall scan) {
+    if (!scan.isOver()) {
+      running.add(scan);
+      scan.start();
+    }
+  }
+
+  private void over(RangeCall scan) {
+    running.remove(scan);
+    admission.leave(0);
+  }
+}

@@ -1,0 +1,132 @@
+package io.flotilla.client;
+
+import io.flotilla.client.atomically.ConflictBackoff;
+import io.flotilla.client.atomically.OptimisticTransaction;
+import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.Inbox;
+import io.flotilla.client.transaction.TransactionRun;
+import io.flotilla.v1.TransactRequest;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Starts the transactions of a client, and knows those that are running. */
+final class TransactionCalls {
+  private final ClientSeams seams;
+  private final TransactionRun.Context context;
+  private final Admission admission;
+  private final Flushes flushes;
+  private final ConflictBackoff conflicts;
+  private final Inbox<TransactionRun> inbox;
+  private final Set<TransactionRun> running = new LinkedHashSet<>();
+
+  TransactionCalls(TransactionRun.Context context, Admission admission, Flushes flushes) {
+    this.seams = context.seams();
+    this.context = context;
+    this.admission = admission;
+    this.flushes = flushes;
+    this.conflicts = new ConflictBackoff(seams);
+    this.inbox = new Inbox<>(seams.loop(), this::begin, TransactionRun::refuse);
+  }
+
+  CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
+    CompletableFuture<TransactionResult> result = seams.loop().newFuture();
+    int bytes = request.getSerializedSize();
+    try {
+      Optional<String> problem = TransactionLimits.problemOf(request);
+      if (problem.isPresent()) {
+        throw new FlotillaException(FlotillaException.Code.INVALID_ARGUMENT, problem.get());
+      }
+      admission.enter(options, bytes);
+    } catch (FlotillaException refused) {
+      result.completeExceptionally(refused);
+      return flushes.track(options, result);
+    }
+    TransactionRun run =
+        new TransactionRun(
+            context,
+            request,
+            seams.loop().nanoTime() + options.deadlineNanos(),
+            result,
+            over -> {
+              running.remove(over);
+              admission.leave(bytes);
+            });
+    run.traceIn(options.trace());
+    inbox.add(run);
+    Futures.onCancel(result, () -> seams.loop().execute(run::end));
+    return flushes.track(options, result);
+  }
+
+  /**
+   * Counts as one pending call until it ends, so that limits and windows apply before it starts.
+   */
+  <T> CompletableFuture<T> atomically(
+      CallOptions options,
+      Function<TransactionScope, ? extends CompletionStage<T>> function,
+      KeyValueStore parts) {
+    return flushes.track(
+        options, admission.counted(options, () -> start(options, parts, function)));
+  }
+
+  /**
+   * Runs the functions of a wrapper. Their calls come back through it, and count as pending calls
+   * themselves.
+   */
+  FunctionRunner runner(CallOptions options) {
+    return new FunctionRunner() {
+      @Override
+      public <T> CompletableFuture<T> run(
+          KeyValueStore wrapper,
+          Function<TransactionScope, ? extends CompletionStage<T>> function) {
+        try {
+          admission.check(options);
+        } catch (FlotillaException busy) {
+          return flushes.track(options, CompletableFuture.failedFuture(busy));
+        }
+        return flushes.track(options, start(options, wrapper, function));
+      }
+    };
+  }
+
+  /** Refuses the calls that have not started, and all later ones. Any thread. */
+  void refuse() {
+    inbox.close();
+    conflicts.refuse();
+  }
+
+  /** On the loop. */
+  void failAll(FlotillaException failure) {
+    List.copyOf(running).forEach(run -> run.interrupt(failure));
+  }
+
+  /** Ends the pauses between runs. On the loop. */
+  void close() {
+    conflicts.close();
+  }
+
+  private <T> CompletableFuture<T> start(
+      CallOptions options,
+      KeyValueStore store,
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    Executor executor = options.executor().orElse(Runnable::run);
+    OptimisticTransaction.Setting setting =
+        new OptimisticTransaction.Setting(
+            conflicts.within(options.deadlineNanos()), seams.loop(), executor, executor);
+    CompletableFuture<T> result = seams.loop().newFuture();
+    return new OptimisticTransaction<>(store, TransactionScope.around(function), setting, result)
+        .start();
+  }
+
+  private void begin(TransactionRun run) {
+    if (!run.isOver()) {
+      running.add(run);
+      run.start();
+    }
+  }
+}
