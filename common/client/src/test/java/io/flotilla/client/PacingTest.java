@@ -1,5 +1,9 @@
 package io.flotilla.client;
 
+import java.util.ArrayList;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
+import io.flotilla.v1.Outcome;
 import static io.flotilla.client.FakeCluster.SECOND;
 import static io.flotilla.client.FakeCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,6 +55,28 @@ final class PacingTest {
                 : Optional.of(refusal(Refusal.Code.BUSY));
     assertThat(codeOf(client.putAll(rows(100)))).isEqualTo(Code.UNKNOWN_OUTCOME);
     assertThat(codeOf(client.putAll(rows(100)))).isEqualTo(Code.BUSY);
+  }
+
+  /** The answer to a step whose keys have all expired says "more", and has no ceiling. */
+  @Test
+  void aRangeDeleteAsksUntilItHasACeiling() {
+    List<Long> removing = new ArrayList<>();
+    cluster.script =
+        (node, operation) -> {
+          DeleteRangeRequest request = operation.getDeleteRange();
+          DeleteRangeResponse.Builder answer = DeleteRangeResponse.newBuilder();
+          if (request.getFrom().isEmpty()) {
+            answer.setMore(true).setNext(ByteString.copyFromUtf8("{a}m"));
+          } else if (request.getStep().getIfUnchanged() && request.getStep().getCeiling() == 0) {
+            answer.setCeiling(7);
+          } else {
+            removing.add(request.getStep().getCeiling());
+          }
+          return Optional.of(Outcome.newBuilder().setDeleteRange(answer).build());
+        };
+
+    assertThat(cluster.await(client.deleteRange(Range.prefix("{a}")))).isCompleted();
+    assertThat(removing).containsExactly(7L);
   }
 
   @Test

@@ -419,15 +419,8 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
   public void fetch(Part part, Runnable then) {
-    Runnable fetchKeys =
-        () -> {
-          if (isClosed || !store.fetch(Prefetch.rowsOf(part, states), then)) {
-            then.run();
-          }
-        };
-    Optional<KvStore.AheadReader> ranges = RowWalks.of(part, states);
-    if (ranges.isEmpty() || !store.readAhead(ranges.get(), fetchKeys)) {
-      fetchKeys.run();
+    if (isClosed || !new Prefetch(states, store, queue, then).begin(part)) {
+      then.run();
     }
   }
 

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -52,6 +53,16 @@ final class Prefetch {
     for (Entry command : commands) {
       queue.add(command).map(KvCommand::bare).ifPresent(this::need);
     }
+    return fetchRows();
+  }
+
+  /** The same for the keys and ranges that a transaction only looks at. */
+  boolean begin(Part part) {
+    need(part);
+    return fetchRows();
+  }
+
+  private boolean fetchRows() {
     if (!store.fetch(rows, replaced, this::arrived)) {
       missing--;
     }
@@ -65,9 +76,9 @@ final class Prefetch {
       return;
     }
     if (command instanceof KvCommand.Prepare prepare) {
-      rows.addAll(rowsOf(prepare.part(), states));
+      need(prepare.part());
     } else if (command instanceof KvCommand.Decide decide) {
-      rows.addAll(rowsOf(decide.part(), states));
+      need(decide.part());
       Namespace home = states.get(decide.shard()).namespace(decide.shard());
       rows.add(new RowKey(home, RowKind.SESSION, SessionRows.key(decide.id().session())));
       decide
@@ -79,6 +90,7 @@ final class Prefetch {
     } else if (command instanceof KvCommand.DeleteRange step) {
       Namespace namespace = states.get(step.shard()).namespace(step.shard());
       rows.add(new RowKey(namespace, RowKind.SESSION, SessionRows.key(step.id().session())));
+      need(step.shard(), step.range(), step.rowsMax() + 1);
     } else if (command instanceof KvCommand.Piece piece) {
       int shard = piece.stamp().shard();
       Namespace namespace = states.get(shard).namespace(shard);
@@ -91,6 +103,16 @@ final class Prefetch {
           new RowKey(states.get(reap.shard()).namespace(reap.shard()), RowKind.DATA, reap.key()));
     }
     RowWalks.of(command, states).ifPresent(this::walk);
+  }
+
+  private void need(Part part) {
+    rows.addAll(rowsOf(part, states));
+    part.spans().forEach(span -> need(span.prefix().shard(), span.range(), span.rowsMax()));
+  }
+
+  private void need(int shard, KeyRange range, int max) {
+    missing++;
+    store.fetchHeads(states.get(shard).namespace(shard), range, max, this::arrived);
   }
 
   private void need(KvCommand.Mutate operation) {
@@ -118,7 +140,7 @@ final class Prefetch {
   }
 
   /** The rows of those keys of {@code part} that are served here. */
-  static List<RowKey> rowsOf(Part part, ShardStates states) {
+  private static List<RowKey> rowsOf(Part part, ShardStates states) {
     List<RowKey> keys = new ArrayList<>();
     for (Part.Claim claim : part.claims()) {
       int shard = claim.key().shard();

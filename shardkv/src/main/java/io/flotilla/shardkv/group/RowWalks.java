@@ -8,9 +8,7 @@ import io.flotilla.shardkv.rules.Limits;
 import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.Stamp;
-import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
-import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -46,38 +44,10 @@ final class RowWalks {
     } else if (command instanceof KvCommand.Reap reap) {
       ShardStates now = states.copy();
       return Optional.of(files -> readDue(reap, now, files));
-    } else if (command instanceof KvCommand.DeleteRange step) {
-      return Optional.of(heads(step.shard(), step.range(), step.rowsMax() + 1, states));
-    } else if (command instanceof KvCommand.Prepare prepare) {
-      return of(prepare.part(), states);
-    } else if (command instanceof KvCommand.Decide decide) {
-      return of(decide.part(), states);
     } else if (command instanceof KvCommand.End end) {
       return Optional.of(sweep(List.of(end.stamp().shard()), states, states.expireBefore()));
     }
     return Optional.empty();
-  }
-
-  /** The walk over the ranges that {@code part} compares; empty if there are none. */
-  static Optional<KvStore.AheadReader> of(Part part, ShardStates states) {
-    if (part.spans().isEmpty()) {
-      return Optional.empty();
-    }
-    List<KvStore.AheadReader> walks =
-        part.spans().stream()
-            .map(span -> heads(span.prefix().shard(), span.range(), span.rowsMax(), states))
-            .toList();
-    return Optional.of(
-        files -> {
-          for (KvStore.AheadReader walk : walks) {
-            walk.read(files);
-          }
-        });
-  }
-
-  private static KvStore.AheadReader heads(int shard, KeyRange range, int max, ShardStates states) {
-    Namespace namespace = states.get(shard).namespace(shard);
-    return files -> files.scan(namespace, RowKind.DATA, range.from()).heads(range, max);
   }
 
   private static KvStore.AheadReader sweep(List<Integer> shards, ShardStates states, long block) {

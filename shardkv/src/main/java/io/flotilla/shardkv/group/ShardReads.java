@@ -80,7 +80,7 @@ public final class ShardReads {
   /** The first keys of a range in a shard that is served here. */
   public List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
     Namespace namespace = states.get().get(shard).namespace(shard);
-    return guard.ask(() -> store.scan(namespace, RowKind.DATA, range.from()).heads(range, max));
+    return guard.ask(() -> store.heads(namespace, range, max));
   }
 
   /** When a lease ends unless it is kept alive; in the past if it is gone. */

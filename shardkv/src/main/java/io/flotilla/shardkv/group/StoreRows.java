@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.rules.ShardRows;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.List;
 import java.util.Optional;
 
 /** The rows in a store. Every change is also mixed into the chain. */
@@ -38,6 +41,11 @@ final class StoreRows implements ShardRows {
   @Override
   public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return store.head(namespace, key);
+  }
+
+  @Override
+  public List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
+    return store.heads(namespace, range, max);
   }
 
   @Override

@@ -42,8 +42,7 @@ final class KeyRules {
 
   /** The first {@code max} keys of a range. */
   List<KeyHead> first(int shard, KeyRange range, int max) throws StoreDamage {
-    return rows.scan(states.get(shard).namespace(shard), RowKind.DATA, range.from())
-        .heads(range, max);
+    return rows.heads(states.get(shard).namespace(shard), range, max);
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -8,6 +10,7 @@ import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,6 +24,11 @@ public interface ShardRows extends RowSource {
   /** The {@link RowHead#of head} of a data row. */
   default Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
     return RowHead.of(get(namespace, RowKind.DATA, key));
+  }
+
+  /** The first {@code max} live data rows of a range. */
+  default List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
+    return scan(namespace, RowKind.DATA, range.from()).heads(range, max);
   }
 
   /** Sets the row of a key. */

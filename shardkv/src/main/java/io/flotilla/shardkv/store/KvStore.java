@@ -7,6 +7,8 @@ import io.flotilla.raft.SnapshotHeader;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -115,6 +117,20 @@ public interface KvStore {
 
   /** Walks the rows from a key on, as they are now. */
   RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive);
+
+  /** The first {@code max} live data rows of a range, as they are now. Reads no large value. */
+  default List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
+    return scan(namespace, RowKind.DATA, range.from()).heads(range, max);
+  }
+
+  /**
+   * Reads the files for a following {@link #heads}, so that it neither blocks nor passes removed
+   * keys. {@code then} is called once on the loop, possibly immediately; the store may be closed by
+   * then.
+   */
+  default void fetchHeads(Namespace namespace, KeyRange range, int max, Runnable then) {
+    then.run();
+  }
 
   /**
    * Reads data rows of several namespaces as one page, without blocking. The page reflects a single

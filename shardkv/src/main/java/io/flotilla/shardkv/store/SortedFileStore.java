@@ -13,6 +13,8 @@ import io.flotilla.raft.snapshot.LostMark;
 import io.flotilla.shardkv.store.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.memory.RecentRows;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowCursor;
@@ -45,6 +47,7 @@ public final class SortedFileStore implements KvStore {
   private final RecentRows recent;
   private final FiledRows files;
   private final Upkeep upkeep;
+  private final RangeHeads ranges;
   private final LostMark mark;
   private final Optional<LogPosition> lost;
   private SnapshotHeader recovered;
@@ -55,6 +58,7 @@ public final class SortedFileStore implements KvStore {
     this.recent = new RecentRows(seams.memory());
     this.files = files;
     this.upkeep = new Upkeep(seams, recent, files);
+    this.ranges = new RangeHeads(seams.loop(), recent, files);
     this.recovered = files.header();
     this.recoveredMeta = files.meta();
     this.mark = mark;
@@ -261,6 +265,16 @@ public final class SortedFileStore implements KvStore {
         new MergedWalk(
             List.of(
                 changed, new HidingWalk(filed, key -> recent.hidesFiles(namespace, kind, key)))));
+  }
+
+  @Override
+  public List<KeyHead> heads(Namespace namespace, KeyRange range, int max) throws StoreDamage {
+    return ranges.first(namespace, range, max);
+  }
+
+  @Override
+  public void fetchHeads(Namespace namespace, KeyRange range, int max, Runnable then) {
+    ranges.prepare(namespace, range, max, then);
   }
 
   @Override

@@ -26,6 +26,7 @@
  * │ │ └ ManifestCodec, HeaderCodec         that list as bytes
  * │ ├ CheckpointSource, CheckpointSink     send and receive a snapshot
  * │ └ Scrubber                             rereads files to find damage
+ * ├ RangeHeads                             finds the first keys of a range for a rule
  * └ PageRun, PageCut, FiledPage            read one page of a scan
  * </pre>
  */

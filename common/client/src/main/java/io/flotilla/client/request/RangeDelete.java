@@ -162,7 +162,8 @@ public final class RangeDelete {
           throw new FlotillaException(Code.BUSY, "other writers keep changing the range");
         }
       } else if (answer.getMore()) {
-        step.getStepBuilder().setIfUnchanged(false);
+        // A first step whose keys had all expired goes on too, and the next one needs the ceiling.
+        step.getStepBuilder().setIfUnchanged(step.getStep().getCeiling() == 0);
         if (!answer.getNext().isEmpty()) {
           step.setFrom(answer.getNext()).clearAll();
         }

@@ -1,0 +1,102 @@
+package io.flotilla.shardkv.store;
+
+import static io.flotilla.shardkv.store.StoreWorld.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.KeyHead;
+import io.flotilla.shardkv.store.row.KeyRange;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowKind;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The first keys of a range, with and without their preparation. */
+final class RangeHeadsTest {
+  private static final Namespace SHARD = new Namespace(0, 1);
+  private static final KeyRange ALL = KeyRange.ofPrefix(ByteString.EMPTY);
+
+  private final StoreWorld world = new StoreWorld(1);
+  private final SortedFileStore store;
+  private long counter;
+
+  RangeHeadsTest() throws Exception {
+    store = SortedFileStore.open(world.seams(StoreSizes.DEFAULT), "s");
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  @Test
+  void removedKeysArePassedInSlicesAndOnlyOnce() throws Exception {
+    int removed = 3 * FiledPage.KEYS_MAX;
+    for (int number = 0; number < removed + 2; number++) {
+      put(number);
+    }
+    world.checkpoint(store, 1, "");
+    for (int number = 0; number < removed; number++) {
+      store.remove(SHARD, RowKind.DATA, key(number));
+    }
+
+    assertThat(fetch(ALL, 1)).as("turns, of which a slice takes two").isBetween(6, 40);
+    assertThat(fetch(ALL, 1)).isZero();
+    assertThat(store.heads(SHARD, ALL, 1)).extracting(KeyHead::key).containsExactly(key(removed));
+  }
+
+  @Test
+  void nothingThatHappensAfterThePreparationChangesTheResult() throws Exception {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int round = 1; round <= 400; round++) {
+      KeyRange fetched = range(random);
+      fetch(fetched, 1 + random.nextInt(8));
+      for (int change = random.nextInt(8); change > 0; change--) {
+        put(random.nextInt(30));
+        store.remove(SHARD, RowKind.DATA, key(random.nextInt(30)));
+      }
+      if (random.nextInt(50) == 0) {
+        store.dropNamespace(SHARD);
+      }
+      if (random.nextInt(5) == 0) {
+        StoreWorld.Answer checkpoint = StoreWorld.begin(store, round, "");
+        while (!checkpoint.isDurable) {
+          world.simulation.step();
+        }
+      }
+
+      KeyRange asked = random.nextBoolean() ? fetched : range(random);
+      int max = 1 + random.nextInt(12);
+      assertThat(store.heads(SHARD, asked, max))
+          .isEqualTo(store.scan(SHARD, RowKind.DATA, asked.from()).heads(asked, max));
+    }
+  }
+
+  /** Returns the number of turns that it takes. */
+  private int fetch(KeyRange range, int max) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    store.fetchHeads(SHARD, range, max, () -> isDone.set(true));
+    int turns = 0;
+    for (; !isDone.get(); turns++) {
+      world.simulation.step();
+    }
+    return turns;
+  }
+
+  private static KeyRange range(SplittableRandom random) {
+    return new KeyRange(
+        random.nextBoolean() ? ByteString.EMPTY : key(5),
+        random.nextBoolean() ? ByteString.EMPTY : key(random.nextInt(5, 30)));
+  }
+
+  private void put(int number) {
+    store.put(SHARD, RowKind.DATA, key(number), Row.of(bytes("value"), ++counter));
+  }
+
+  private static ByteString key(int number) {
+    return bytes("k" + (100_000 + number));
+  }
+}
