@@ -1,13 +1,17 @@
 package io.flotilla.shardkv.service;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The uses of keys for which a call waits in {@link LockQueues}. A lease counts as one more key:
@@ -49,7 +53,16 @@ final class AwaitedKeys {
     return claims;
   }
 
-  static Part.Claim write(int shard, ByteString key) {
+  /** The key or prefix on which a get asks for priority. */
+  static Part.Claim ofPriority(Operation get) {
+    ByteString key = get.getGet().getKey();
+    return get.getPriorityOnPrefix() && KeySlot.hasTag(key)
+        ? new Part.Claim(
+            new Part.Key(get.getShard(), key), true, Optional.of(KeyRange.ofPrefix(key)))
+        : write(get.getShard(), key);
+  }
+
+  private static Part.Claim write(int shard, ByteString key) {
     return new Part.Claim(new Part.Key(shard, key), true);
   }
 

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.service;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.shardkv.group.KvCommandCodec;
@@ -119,16 +118,12 @@ public final class LockQueues {
   }
 
   /** Whether a decide has to abort, because it would have to wait for the priority of another. */
-  boolean mustYield(PendingOperation operation) {
-    Operation request = operation.request();
+  boolean mustYield(PendingOperation operation, Part part) {
+    long own = operation.request().getPriority();
     return !priorities.isEmpty()
         && !mayWait(operation)
-        && TransactionLimits.keys(request.getDecide().getPart()).stream()
-            .anyMatch(
-                key ->
-                    (priorities.holder(key) != 0 && priorities.holder(key) != request.getPriority())
-                        || priorities.isKept(
-                            AwaitedKeys.write(KeySlot.shard(key, request.getShardCount()), key)));
+        && part.claims().stream()
+            .anyMatch(claim -> priorities.delays(claim, own) || priorities.isKept(claim));
   }
 
   /**
@@ -142,10 +137,10 @@ public final class LockQueues {
       priorities.end(key, request.getPriority());
       return true;
     }
-    if (operation.hasHadPriority() || priorities.holder(key) == request.getPriority()) {
+    if (operation.hasHadPriority() || priorities.has(key, request.getPriority())) {
       return true;
     }
-    List<Part.Claim> claims = List.of(AwaitedKeys.write(request.getShard(), key));
+    List<Part.Claim> claims = List.of(AwaitedKeys.ofPriority(request));
     Optional<Place> obstacle = obstacle(group, operation, claims);
     if (obstacle.isPresent()) {
       enqueue(obstacle.get(), operation, claims);
@@ -153,7 +148,7 @@ public final class LockQueues {
     }
     long millis = Integer.toUnsignedLong(request.getPriorityMillis());
     if (!priorities.begin(
-        key, request.getPriority(), millis, () -> changed(group, request.getShard()))) {
+        claims.get(0), request.getPriority(), millis, () -> changed(group, request.getShard()))) {
       return true;
     }
     operation.gotPriority();
@@ -206,11 +201,9 @@ public final class LockQueues {
     LockIndex locks = group.machine().transactions().index();
     for (Part.Claim claim : claims) {
       Place place = place(group, claim.key().shard());
-      long holder = claim.range().isPresent() ? 0 : priorities.holder(claim.key().bytes());
       boolean isBehind =
-          holder == 0
-              ? yields && isAwaited(place, claim)
-              : holder != operation.request().getPriority();
+          priorities.delays(claim, operation.request().getPriority())
+              || (yields && isAwaited(place, claim));
       if (isBehind || priorities.isKept(claim) || isLocked(locks, claim)) {
         return Optional.of(place);
       }

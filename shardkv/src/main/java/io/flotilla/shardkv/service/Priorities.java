@@ -6,24 +6,25 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.shardkv.store.row.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The keys that are kept for a caller that has lost several conflicts, and the ranges that are kept
- * for a range delete. A priority only delays the proposals of others and is not replicated, so its
- * loss costs no more than a conflict. Owned by the loop.
+ * The keys and prefixes that are kept for a caller that has lost several conflicts, and the ranges
+ * that are kept for a range delete. A priority only delays the proposals of others and is not
+ * replicated, so its loss costs no more than a conflict. Owned by the loop.
  */
 final class Priorities {
   private static final int PRIORITIES_MAX = 4_096;
   private static final long MILLI_NANOS = 1_000_000;
 
-  /** Each write looks at all kept ranges. */
+  /** Each write looks at all kept ranges and prefixes. */
   private static final int RANGES_MAX = 64;
 
-  private record Priority(long holder, Timeout expiry, Runnable onEnd) {}
+  private record Priority(Part.Claim claim, long holder, Timeout expiry, Runnable onEnd) {}
 
   /** A range that is kept for the range delete of one session. */
   private record KeptRange(Part.Claim claim, long session, Runnable onEnd) {}
@@ -31,6 +32,9 @@ final class Priorities {
   private final EventLoop loop;
   private final List<KeptRange> ranges = new ArrayList<>();
   private final TreeMap<ByteString, Priority> byKey = new TreeMap<>(KeyOrder.UNSIGNED);
+
+  /** Those of {@link #byKey} that are for a prefix. */
+  private final List<Priority> prefixes = new ArrayList<>();
 
   Priorities(EventLoop loop) {
     this.loop = loop;
@@ -72,19 +76,48 @@ final class Priorities {
         .findFirst();
   }
 
-  /** The number of the caller that has priority on {@code key}, or 0 if there is none. */
-  long holder(ByteString key) {
+  /** Whether {@code holder} has priority on {@code key}, or on the prefix with these bytes. */
+  boolean has(ByteString key, long holder) {
     Priority priority = byKey.get(key);
-    return priority == null ? 0 : priority.holder();
+    return priority != null && priority.holder() == holder;
   }
 
-  /** Gives priority on a key that has none. False if there are too many. */
-  boolean begin(ByteString key, long holder, long millis, Runnable onEnd) {
-    if (byKey.size() >= PRIORITIES_MAX) {
+  /**
+   * Whether a call has to wait for the priority of another. A range delete never does, because it
+   * could wait forever.
+   *
+   * @param own the number of the call's priority, or 0
+   */
+  boolean delays(Part.Claim claim, long own) {
+    if (byKey.isEmpty() || (claim.range().isPresent() && claim.isWrite() && own == 0)) {
       return false;
     }
+    ByteString first = claim.range().map(KeyRange::from).orElse(claim.key().bytes());
+    for (Priority priority : byKey.tailMap(first).values()) {
+      if (!claim.covers(priority.claim().key().bytes())) {
+        break;
+      } else if (priority.holder() != own) {
+        return true;
+      }
+    }
+    return prefixes.stream()
+        .anyMatch(prefix -> prefix.holder() != own && prefix.claim().conflictsWith(claim));
+  }
+
+  /** Gives priority on a key or prefix that has none. False if there are too many. */
+  boolean begin(Part.Claim claim, long holder, long millis, Runnable onEnd) {
+    boolean isPrefix = claim.range().isPresent();
+    if (byKey.size() >= PRIORITIES_MAX || (isPrefix && prefixes.size() >= RANGES_MAX)) {
+      return false;
+    }
+    ByteString key = claim.key().bytes();
     long nanos = Math.min(millis, TransactionLimits.PRIORITY_MILLIS_MAX) * MILLI_NANOS;
-    byKey.put(key, new Priority(holder, loop.schedule(nanos, () -> end(key, holder)), onEnd));
+    Priority priority =
+        new Priority(claim, holder, loop.schedule(nanos, () -> end(key, holder)), onEnd);
+    byKey.put(key, priority);
+    if (isPrefix) {
+      prefixes.add(priority);
+    }
     return true;
   }
 
@@ -93,6 +126,7 @@ final class Priorities {
     Priority priority = byKey.get(key);
     if (priority != null && priority.holder() == holder) {
       byKey.remove(key);
+      prefixes.remove(priority);
       priority.expiry().cancel();
       priority.onEnd().run();
     }

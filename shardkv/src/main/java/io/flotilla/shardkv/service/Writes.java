@@ -146,7 +146,7 @@ final class Writes {
     if (request.hasDecide()) {
       KvCommand.Decide decide =
           TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
-      return locks.mustYield(operation) ? decide.aborted() : decide;
+      return locks.mustYield(operation, decide.part()) ? decide.aborted() : decide;
     }
     return request.hasPrepare()
         ? TransactionIntake.prepare(request, now)

@@ -14,10 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The priorities of one run of {@code atomically} after several conflicts. Leaders give out
- * priority on a key in the order of the requests, and delay other writers of that key meanwhile.
+ * priority on a key or prefix in the order of the requests, and delay its other writers meanwhile.
  * Any thread. Not for applications.
  */
 public final class KeyPriorities {
@@ -26,6 +27,18 @@ public final class KeyPriorities {
   /** The order of locks, so that priorities and locks never wait for each other in a cycle. */
   private static final Comparator<ByteString> ORDER =
       Comparator.<ByteString>comparingInt(KeySlot::slot).thenComparing(KeyOrder.UNSIGNED);
+
+  /** The keys that a run has read or written, and the prefixes that it has scanned. */
+  record Used(List<ByteString> keys, List<ByteString> prefixes) {
+    /** Leaves out what a shorter prefix covers. */
+    private List<ByteString> inOrder() {
+      return Stream.concat(keys.stream(), prefixes.stream())
+          .filter(key -> prefixes.stream().noneMatch(by -> key.startsWith(by) && !key.equals(by)))
+          .distinct()
+          .sorted(ORDER)
+          .toList();
+    }
+  }
 
   private final KeyValueStore store;
   private final long id;
@@ -45,14 +58,20 @@ public final class KeyPriorities {
    * @param runNanos how long a run and its commit take
    */
   public CompletableFuture<?> take(List<ByteString> keys, long runNanos, BooleanSupplier isOver) {
-    long needed = 2L * (keys.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
-    int millis =
-        (int) Math.min(TransactionLimits.PRIORITY_MILLIS_MAX, Math.max(MILLIS_MIN, needed));
+    return take(new Used(keys, List.of()), runNanos, isOver);
+  }
+
+  /** The same for keys and prefixes. */
+  CompletableFuture<?> take(Used used, long runNanos, BooleanSupplier isOver) {
     CompletableFuture<?> taken = CompletableFuture.completedFuture(null);
     if (id == 0) {
       return taken;
     }
-    for (ByteString key : keys.stream().distinct().sorted(ORDER).toList()) {
+    List<ByteString> keys = used.inOrder();
+    long needed = 2L * (keys.size() + 1) * TimeUnit.NANOSECONDS.toMillis(runNanos);
+    int millis =
+        (int) Math.min(TransactionLimits.PRIORITY_MILLIS_MAX, Math.max(MILLIS_MIN, needed));
+    for (ByteString key : keys) {
       taken =
           taken.thenCompose(
               any -> {
@@ -60,7 +79,7 @@ public final class KeyPriorities {
                   return CompletableFuture.completedFuture(false);
                 }
                 held.add(key);
-                return ask(key, millis);
+                return ask(key, used.prefixes().contains(key), millis);
               });
     }
     return taken.exceptionally(any -> null);
@@ -81,12 +100,18 @@ public final class KeyPriorities {
     held.clear();
     for (ByteString key : keys) {
       // In a stage, so that a wrapper's exception does not reach the caller.
-      var unused = CompletableFuture.completedFuture(key).thenCompose(each -> ask(each, 0));
+      var unused = CompletableFuture.completedFuture(key).thenCompose(each -> ask(each, false, 0));
     }
   }
 
-  private CompletableFuture<Boolean> ask(ByteString key, int millis) {
+  private CompletableFuture<Boolean> ask(ByteString key, boolean isPrefix, int millis) {
     return store.call(
-        key, () -> Requests.exists(key).setPriority(id).setPriorityMillis(millis), outcome -> true);
+        key,
+        () ->
+            Requests.exists(key)
+                .setPriority(id)
+                .setPriorityMillis(millis)
+                .setPriorityOnPrefix(isPrefix),
+        outcome -> true);
   }
 }

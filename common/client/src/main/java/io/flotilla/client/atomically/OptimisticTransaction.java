@@ -1,6 +1,5 @@
 package io.flotilla.client.atomically;
 
-import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
@@ -57,14 +56,14 @@ public final class OptimisticTransaction<T> {
   }
 
   public CompletableFuture<T> start() {
-    next(0, List.of());
+    next(0, new KeyPriorities.Used(List.of(), List.of()));
     return result;
   }
 
   /**
    * @param keys those of the previous run
    */
-  private void next(int conflicts, List<ByteString> keys) {
+  private void next(int conflicts, KeyPriorities.Used keys) {
     if (!setting
         .schedule()
         .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
@@ -77,7 +76,7 @@ public final class OptimisticTransaction<T> {
     }
   }
 
-  private void takePriorities(int conflicts, List<ByteString> keys, long id) {
+  private void takePriorities(int conflicts, KeyPriorities.Used keys, long id) {
     KeyPriorities priorities = new KeyPriorities(store, id);
     var unused =
         priorities
@@ -160,7 +159,7 @@ public final class OptimisticTransaction<T> {
                 } else {
                   shortestRunNanos =
                       Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
-                  next(conflicts + 1, keys.all());
+                  next(conflicts + 1, keys.used());
                 }
               });
     }

@@ -1,6 +1,7 @@
 package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
@@ -45,9 +46,13 @@ public final class RunKeys {
     this.stages = stages;
   }
 
-  /** The keys that the run has read or written. */
-  List<ByteString> all() {
-    return Stream.concat(reads.keySet().stream(), writes.keySet().stream()).toList();
+  KeyPriorities.Used used() {
+    return new KeyPriorities.Used(
+        Stream.concat(reads.keySet().stream(), writes.keySet().stream()).toList(),
+        pages.stream()
+            .map(page -> page.range().request().getPrefix())
+            .filter(KeySlot::hasTag)
+            .toList());
   }
 
   List<Write> writes() {

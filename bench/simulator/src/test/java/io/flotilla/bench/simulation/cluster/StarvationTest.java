@@ -13,6 +13,7 @@ import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import java.time.Duration;
@@ -80,6 +81,58 @@ final class StarvationTest {
     stop();
 
     assertThat(runs).hasValue(3);
+  }
+
+  /** The function writes in the range's shard, in its group, and in another group. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aSlowScanCommitsBesideWritersOfNewKeys(int layout) {
+    for (FlotillaClient client : clients(2)) {
+      repeat(() -> client.put(A.concat(bytes("new" + commits % 50)), A));
+      repeat(
+          () ->
+              client.transact(
+                  Transaction.always()
+                      .then(Transaction.increment(A, 1), Transaction.increment(D, 1))));
+    }
+    AtomicInteger runs = new AtomicInteger();
+    scene.await(
+        world.client.atomically(
+            tx -> {
+              runs.incrementAndGet();
+              return tx.scan(Range.prefix(A))
+                  .thenCompose(page -> after(10 * MILLI))
+                  .thenRun(() -> tx.put(List.of(A.concat(bytes("sum")), C, B).get(layout), A));
+            }));
+    stop();
+
+    assertThat(runs).hasValue(3);
+    // The commit ends the priority, long before its time is over.
+    assertThat(longestNanos).isLessThan(80 * MILLI);
+  }
+
+  @Test
+  void clientsThatScanOneRangeNeedAtMostThreeRuns() {
+    for (FlotillaClient client : clients(8)) {
+      ByteString own = A.concat(bytes("" + loops));
+      repeat(
+          () -> {
+            AtomicInteger runs = new AtomicInteger();
+            return client.atomically(
+                tx -> {
+                  mostRuns = Math.max(mostRuns, runs.incrementAndGet());
+                  return tx.scan(Range.prefix(A))
+                      .thenCompose(page -> add(tx, B))
+                      .thenRun(() -> tx.put(own, own));
+                });
+          });
+    }
+    scene.pass(SECOND / 4);
+    stop();
+
+    assertThat(mostRuns).isEqualTo(3);
+    assertThat(world.text(B)).isEqualTo("" + commits);
+    assertThat(longestNanos).isLessThan(250 * MILLI);
   }
 
   @Test
