@@ -28,6 +28,7 @@ public enum Feature {
   QUOTA(25),
   COMPACTIONS(15),
   RANGES(35),
+  LARGE_DELETES(12),
   COORDINATION(20),
   STANDBY(10),
   TRANSACT_IDS(15),
@@ -73,6 +74,7 @@ public enum Feature {
       case OLD_LEVEL -> new OldLevel(random);
       case CUTS -> new CutTakers(random);
       case RANGES -> new Ranges(random);
+      case LARGE_DELETES -> new LargeDeletes(random);
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
       case COORDINATION -> new Coordinators(random);

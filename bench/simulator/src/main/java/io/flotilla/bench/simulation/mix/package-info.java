@@ -7,6 +7,7 @@
  * Activity, Run                              the work of a feature; the parts that it uses
  * ├ Transactions, Ttls, Leases, Increments   features that add calls to the mixed load
  * ├ Ranges                                   adds range deletes and ranges in transactions
+ * ├ LargeDeletes                             deletes many keys of its own in several steps
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds

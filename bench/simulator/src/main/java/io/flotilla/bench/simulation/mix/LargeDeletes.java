@@ -1,0 +1,189 @@
+package io.flotilla.bench.simulation.mix;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.check.Check;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.bench.simulation.cluster.InterceptedRpc;
+import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.v1.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A client deletes a prefix that takes several steps, until a call succeeds. Its steps are slow,
+ * and some arrive after their call has failed. Meanwhile the fullest shard moves, and a writer adds
+ * keys.
+ */
+final class LargeDeletes implements Activity {
+  private static final long MILLI = 1_000_000;
+  private static final String PREFIX = "bulk/";
+  private static final String TAGGED = PREFIX + "{many}";
+  private static final int TAGGED_KEYS = 1_100;
+  private static final int SCATTERED_KEYS = 20;
+  private static final List<String> NEIGHBOURS = List.of("bulk.{many}", "bulk0{many}");
+  private static final Duration DEADLINE = Duration.ofSeconds(1);
+
+  /** One call, between two positions of the ledger. It has no count if it has failed. */
+  private record Call(int begin, int end, Optional<Long> count) {}
+
+  private final RandomGenerator random;
+  private final ByteString prefix;
+  private final List<Call> calls = new ArrayList<>();
+
+  /** The groups that got a step for the fullest shard. */
+  private final Set<Integer> groups = new TreeSet<>();
+
+  private long endNanos;
+  private boolean isDeleting;
+
+  LargeDeletes(RandomGenerator random) {
+    this.random = random;
+    this.prefix = bytes(random.nextBoolean() ? PREFIX : TAGGED);
+  }
+
+  @Override
+  public void prepare(Run run) {
+    Map<ByteString, ByteString> rows = new LinkedHashMap<>();
+    for (int number = 0; number < TAGGED_KEYS + SCATTERED_KEYS; number++) {
+      rows.put(bytes((number < TAGGED_KEYS ? TAGGED : PREFIX) + number), ByteString.EMPTY);
+    }
+    NEIGHBOURS.forEach(key -> rows.put(bytes(key), ByteString.EMPTY));
+    run.await(run.cluster.operator().putAll(rows));
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    endNanos = run.simulation.now() + nanos;
+    InterceptedRpc.Interceptor slow = (operation, send) -> delay(run, operation, send);
+    FlotillaClient deleter =
+        run.cluster.client("deleter", DEADLINE, rpc -> new InterceptedRpc(rpc, slow));
+    FlotillaClient writer = run.cluster.client("refiller", DEADLINE);
+    run.simulation.at(
+        random.nextLong(nanos / 2),
+        "large delete",
+        () -> {
+          isDeleting = true;
+          move(run);
+          delete(run, deleter);
+          write(run, writer);
+        });
+  }
+
+  private void delay(Run run, Operation operation, Consumer<Operation> send) {
+    if (operation.hasDeleteRange() && operation.getShard() == shard(run)) {
+      groups.add(operation.getGroup());
+      long nanosMax = random.nextInt(8) == 0 ? 2 * DEADLINE.toNanos() : 200 * MILLI;
+      run.simulation.at(random.nextLong(nanosMax), "slow step", () -> send.accept(operation));
+    } else {
+      send.accept(operation);
+    }
+  }
+
+  private void move(Run run) {
+    var admin = run.cluster.operator().admin();
+    run.then(
+        admin.query(-1),
+        answer ->
+            answer.ifPresent(
+                map -> {
+                  List<Integer> gids = List.copyOf(map.groups().keySet());
+                  var unused = admin.move(shard(run), gids.get(random.nextInt(gids.size())));
+                }));
+  }
+
+  private void delete(Run run, FlotillaClient client) {
+    int begin = position(run);
+    run.then(
+        client.deleteRange(Range.prefix(prefix)),
+        count -> {
+          calls.add(new Call(begin, position(run), count));
+          isDeleting = count.isEmpty() && run.simulation.now() < endNanos;
+          if (isDeleting) {
+            run.simulation.at(random.nextLong(1_000 * MILLI), "repeat", () -> delete(run, client));
+          }
+        });
+  }
+
+  private void write(Run run, FlotillaClient client) {
+    if (isDeleting) {
+      run.then(
+          client.put(bytes(TAGGED + random.nextInt(2 * TAGGED_KEYS)), ByteString.EMPTY),
+          any -> run.simulation.at(random.nextLong(300 * MILLI), "put", () -> write(run, client)));
+    }
+  }
+
+  @Override
+  public void finish(Run run) {
+    run.await("the large delete has ended", () -> !isDeleting);
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    long removed = 0;
+    for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
+      Map<ByteString, Change> live = new LinkedHashMap<>();
+      for (Change change : run.applied.ledger().of(shard)) {
+        if (change.key().startsWith(bytes("bulk"))) {
+          Optional.ofNullable(live.remove(change.key())).ifPresent(put -> judge(put, change));
+          change.row().ifPresent(row -> live.put(change.key(), change));
+          removed += change.row().isEmpty() ? 1 : 0;
+        }
+      }
+      live.values().forEach(put -> requireGone(put, Integer.MAX_VALUE));
+    }
+    long counted = calls.stream().flatMap(call -> call.count().stream()).reduce(0L, Long::sum);
+    boolean isAllCounted = calls.stream().allMatch(call -> call.count().isPresent());
+    Check.that(
+        isAllCounted ? counted == removed : counted <= removed,
+        "range deletes: %d keys were removed, and %d were counted",
+        removed,
+        counted);
+    run.reached("range delete of several steps", removed > TAGGED_KEYS ? 1 : 0);
+    run.reached("range delete beside a move", removed > 0 && groups.size() > 1 ? 1 : 0);
+  }
+
+  private void judge(Change put, Change next) {
+    requireGone(put, next.entry());
+    Check.that(
+        next.row().isPresent()
+            || (put.key().startsWith(prefix)
+                && calls.stream()
+                    .anyMatch(call -> call.begin() <= next.entry() && put.entry() < call.end())),
+        "range deletes: no call may remove %s",
+        put);
+  }
+
+  /** A row that lasted until the entry {@code until} must not have outlived a successful call. */
+  private void requireGone(Change put, int until) {
+    for (Call call : calls) {
+      boolean hasOutlived = put.entry() < call.begin() && until >= call.end();
+      Check.that(
+          call.count().isEmpty() || !put.key().startsWith(prefix) || !hasOutlived,
+          "range deletes: a successful call has left %s",
+          put);
+    }
+  }
+
+  private static int position(Run run) {
+    return run.applied.ledger().now().entries();
+  }
+
+  private static int shard(Run run) {
+    return KeySlot.shard(bytes(TAGGED), run.cluster.config().shards());
+  }
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}
