@@ -90,11 +90,12 @@ public final class LockCommand extends ClientCommand {
   }
 
   private int runUnder(HeldLock lock, Program program) {
-    CompletableFuture<Integer> exit = program.start(lock.token());
+    Duration grace = ttl.dividedBy(GRACES_PER_TTL);
+    CompletableFuture<Integer> exit = program.start(lock.token(), grace);
     CompletableFuture<FlotillaException> lost = lock.lost();
     Await.end(CompletableFuture.anyOf(exit, lost));
     if (!lock.isHeld()) {
-      program.end(ttl.dividedBy(GRACES_PER_TTL));
+      program.end(grace);
       throw CommandFailure.of(
           Exit.UNKNOWN,
           "the lock was lost while the command ran: %s; the command has ended",

@@ -35,36 +35,56 @@ final class Program {
     Optional.ofNullable(System.getProperty("flotilla.locale")).ifPresent(this::restoreLocale);
   }
 
-  /** The result is the exit code. */
-  synchronized CompletableFuture<Integer> start(long token) {
+  /**
+   * The result is the exit code.
+   *
+   * @param grace as for {@link #end(Duration)}, if this process is killed
+   */
+  synchronized CompletableFuture<Integer> start(long token, Duration grace) {
     if (isEnded) {
       throw CommandFailure.of(Exit.UNKNOWN, "interrupted");
     }
     builder.environment().put("FLOTILLA_LOCK_TOKEN", Long.toString(token));
+    Guard guard = new Guard(grace);
     try {
       process = Optional.of(builder.start());
     } catch (IOException refused) {
+      guard.dismiss();
       throw CommandFailure.usage("%s", Reasons.of(refused));
     }
-    return process.get().onExit().thenApply(Process::exitValue);
+    guard.watch(process.get());
+    return process
+        .get()
+        .onExit()
+        .whenComplete((ended, any) -> guard.dismiss())
+        .thenApply(Process::exitValue);
   }
 
   /** Asks the program and its children to end, and kills those that remain after {@code grace}. */
   void end(Duration grace) {
-    List<ProcessHandle> family = family();
+    end(stop(), grace);
+  }
+
+  static void end(Optional<ProcessHandle> program, Duration grace) {
+    List<ProcessHandle> family = family(program);
     family.forEach(ProcessHandle::destroy);
     CompletableFuture.allOf(
             family.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
         .completeOnTimeout(null, grace.toNanos(), TimeUnit.NANOSECONDS)
         .join();
-    Stream.concat(family().stream(), family.stream()).forEach(ProcessHandle::destroyForcibly);
+    Stream.concat(family(program).stream(), family.stream())
+        .forEach(ProcessHandle::destroyForcibly);
   }
 
-  private synchronized List<ProcessHandle> family() {
+  private synchronized Optional<ProcessHandle> stop() {
     isEnded = true;
-    return process.stream()
-        .filter(Process::isAlive)
-        .flatMap(root -> Stream.concat(Stream.of(root.toHandle()), root.descendants()))
+    return process.map(Process::toHandle);
+  }
+
+  private static List<ProcessHandle> family(Optional<ProcessHandle> program) {
+    return program.stream()
+        .filter(ProcessHandle::isAlive)
+        .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
         .toList();
   }
 

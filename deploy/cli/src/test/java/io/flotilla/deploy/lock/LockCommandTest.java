@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.cli.Flotilla;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -77,5 +79,33 @@ final class LockCommandTest {
     // A killed child may stay as a zombie, which has no command.
     ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
         .ifPresent(child -> assertThat(child.info().command()).isEmpty());
+  }
+
+  @Test
+  void theCommandAndItsChildrenEndWhenFlotillaIsKilled() throws Exception {
+    Path pid = temp.resolve("orphan");
+    String script = "trap '' TERM; sleep 120 & echo $! > \"$0.new\"; mv \"$0.new\" \"$0\"; wait";
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Flotilla.class.getName());
+    builder.command().addAll(List.of("lock", "d", "--", "sh", "-c", script, pid.toString()));
+    builder.environment().put("FLOTILLA_ENDPOINTS", node.endpoint());
+    Process flotilla = builder.start();
+    while (!Files.exists(pid) && flotilla.isAlive()) {
+      Await.pause(10);
+    }
+    ProcessHandle child =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+
+    flotilla.destroyForcibly().waitFor();
+
+    for (int look = 0; look < 6_000 && child.info().command().isPresent(); look++) {
+      Await.pause(10);
+    }
+    assertThat(child.info().command()).isEmpty();
   }
 }
