@@ -1,4 +1,13 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Secrets;
+import io.flotilla.v1.UserChange;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.flotilla.client.KeyValueStore;
@@ -64,16 +73,46 @@ class StarterTest {
   @Test
   void thePropertiesConnectByTls() {
     try (ConfigurableApplicationContext secure =
-        SpringApplication.run(
-            Application.class,
-            "--flotilla.endpoints=" + System.getProperty("secure.endpoint"),
-            "--flotilla.deadline=1m",
-            "--flotilla.ca=" + ApplicationTest.CERTS.resolve("ca.crt"),
+        start(
             "--flotilla.cert=" + ApplicationTest.CERTS.resolve("admin.crt"),
             "--flotilla.key=" + ApplicationTest.CERTS.resolve("admin.key"))) {
       BlockingStore<String, String> own = secure.getBean(KeyValueStore.class).blocking();
       own.put("boot", "connected");
       assertEquals(Optional.of("connected"), own.get("boot"));
     }
+  }
+
+  @Test
+  void thePropertiesLogInByPasswordAndByToken() {
+    // All rows share the server.
+    String user = "boot" + ProcessHandle.current().pid();
+    SecureRandom random = new SecureRandom();
+    String token = Secrets.newToken(random);
+    try (FlotillaClient admin = FlotillaClient.connect(ApplicationTest.secure())) {
+      UserChange.Builder change = UserChange.newBuilder().setName(user);
+      change
+          .getAddBuilder()
+          .setPassword(Secrets.hashPassword(ByteString.copyFromUtf8("sesame"), random));
+      admin.admin().changeUser(change.build()).join();
+      change.setToken(Secrets.describe(token, Instant.now(), Duration.ofHours(1)));
+      admin.admin().changeUser(change.build()).join();
+    }
+
+    assertEquals(user, whoIs("--flotilla.user=" + user, "--flotilla.password=sesame"));
+    assertEquals(user, whoIs("--flotilla.token=" + token));
+  }
+
+  private static String whoIs(String... login) {
+    try (ConfigurableApplicationContext secure = start(login)) {
+      return secure.getBean(FlotillaClient.class).admin().self().join().orElseThrow().getName();
+    }
+  }
+
+  private static ConfigurableApplicationContext start(String... login) {
+    List<String> arguments = new ArrayList<>(List.of(login));
+    arguments.add("--flotilla.endpoints=" + System.getProperty("secure.endpoint"));
+    arguments.add("--flotilla.deadline=1m");
+    arguments.add("--flotilla.ca=" + ApplicationTest.CERTS.resolve("ca.crt"));
+    return SpringApplication.run(Application.class, arguments.toArray(String[]::new));
   }
 }

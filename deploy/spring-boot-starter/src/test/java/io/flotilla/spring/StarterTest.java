@@ -4,9 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.testkit.FakeFlotilla;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.TracerProvider;
+import io.opentelemetry.context.propagation.ContextPropagators;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -67,6 +77,40 @@ final class StarterTest {
               store.advance(Duration.ofHours(1));
               assertThat(other.get(1)).isNull();
             });
+  }
+
+  @Test
+  void callsBecomeSpansOfTheApplicationsOpenTelemetry() throws IOException {
+    List<String> spans = new CopyOnWriteArrayList<>();
+    Tracer tracer =
+        name -> {
+          spans.add(name);
+          return OpenTelemetry.noop().getTracer("test").spanBuilder(name);
+        };
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      runner
+          .withPropertyValues("flotilla.endpoints=127.0.0.1:" + silent.getLocalPort())
+          .withBean(OpenTelemetry.class, () -> new OneTracer(tracer))
+          .run(context -> context.getBean(KeyValueStore.class).get("key").cancel(false));
+    }
+    assertThat(spans).containsExactly("get");
+  }
+
+  private record OneTracer(Tracer tracer) implements OpenTelemetry {
+    @Override
+    public Tracer getTracer(String scope) {
+      return tracer;
+    }
+
+    @Override
+    public TracerProvider getTracerProvider() {
+      return TracerProvider.noop();
+    }
+
+    @Override
+    public ContextPropagators getPropagators() {
+      return ContextPropagators.noop();
+    }
   }
 
   @Test
