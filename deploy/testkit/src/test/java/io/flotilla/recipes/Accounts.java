@@ -1,20 +1,18 @@
 package io.flotilla.recipes;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
-
 import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.TransactionScope;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Tx;
 
 /** Transfers between accounts in any shards, without overdrafts. */
 record Accounts(KeyValueStore store) {
   void deposit(String account, long amount) {
-    store.increment(copyFromUtf8(key(account)), amount).join();
+    numbers().increment(key(account), amount);
   }
 
   long balance(String account) {
-    return number(store.get(key(account)).join());
+    return numbers().get(key(account)).orElse(0L);
   }
 
   /**
@@ -26,39 +24,27 @@ record Accounts(KeyValueStore store) {
       throw new IllegalArgumentException("a transfer needs two accounts and a positive amount");
     }
     String receipt = "receipt/" + id;
-    return store
-        .atomically(
-            tx ->
-                tx.get(receipt)
-                    .thenCompose(
-                        done ->
-                            done.isPresent()
-                                ? CompletableFuture.completedFuture(true)
-                                : move(tx, receipt, key(from), key(to), amount)))
-        .join();
+    return numbers()
+        .atomically(tx -> tx.get(receipt).isPresent() || move(tx, receipt, from, to, amount));
   }
 
-  private static CompletableFuture<Boolean> move(
-      TransactionScope tx, String receipt, String from, String to, long amount) {
-    return tx.get(from)
-        .thenCombine(
-            tx.get(to),
-            (source, destination) -> {
-              if (number(source) < amount) {
-                return false;
-              }
-              tx.put(from, Long.toString(number(source) - amount));
-              tx.put(to, Long.toString(Math.addExact(number(destination), amount)));
-              tx.put(receipt, Long.toString(amount));
-              return true;
-            });
+  private static boolean move(
+      Tx<String, Long> tx, String receipt, String from, String to, long amount) {
+    long available = tx.get(key(from)).orElse(0L);
+    if (available < amount) {
+      return false;
+    }
+    tx.put(key(from), available - amount);
+    tx.increment(key(to), amount);
+    tx.put(receipt, amount);
+    return true;
+  }
+
+  private BlockingStore<String, Long> numbers() {
+    return store.blocking().typed("", Codec.TEXT, Codec.LONG);
   }
 
   private static String key(String account) {
     return "account/" + account;
-  }
-
-  private static long number(Optional<String> value) {
-    return value.map(Long::parseLong).orElse(0L);
   }
 }

@@ -3,24 +3,19 @@ package io.flotilla.recipes;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
-import io.flotilla.client.TransactionScope;
+import io.flotilla.client.blocking.Tx;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 
 /** Messages that are stored with the change they announce, and then published in commit order. */
 record Outbox(KeyValueStore store, String name) {
-  /** Adds a message to the caller's transaction. Chain several with {@code thenCompose}. */
-  CompletableFuture<Void> add(TransactionScope tx, String message) {
+  /** Adds a message to the caller's transaction. */
+  void add(Tx<String, String> tx, String message) {
     String counter = "{" + name + "}/last";
-    return tx.get(counter)
-        .thenAccept(
-            last -> {
-              long number = last.map(Long::parseLong).orElse(0L) + 1;
-              tx.put(counter, Long.toString(number));
-              tx.put(messages() + String.format(Locale.ROOT, "%019d", number), message);
-            });
+    long number = tx.get(counter).map(Long::parseLong).orElse(0L) + 1;
+    tx.put(counter, Long.toString(number));
+    tx.put(messages() + String.format(Locale.ROOT, "%019d", number), message);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.flotilla.recipes;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -161,15 +160,22 @@ final class RecipesTest {
       concurrently(
           number ->
               store
-                  .atomically(
+                  .blocking()
+                  .runAtomically(
                       tx -> {
-                        tx.append(copyFromUtf8("order log"), copyFromUtf8("order" + number));
-                        return outbox.add(tx, "order" + number);
-                      })
-                  .join());
+                        tx.append("order log", "order" + number);
+                        outbox.add(tx, "order" + number);
+                      }));
       assertThatThrownBy(
-              store.atomically(tx -> outbox.add(tx, "aborted").thenRun(Recipes::crash))::join)
-          .hasMessageContaining("crash");
+              () ->
+                  store
+                      .blocking()
+                      .runAtomically(
+                          tx -> {
+                            outbox.add(tx, "aborted");
+                            crash();
+                          }))
+          .hasMessage("crash");
       assertThatThrownBy(() -> outbox.relay((message, number) -> crash())).hasMessage("crash");
 
       StringBuilder published = new StringBuilder();
