@@ -1,17 +1,17 @@
 package io.flotilla.client;
 
-import java.util.ArrayList;
-import io.flotilla.v1.DeleteRangeRequest;
-import io.flotilla.v1.DeleteRangeResponse;
-import io.flotilla.v1.Outcome;
 import static io.flotilla.client.FakeCluster.SECOND;
 import static io.flotilla.client.FakeCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.v1.DeleteRangeRequest;
+import io.flotilla.v1.DeleteRangeResponse;
+import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -31,6 +31,9 @@ public final class RangeDelete {
   /** More would delay other callers, because a step occupies the main loop of each replica. */
   private static final int SHARDS_AT_ONCE = 2;
 
+  /** A range without a tag is not atomic, so its steps are shorter, and delay other calls less. */
+  private static final int UNTAGGED_KEYS = 500;
+
   /** Steps that remove few keys cost little, so each shard that has so few adds a lane. */
   private static final int FEW_KEYS = 100;
 
@@ -79,8 +82,8 @@ public final class RangeDelete {
     ByteString prefix =
         RangeRequests.tagged(request.getPrefix(), request.getFrom(), request.getTo());
     DeleteRangeRequest.Builder first = request.toBuilder().setPrefix(prefix);
-    first.getStepBuilder().setIfUnchanged(true);
     boolean hasTag = KeySlot.hasTag(prefix);
+    first.getStepBuilder().setIfUnchanged(true).setKeysMax(hasTag ? 0 : UNTAGGED_KEYS);
     new Lane(first.build(), hasTag ? prefix : KeySlot.keyIn(0), !hasTag).run();
     return result;
   }

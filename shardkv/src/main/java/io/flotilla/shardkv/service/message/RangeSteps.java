@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.shardkv.rules.Answer;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -15,9 +14,6 @@ import java.util.Optional;
 
 /** Validates the steps of range deletes, and converts them and their answers. Pure. */
 public final class RangeSteps {
-  /** A range without a tag is not atomic, so its steps are shorter, and delay other calls less. */
-  private static final int UNTAGGED_ROWS = 500;
-
   private RangeSteps() {}
 
   static Optional<String> problemOf(DeleteRangeRequest request) {
@@ -32,11 +28,12 @@ public final class RangeSteps {
   /** The command for a valid step. */
   public static KvCommand.DeleteRange command(Operation operation) {
     DeleteRangeRequest request = operation.getDeleteRange();
+    int asked = request.getStep().getKeysMax();
     return new KvCommand.DeleteRange(
         operation.getShard(),
         TransactionIntake.id(operation.getOp()),
         KeyRange.of(request.getPrefix(), request.getFrom(), request.getTo()),
-        KeySlot.hasTag(request.getPrefix()) ? Limits.RANGE_ROWS_MAX : UNTAGGED_ROWS,
+        asked > 0 ? Math.min(asked, Limits.RANGE_ROWS_MAX) : Limits.RANGE_ROWS_MAX,
         request.getStep().getCeiling(),
         request.getStep().getIfUnchanged());
   }

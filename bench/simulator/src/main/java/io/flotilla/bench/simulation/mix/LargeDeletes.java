@@ -3,7 +3,9 @@ package io.flotilla.bench.simulation.mix;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.InterceptedRpc;
+import io.flotilla.bench.simulation.fault.FaultKind;
 import io.flotilla.bench.simulation.model.Ledger.Change;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaClient;
@@ -29,10 +31,11 @@ final class LargeDeletes implements Activity {
   private static final long MILLI = 1_000_000;
   private static final String PREFIX = "bulk/";
   private static final String TAGGED = PREFIX + "{many}";
-  private static final int TAGGED_KEYS = 1_100;
-  private static final int SCATTERED_KEYS = 20;
+  private static final int TAGGED_KEYS = 30;
+  private static final int STEP_KEYS = 3;
+  private static final int SCATTERED_KEYS = 10;
   private static final List<String> NEIGHBOURS = List.of("bulk.{many}", "bulk0{many}");
-  private static final Duration DEADLINE = Duration.ofSeconds(1);
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   /** One call, between two positions of the ledger. It has no count if it has failed. */
   private record Call(int begin, int end, Optional<Long> count) {}
@@ -82,24 +85,29 @@ final class LargeDeletes implements Activity {
 
   private void delay(Run run, Operation operation, Consumer<Operation> send) {
     if (operation.hasDeleteRange() && operation.getShard() == shard(run)) {
+      // A shard of thousands of keys would hardly move in the small pieces of a simulation.
+      Operation.Builder small = operation.toBuilder();
+      small.getDeleteRangeBuilder().getStepBuilder().setKeysMax(STEP_KEYS);
       groups.add(operation.getGroup());
-      long nanosMax = random.nextInt(8) == 0 ? 2 * DEADLINE.toNanos() : 200 * MILLI;
-      run.simulation.at(random.nextLong(nanosMax), "slow step", () -> send.accept(operation));
+      long nanosMax = random.nextInt(16) == 0 ? 2 * DEADLINE.toNanos() : 400 * MILLI;
+      run.simulation.at(random.nextLong(nanosMax), "slow step", () -> send.accept(small.build()));
     } else {
       send.accept(operation);
     }
   }
 
   private void move(Run run) {
-    var admin = run.cluster.operator().admin();
-    run.then(
-        admin.query(-1),
-        answer ->
-            answer.ifPresent(
-                map -> {
-                  List<Integer> gids = List.copyOf(map.groups().keySet());
-                  var unused = admin.move(shard(run), gids.get(random.nextInt(gids.size())));
-                }));
+    ShardMap map = run.truth.controller().orElseThrow().map();
+    List<Integer> others =
+        map.groups().keySet().stream()
+            .filter(gid -> gid != map.shard(shard(run)).target())
+            .toList();
+    if (!others.isEmpty()
+        && run.exclusions.has(FaultKind.MOVES)
+        && run.simulation.now() < endNanos) {
+      int gid = others.get(random.nextInt(others.size()));
+      var unused = run.cluster.operator().admin().move(shard(run), gid);
+    }
   }
 
   private void delete(Run run, FlotillaClient client) {
@@ -119,7 +127,8 @@ final class LargeDeletes implements Activity {
     if (isDeleting) {
       run.then(
           client.put(bytes(TAGGED + random.nextInt(2 * TAGGED_KEYS)), ByteString.EMPTY),
-          any -> run.simulation.at(random.nextLong(300 * MILLI), "put", () -> write(run, client)));
+          any ->
+              run.simulation.at(random.nextLong(1_000 * MILLI), "put", () -> write(run, client)));
     }
   }
 
@@ -149,7 +158,7 @@ final class LargeDeletes implements Activity {
         "range deletes: %d keys were removed, and %d were counted",
         removed,
         counted);
-    run.reached("range delete of several steps", removed > TAGGED_KEYS ? 1 : 0);
+    run.reached("range delete of several steps", removed > SCATTERED_KEYS + STEP_KEYS ? 1 : 0);
     run.reached("range delete beside a move", removed > 0 && groups.size() > 1 ? 1 : 0);
   }
 
