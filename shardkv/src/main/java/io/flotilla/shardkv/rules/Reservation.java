@@ -84,9 +84,11 @@ public record Reservation(
 
   /** After a forced recovery. The writer is fenced, so that it learns of the loss. */
   Reservation recovered() {
-    return use == Use.FREE
-        ? this
-        : new Reservation(use, writer + 1, Content.RECOVERED, momentMillis, memo);
+    // SAFETY a-recovered-standby-is-marked: its mirror would never send the lost changes again
+    if (use != Use.FREE) {
+      return new Reservation(use, writer + 1, Content.RECOVERED, momentMillis, memo);
+    }
+    return this;
   }
 
   ByteString encode() {

@@ -97,9 +97,7 @@ public final class ReservationRows {
 
   /** A row of the session table as a forced recovery imports it. */
   static ByteString recovered(ByteString key, ByteString value) {
-    // SAFETY a-recovered-standby-is-marked: its mirror would never send the lost changes again
-    boolean isReservation = key.equals(key(RESERVATION));
-    return isReservation
+    return key.equals(key(RESERVATION))
         ? Reservation.decode(value).map(found -> found.recovered().encode()).orElse(value)
         : value;
   }

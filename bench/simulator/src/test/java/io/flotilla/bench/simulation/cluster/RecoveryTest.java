@@ -76,6 +76,7 @@ final class RecoveryTest {
 
     outage.await(outage.client.put(key, "after"));
     assertThat(read(bytes(key)).version()).isGreaterThan(before).isGreaterThan(floor);
+    assertThat(outage.await(reservations.look()).isRecovered()).isFalse();
   }
 
   @Test
