@@ -1,19 +1,19 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Secrets;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.testkit.FlotillaCluster;
 import io.flotilla.v1.UserChange;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.blocking.BlockingStore;
-import io.flotilla.testkit.FlotillaCluster;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
