@@ -110,6 +110,7 @@ public final class MethodRights {
         "Feed");
     add(MethodRights::node, INTERNAL + "Kv", "Execute");
     add(MethodRights::node, INTERNAL + "Clock", "Read");
+    add(MethodRights::node, INTERNAL + "RedisCluster", "Describe");
     add(this::cut, INTERNAL + "Cuts", "Take");
     add(MethodRights::node, INTERNAL + "Cuts", "Coordinate", "Round");
   }

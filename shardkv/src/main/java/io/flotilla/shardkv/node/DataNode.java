@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.node;
 
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WallClock;
@@ -36,6 +37,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** A running data node: follows the map and serves the groups assigned to it. Owned by the loop. */
 public final class DataNode {
@@ -54,6 +56,7 @@ public final class DataNode {
   private final ViewPins pins;
   private final PlainViews views;
   private final TimeCheck time;
+  private final Supplier<FlotillaClient> localClients;
 
   private DataNode(
       NodeAccess node,
@@ -102,7 +105,12 @@ public final class DataNode {
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
-    new KvService(seams.loop(), seams.rpc(), operations, scans).bind(seams.server());
+    KvService kv = new KvService(seams.loop(), seams.rpc(), operations, scans);
+    kv.bind(seams.server());
+    Rpc local = kv.withoutSocketTo(node.config().clientAddress());
+    this.localClients =
+        () ->
+            FlotillaClient.over(new ClientSeams(seams.loop(), local, seams.random()), clientConfig);
     new ReplicaService(seams.loop(), node.host(), operations, chains).bind(seams.server());
     new TransferService(seams.loop(), operations).bind(seams.server());
     new MembersService(seams.loop(), operations).bind(seams.server());
@@ -161,6 +169,11 @@ public final class DataNode {
   /** The replicas here and what they serve; for invariants and status. */
   public Operations operations() {
     return operations;
+  }
+
+  /** A new client with this node's rights, on its loop. The caller closes it. */
+  public FlotillaClient openClient() {
+    return localClients.get();
   }
 
   /** What is wrong with the time here. */

@@ -15,12 +15,14 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -95,7 +97,11 @@ public final class SocketStream implements ByteStream {
 
   @Override
   public void pause(boolean isPaused) {
-    channel.config().setAutoRead(!isPaused);
+    // After the end of the input, Netty has taken the socket out of epoll and fails to add it
+    // again.
+    if (!((DuplexChannel) channel).isInputShutdown()) {
+      channel.config().setAutoRead(!isPaused);
+    }
   }
 
   @Override
@@ -204,7 +210,9 @@ public final class SocketStream implements ByteStream {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      if (!(cause instanceof IOException || cause instanceof DecoderException)) {
+      if (!(cause instanceof IOException
+          || cause instanceof UncheckedIOException
+          || cause instanceof DecoderException)) {
         LOG.error("closing the connection of {}", connection.from(), cause);
       }
       abort();

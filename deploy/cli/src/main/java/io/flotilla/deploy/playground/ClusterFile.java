@@ -30,6 +30,8 @@ final class ClusterFile {
       json.writeStartObject();
       texts(json, "endpoints", layout.endpoints());
       texts(json, "admin", layout.admins());
+      texts(json, "redis", layout.redis());
+      texts(json, "redis_cluster", layout.redisCluster());
       if (layout.isSecure()) {
         json.writeBooleanField("secure", true);
       }

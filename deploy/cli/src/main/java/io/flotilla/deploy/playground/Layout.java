@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
  * @param basePort node i: clients at base + i, admin at base + 100 + i, peers at base + 200 + i
  * @param isSecure whether the nodes require TLS
  * @param settings further YAML sections for every node
+ * @param hasRedis whether node i has the two faces of the Redis port, at base + 300 + i and base +
+ *     400 + i
  */
 record Layout(
     int nodes,
@@ -33,7 +35,8 @@ record Layout(
     Path dir,
     int basePort,
     boolean isSecure,
-    String settings) {
+    String settings,
+    boolean hasRedis) {
   /** Settings that keep changes on disk, so that a feed resumes after restarts. */
   static final String FEED_HISTORY = "feed:\n  history-size: 256MiB\n";
 
@@ -41,6 +44,8 @@ record Layout(
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;
   private static final int PEER_OFFSET = 200;
+  private static final int REDIS_OFFSET = 300;
+  private static final int REDIS_CLUSTER_OFFSET = 400;
   private static final int PORT_MAX = 65_535;
 
   Layout {
@@ -58,10 +63,23 @@ record Layout(
       throw CommandFailure.usage(
           "--shards must be a power of two up to %d, not %d", KeySlot.SLOTS, shards);
     }
-    if (basePort < 0 || basePort + PEER_OFFSET + nodes > PORT_MAX) {
-      throw CommandFailure.usage(
-          "--base-port must be 0 to %d, not %d", PORT_MAX - PEER_OFFSET - nodes, basePort);
+    int baseMax = PORT_MAX - (hasRedis ? REDIS_CLUSTER_OFFSET : PEER_OFFSET) - nodes;
+    if (basePort < 0 || basePort > baseMax) {
+      throw CommandFailure.usage("--base-port must be 0 to %d, not %d", baseMax, basePort);
     }
+  }
+
+  /** A playground without the Redis port. */
+  Layout(
+      int nodes,
+      int groups,
+      int replicas,
+      int shards,
+      Path dir,
+      int basePort,
+      boolean isSecure,
+      String settings) {
+    this(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, false);
   }
 
   /** A playground with the default settings. */
@@ -77,12 +95,24 @@ record Layout(
 
   /** The same in another directory. */
   Layout in(Path home) {
-    return new Layout(nodes, groups, replicas, shards, home, basePort, isSecure, settings);
+    return new Layout(
+        nodes, groups, replicas, shards, home, basePort, isSecure, settings, hasRedis);
   }
 
   /** The same with one more node. */
   Layout grown() {
-    return new Layout(nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings);
+    return new Layout(
+        nodes + 1, groups, replicas, shards, dir, basePort, isSecure, settings, hasRedis);
+  }
+
+  /** The same with the Redis port. */
+  Layout withRedis() {
+    return new Layout(nodes, groups, replicas, shards, dir, basePort, isSecure, settings, true);
+  }
+
+  /** Whether the base port leaves room for the Redis port. */
+  boolean canHaveRedis() {
+    return basePort + REDIS_CLUSTER_OFFSET + nodes <= PORT_MAX;
   }
 
   /** Ids of all nodes. */
@@ -97,7 +127,17 @@ record Layout(
 
   /** Admin addresses in node order. */
   List<String> admins() {
-    return nodeIds().stream().map(node -> HOST + (basePort + ADMIN_OFFSET + node)).toList();
+    return addresses(ADMIN_OFFSET);
+  }
+
+  /** The addresses that look like one Redis, in node order; empty without the Redis port. */
+  List<String> redis() {
+    return hasRedis ? addresses(REDIS_OFFSET) : List.of();
+  }
+
+  /** The same for those that look like Redis Cluster. */
+  List<String> redisCluster() {
+    return hasRedis ? addresses(REDIS_CLUSTER_OFFSET) : List.of();
   }
 
   /** The URL of a node's admin page. */
@@ -107,8 +147,12 @@ record Layout(
 
   /** Every port a server will open. */
   List<Integer> ports() {
+    List<Integer> offsets =
+        hasRedis
+            ? List.of(0, ADMIN_OFFSET, PEER_OFFSET, REDIS_OFFSET, REDIS_CLUSTER_OFFSET)
+            : List.of(0, ADMIN_OFFSET, PEER_OFFSET);
     return nodeIds().stream()
-        .flatMap(node -> List.of(0, ADMIN_OFFSET, PEER_OFFSET).stream().map(o -> o + node))
+        .flatMap(node -> offsets.stream().map(o -> o + node))
         .map(offset -> basePort + offset)
         .toList();
   }
@@ -172,7 +216,7 @@ record Layout(
           client: %s
           peer: %s
           admin: %s
-        controllers:
+        %scontrollers:
         %s%s\
         """,
         node,
@@ -181,8 +225,21 @@ record Layout(
         client(node),
         HOST + peerPort(node),
         HOST + (basePort + ADMIN_OFFSET + node),
+        hasRedis ? redisLines(node) : "",
         controllers,
         (isSecure ? tlsSection(node) : "") + settings);
+  }
+
+  private String redisLines(int node) {
+    return "  redis: "
+        + redis().get(node - 1)
+        + "\n  redis-cluster: "
+        + redisCluster().get(node - 1)
+        + "\n";
+  }
+
+  private List<String> addresses(int offset) {
+    return nodeIds().stream().map(node -> HOST + (basePort + offset + node)).toList();
   }
 
   private String tlsSection(int node) {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
@@ -103,10 +104,11 @@ final class Playground implements AutoCloseable {
           .out()
           .printf(
               Locale.ROOT,
-              "  node %d: clients %s, admin %s%n",
+              "  node %d: clients %s, admin %s%s%n",
               node,
               layout.endpoints().get(at),
-              layout.adminUrl(node));
+              layout.adminUrl(node),
+              layout.hasRedis() ? ", Redis " + layout.redis().get(at) : "");
     }
     String first = layout.endpoints().get(0);
     shell.out().println("try:");
@@ -116,6 +118,14 @@ final class Playground implements AutoCloseable {
     shell.out().printf(Locale.ROOT, "  %s put greeting hello --endpoints %s%n", command, first);
     shell.out().printf(Locale.ROOT, "  %s get greeting --endpoints %s%n", command, first);
     shell.out().printf(Locale.ROOT, "  %s ctl status --endpoints %s%n", command, first);
+    if (layout.hasRedis()) {
+      String login =
+          " --tls --cacert \"$FLOTILLA_CA\" --cert \"$FLOTILLA_CERT\" --key \"$FLOTILLA_KEY\"";
+      int port = HostPort.parse(layout.redis().get(0)).port();
+      shell
+          .out()
+          .println("  redis-cli -p " + port + (layout.isSecure() ? login : "") + " get greeting");
+    }
     if (layout.isSecure()) {
       shell
           .out()

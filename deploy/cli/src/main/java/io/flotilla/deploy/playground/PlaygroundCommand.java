@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
     name = "playground",
     description =
         "Start a whole cluster on 127.0.0.1. Node i has its clients at base-port + i,"
-            + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i. INT"
+            + " its admin page at base-port + 100 + i, its peers at base-port + 200 + i, and its"
+            + " Redis port at base-port + 300 + i, or + 400 + i for cluster clients. INT"
             + " or TERM stops it; a restart on the same directory keeps the data.")
 public final class PlaygroundCommand extends FlotillaCommand {
   @Option(names = "--nodes", paramLabel = "N", description = "Nodes (default 3).")
@@ -100,7 +101,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
     // Made only now: wrong usage must not leave directories behind.
     Path home =
         dir.isPresent() ? named : Files.createTempDirectory("flotilla-playground-").toRealPath();
-    Layout layout = checked.in(home);
+    Layout layout = withRedisIfPossible(checked.in(home));
     Servers servers =
         inProcess ? new InProcessServers(layout, shell()) : new ProcessServers(layout, shell());
     try (Playground playground = new Playground(layout, servers, dir.isEmpty());
@@ -118,6 +119,20 @@ public final class PlaygroundCommand extends FlotillaCommand {
       }
       return verdict;
     }
+  }
+
+  /** The Redis port is an extra, so a playground that has its other ports starts without it. */
+  private Layout withRedisIfPossible(Layout plain) {
+    if (Playground.portInUse(plain).isPresent()) {
+      return plain;
+    }
+    if (plain.canHaveRedis() && Playground.portInUse(plain.withRedis()).isEmpty()) {
+      return plain.withRedis();
+    }
+    shell()
+        .say(
+            "playground: the Redis port is off, because base-port + 300 + i or + 400 + i is not free");
+    return plain;
   }
 
   private static void sleepForEver() {

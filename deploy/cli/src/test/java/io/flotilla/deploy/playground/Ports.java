@@ -22,8 +22,8 @@ public final class Ports {
   /** A base port whose playground ports are free. */
   public static int base(int nodes) {
     while (true) {
-      int base = FIRST + ThreadLocalRandom.current().nextInt(SPAN / 100 - 2) * 100;
-      Layout layout = new Layout(nodes, 1, 1, 1, Path.of("/"), base);
+      int base = FIRST + ThreadLocalRandom.current().nextInt(SPAN / 100 - 4) * 100;
+      Layout layout = new Layout(nodes, 1, 1, 1, Path.of("/"), base).withRedis();
       if (layout.ports().stream().allMatch(Ports::isFree)) {
         return base;
       }

@@ -48,7 +48,10 @@ final class ConfigCheck {
     List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
     requireMatch(node, roles, controllers);
     Optional<TlsConfig> tls = TlsConfig.read(settings);
-    Listen listen = listen(tls.filter(TlsConfig::isRequired).isPresent());
+    boolean mayBePublic =
+        settings.flag(Keys.INSECURE) || tls.filter(TlsConfig::isRequired).isPresent();
+    Map<Integer, Keys> taken = new TreeMap<>();
+    Listen listen = listen(taken, mayBePublic);
     Advertised advertised =
         new Advertised(
             advertised(Keys.ADVERTISE_CLIENT, listen.client()),
@@ -67,6 +70,7 @@ final class ConfigCheck {
         listen,
         tls,
         advertised,
+        redis(advertised, roles, taken, mayBePublic),
         controllers,
         placement(),
         users(),
@@ -210,7 +214,7 @@ final class ConfigCheck {
     return roles;
   }
 
-  private Listen listen(boolean requiresTls) throws ConfigException {
+  private Listen listen(Map<Integer, Keys> taken, boolean mayBePublic) throws ConfigException {
     Listen listen =
         new Listen(
             settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT),
@@ -218,12 +222,24 @@ final class ConfigCheck {
             settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT),
             loginLimits(),
             settings.find(Keys.REFLECTION).isEmpty() || settings.flag(Keys.REFLECTION));
-    boolean mayBePublic = settings.flag(Keys.INSECURE) || requiresTls;
-    Map<Integer, Keys> taken = new TreeMap<>();
     claim(taken, Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
     claim(taken, Keys.LISTEN_PEER, listen.peer(), mayBePublic);
     claim(taken, Keys.LISTEN_ADMIN, listen.admin(), mayBePublic);
     return listen;
+  }
+
+  private RedisConfig redis(
+      Advertised advertised, List<Role> roles, Map<Integer, Keys> taken, boolean mayBePublic)
+      throws ConfigException {
+    String host = HostPort.parse(advertised.client()).host();
+    RedisConfig redis = RedisConfig.read(settings, host, roles.contains(Role.DATA));
+    if (redis.single().isPresent()) {
+      claim(taken, Keys.LISTEN_REDIS, redis.single().get(), mayBePublic);
+    }
+    if (redis.cluster().isPresent()) {
+      claim(taken, Keys.LISTEN_REDIS_CLUSTER, redis.cluster().get(), mayBePublic);
+    }
+    return redis;
   }
 
   private LoginLimits loginLimits() throws ConfigException {

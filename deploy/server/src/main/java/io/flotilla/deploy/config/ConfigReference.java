@@ -52,6 +52,10 @@ public final class ConfigReference {
       case REFLECTION -> listen.hasReflection();
       case LISTEN_PEER -> listen.peer();
       case LISTEN_ADMIN -> listen.admin();
+      case LISTEN_REDIS -> config.redis().single().map(HostPort::toString).orElse("off");
+      case LISTEN_REDIS_CLUSTER -> config.redis().cluster().map(HostPort::toString).orElse("off");
+      case ADVERTISE_REDIS_CLUSTER ->
+          config.redis().advertised().map(HostPort::toString).orElse("");
       case ADVERTISE_CLIENT -> config.advertised().client();
       case ADVERTISE_PEER -> config.advertised().peer();
       case ADVERTISE_ADMIN_HOSTS -> config.advertised().adminHosts();
@@ -87,7 +91,9 @@ public final class ConfigReference {
       case TLS_MODE -> config.tls().map(TlsConfig::mode).orElse("");
       case INSECURE ->
           !config.requiresTls()
-              && !Stream.of(listen.client(), listen.peer(), listen.admin())
+              && !Stream.concat(
+                      Stream.of(listen.client(), listen.peer(), listen.admin()),
+                      config.redis().addresses())
                   .allMatch(HostPort::isLoopback);
       // The profile shows in heartbeat and election.
       case PROFILE -> "";

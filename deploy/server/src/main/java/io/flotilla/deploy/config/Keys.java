@@ -56,12 +56,28 @@ public enum Keys {
       Kind.TEXT,
       "127.0.0.1:7201",
       "The HTTP address of the page, metrics and probes."),
+  LISTEN_REDIS(
+      "listen.redis",
+      Kind.TEXT,
+      "off",
+      "The address at which a node with the role `data` looks like one Redis server, and takes every key."),
+  LISTEN_REDIS_CLUSTER(
+      "listen.redis-cluster",
+      Kind.TEXT,
+      "off",
+      "The address at which it looks like a node of Redis Cluster, and sends clients to the leaders."),
   ADVERTISE_CLIENT(
       "advertise.client",
       Kind.TEXT,
       "(listen.client)",
       "The client address as others reach it. Required when listening on 0.0.0.0."),
   ADVERTISE_PEER("advertise.peer", Kind.TEXT, "(listen.peer)", "The same for the peer address."),
+  ADVERTISE_REDIS_CLUSTER(
+      "advertise.redis-cluster",
+      Kind.TEXT,
+      "(listen.redis-cluster)",
+      "Where Redis Cluster clients are sent. For 0.0.0.0, the default has the host of"
+          + " `advertise.client`."),
   ADVERTISE_ADMIN_HOSTS(
       "advertise.admin-hosts",
       Kind.LIST,

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param listen where it listens
  * @param tls its certificates; empty without TLS
  * @param advertised where others reach it
+ * @param redis its Redis port
  * @param controllers client addresses of the nodes that hold the controller, by node id
  * @param placement its settings for automatic placement
  * @param users its settings for users
@@ -46,6 +47,7 @@ public record ServerConfig(
     Listen listen,
     Optional<TlsConfig> tls,
     Advertised advertised,
+    RedisConfig redis,
     Map<Integer, HostPort> controllers,
     PlacementConfig placement,
     UsersConfig users,

@@ -17,7 +17,7 @@ final class ClientBudget {
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_connections",
-        "Open connections of the client port.",
+        "Open connections of the client port and the Redis port.",
         budget::connections);
     SystemMetrics.gauge(
         registry,

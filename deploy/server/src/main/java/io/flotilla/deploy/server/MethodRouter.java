@@ -23,6 +23,7 @@ import io.flotilla.internal.v1.Move;
 import io.flotilla.internal.v1.NodeOuterClass;
 import io.flotilla.internal.v1.PinProto;
 import io.flotilla.internal.v1.RebuildOuterClass;
+import io.flotilla.internal.v1.RedisProto;
 import io.flotilla.internal.v1.TimeProto;
 import io.flotilla.internal.v1.TransactionsOuterClass;
 import io.flotilla.shardctrler.access.AccessGuard;
@@ -56,6 +57,7 @@ final class MethodRouter implements RpcServer {
           NodeOuterClass.getDescriptor(),
           Move.getDescriptor(),
           TimeProto.getDescriptor(),
+          RedisProto.getDescriptor(),
           Ctrl.getDescriptor(),
           TransactionsOuterClass.getDescriptor(),
           CutProto.getDescriptor(),

@@ -4,6 +4,7 @@ import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
@@ -48,7 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node on the real seams: its loops, its directory and its three ports.
+ * One node on the real seams: its loops, its directory and its ports.
  *
  * <p>The ports open after the directory is locked and verified and the log is recovered. {@link
  * #start} and {@link #close} are called from one thread, and both always return.
@@ -74,6 +75,7 @@ public final class ServerNode implements AutoCloseable {
   private final NetworkLoop loop;
   private final GrpcServerHost clientPort;
   private final LateWire wire;
+  private final RedisPorts redis;
   private Optional<Node> running = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
@@ -102,7 +104,7 @@ public final class ServerNode implements AutoCloseable {
     this.security = open(new SecurityWatch(config, tls, meter, events));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
     this.users = new LocalUsers(loop, config.users());
-    this.logins =
+    Logins unaudited =
         new Authenticator(
             loop,
             users,
@@ -110,6 +112,10 @@ public final class ServerNode implements AutoCloseable {
             new RequestRates(loop, meter, config.users()),
             System::currentTimeMillis,
             meter);
+    this.logins =
+        new AuditedLogins(
+            unaudited, name -> users.table().find(name).isPresent(), security.audit());
+    this.redis = new RedisPorts(config.redis(), logins);
     AccessGuard guard =
         new AccessGuard(
             loop,
@@ -172,8 +178,10 @@ public final class ServerNode implements AutoCloseable {
     }
     isClosed = true;
     monitoring.notServing("stopping");
+    redis.close();
     if (isServing) {
       events.info(Kind.NODE, "node %d is stopping", config.node());
+      running.ifPresent(node -> stop(redis::drain));
     }
     isServing = false;
     running.ifPresent(node -> stop(node::retire));
@@ -255,7 +263,8 @@ public final class ServerNode implements AutoCloseable {
             .withFeatureLevel(config.featureLevel())
             .withQuota(
                 new DiskQuota(config.dir().toAbsolutePath().toString(), DiskQuota.MARGIN_BYTES));
-    Node node = new Node(seams, told, ServerRoles.roles(config, monitoring, users), new Listener());
+    Node node =
+        new Node(seams, told, ServerRoles.roles(config, monitoring, users, redis), new Listener());
     running = Optional.of(node);
     node.start();
   }
@@ -264,16 +273,16 @@ public final class ServerNode implements AutoCloseable {
     security.start(loop, registry, isNew);
     wire.open(tls, security.guard("peer"));
     clientPort.limit(security.guard("client"));
-    clientPort.limit(ClientBudget.start(loop, registry));
-    Logins audited =
-        new AuditedLogins(logins, name -> users.table().find(name).isPresent(), security.audit());
-    clientPort.requireLogin(audited);
+    PortBudget budget = ClientBudget.start(loop, registry);
+    clientPort.limit(budget);
+    clientPort.requireLogin(logins);
     clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
     router.connect(clientPort, new AuditedCalls(security.audit()));
     if (config.listen().hasReflection()) {
       clientPort.reflect();
     }
     clientPort.open();
+    redis.open(loop, tls, security, budget);
     opened.add(
         AdminPort.open(
             config.listen().admin(),
@@ -283,7 +292,7 @@ public final class ServerNode implements AutoCloseable {
             new AdminPort.Protection(
                 tls,
                 security.guard("admin"),
-                new AdminLogin(tls, audited, this::areUsersCurrent),
+                new AdminLogin(tls, logins, this::areUsersCurrent),
                 config.adminHosts())));
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",

@@ -26,7 +26,8 @@ final class ServerRoles {
 
   private ServerRoles() {}
 
-  static List<NodeRole> roles(ServerConfig config, Monitoring monitoring, LocalUsers users) {
+  static List<NodeRole> roles(
+      ServerConfig config, Monitoring monitoring, LocalUsers users, RedisPorts redis) {
     List<NodeRole> roles = new ArrayList<>();
     ControllerRole controller =
         new ControllerRole(
@@ -35,6 +36,7 @@ final class ServerRoles {
     Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
     warnOfDroppedHistory(config, monitoring.events());
+    data.flatMap(redis::role).ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));
     return roles;
   }

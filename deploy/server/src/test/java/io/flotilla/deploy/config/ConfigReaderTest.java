@@ -54,6 +54,31 @@ final class ConfigReaderTest {
   }
 
   @Test
+  void redisPortIsOffUnlessItHasAnAddress() throws Exception {
+    Path file = write(good());
+    assertThat(read(good()).redis().addresses()).isEmpty();
+    Map<String, String> on = Map.of("FLOTILLA_LISTEN_REDIS", "127.0.0.1:7402");
+    assertThat(ConfigReader.read(file, on, List.of()).redis().addresses()).hasSize(1);
+    for (String off : List.of("listen.redis=off", "node.roles=controller")) {
+      assertThat(ConfigReader.read(file, on, List.of(off)).redis().addresses()).isEmpty();
+    }
+  }
+
+  @Test
+  void redisPortObeysTheRulesOfTheOtherPorts() throws Exception {
+    Path file = write(good());
+    String everywhere = "listen.redis-cluster=0.0.0.0:7502";
+    assertThatThrownBy(() -> ConfigReader.read(file, Map.of(), List.of(everywhere)))
+        .hasMessageContaining("from outside without TLS");
+    assertThatThrownBy(
+            () -> ConfigReader.read(file, Map.of(), List.of("listen.redis=127.0.0.1:7102")))
+        .hasMessageContaining("share port 7102");
+    List<String> open = List.of(everywhere, "insecure=true", "advertise.client=db2:7102");
+    assertThat(ConfigReader.read(file, Map.of(), open).redis().advertised().orElseThrow())
+        .hasToString("db2:7502");
+  }
+
+  @Test
   void readsTheLimitsOfUsers() throws Exception {
     String limits = "password-delay: 250ms, user-requests: 70";
     ServerConfig config = read(good().replace("checkpoint-log: 8MiB", limits));

@@ -9,6 +9,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
@@ -36,6 +37,7 @@ import java.util.Set;
  */
 public final class KvService {
   private static final String SERVICE = "flotilla.v1.Kv/";
+  static final String BATCH = SERVICE + "Batch";
   static final String EXECUTE = "flotilla.internal.v1.Kv/Execute";
 
   /** Forwarded calls outlive their callers, and queue up while their leader does not answer. */
@@ -47,6 +49,7 @@ public final class KvService {
   private final Rpc rpc;
   private final Operations operations;
   private final FlotillaClient scans;
+  private final Forwarding forwarding;
   private final Set<Operation.RequestCase> unaryCases = EnumSet.noneOf(Operation.RequestCase.class);
   private final Leaders leaders = new Leaders();
   private long forwardedBytes;
@@ -59,20 +62,27 @@ public final class KvService {
     this.rpc = rpc;
     this.operations = operations;
     this.scans = scans;
+    this.forwarding = new Forwarding(loop, rpc, operations);
   }
 
   /** Binds every method of the service except OpenSession. */
   public void bind(RpcServer server) {
-    Forwarding forwarding = new Forwarding(loop, rpc, operations);
-    server.bindStream(
-        SERVICE + "Batch",
-        stream -> new BatchConnection(stream, loop, forwarding, operations.stats()));
+    server.bindStream(BATCH, this::accept);
     UnaryCalls.methods().forEach((method, name) -> bindUnary(server, name, method));
     new UnaryBatches(loop, unaryCases, this::start).bind(server);
     new PlainScan(loop, scans).bind(server);
     new PlainTransact(loop, scans, operations).bind(server);
     new PlainDeleteRange(loop, scans, operations).bind(server);
     server.bind(EXECUTE, (call, reply) -> loop.execute(() -> executeForwarded(call, reply)));
+  }
+
+  /** The network for a client on this node's loop, whose own address is {@code self}. */
+  public Rpc withoutSocketTo(String self) {
+    return new LocalBatches(rpc, self, this::accept);
+  }
+
+  private RpcStream.Listener accept(RpcStream stream) {
+    return new BatchConnection(stream, loop, forwarding, operations.stats());
   }
 
   private void bindUnary(RpcServer server, String name, Operation.RequestCase method) {

@@ -1,6 +1,8 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcServer;
@@ -28,9 +30,12 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.node.DataNode;
 import io.flotilla.shardkv.node.TimeCheck;
+import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.flotilla.sim.DiskImage;
+import io.flotilla.sim.SimByteStream;
+import io.flotilla.sim.SimNetwork;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
@@ -38,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** One server of a simulated cluster: the components of a server process over simulated seams. */
@@ -65,6 +71,8 @@ public final class ClusterNode {
   private Optional<Logins> logins = Optional.empty();
   private Optional<AccessGuard> guard = Optional.empty();
   private Optional<HistoryLimits> history = Optional.empty();
+  private boolean servesRedis;
+  private Optional<RedisRole> redis = Optional.empty();
   private long wallErrorMillis;
   private long sleptMillis;
   private UnaryOperator<NodeConfig> settings = UnaryOperator.identity();
@@ -88,6 +96,11 @@ public final class ClusterNode {
 
   public static String clientAddress(int id) {
     return "node" + id + ":7100";
+  }
+
+  /** The address of one face of a node's Redis port. */
+  public static String redisAddress(int id, boolean isCluster) {
+    return "node" + id + (isCluster ? ":7500" : ":7400");
   }
 
   public int id() {
@@ -256,6 +269,16 @@ public final class ClusterNode {
     history = Optional.of(limits);
   }
 
+  /** Opens both faces of the Redis port from the next start on. */
+  public void serveRedis() {
+    servesRedis = true;
+  }
+
+  /** Needs {@link #serveRedis}. */
+  RedisRole redis() {
+    return redis.orElseThrow();
+  }
+
   /** A number that changes when the node gets another disk. */
   public int disks() {
     return disks;
@@ -311,7 +334,28 @@ public final class ClusterNode {
             config.controller(), usersConfig.map(limits -> startLogins(seams, limits)));
     DataRole data = new DataRole(config.moves(), config.store(), new Clock());
     history.ifPresent(data::keepHistory);
-    running = Optional.of(RunningNode.start(seams, nodeConfig, controller, data, new Listener()));
+    redis = servesRedis ? Optional.of(openRedis(seams, data)) : Optional.empty();
+    running =
+        Optional.of(RunningNode.start(seams, nodeConfig, controller, data, redis, new Listener()));
+  }
+
+  /** Simulated connections have no TLS, so nobody logs in. */
+  private RedisRole openRedis(Seams seams, DataRole data) {
+    String single = site + redisAddress(id, false);
+    String cluster = site + redisAddress(id, true);
+    RedisRole role =
+        new RedisRole(
+            data,
+            new Clock(),
+            (origin, accepted, refused) -> accepted.accept(Access.FULL),
+            Optional.of(HostPort.parse(cluster)),
+            "simulated");
+    SimNetwork network = simulation.network();
+    RandomGenerator random = process.random("redis");
+    SimByteStream.listen(network.server(process, single), seams.loop(), random, role::acceptSingle);
+    SimByteStream.listen(
+        network.server(process, cluster), seams.loop(), random, role::acceptCluster);
+    return role;
   }
 
   private LocalUsers startLogins(Seams seams, UsersConfig limits) {

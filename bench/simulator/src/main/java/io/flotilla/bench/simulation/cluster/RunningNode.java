@@ -8,12 +8,16 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.raft.host.Node;
 import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
+import io.flotilla.raft.host.NodeRole;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.redis.port.RedisRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
@@ -60,7 +64,20 @@ public record RunningNode(Seams seams, Node node, ControllerRole controller, Dat
       ControllerRole controller,
       DataRole data,
       NodeListener listener) {
-    Node node = new Node(seams, config, List.of(controller, data), listener);
+    return start(seams, config, controller, data, Optional.empty(), listener);
+  }
+
+  /** The same with the Redis port, if there is one. */
+  static RunningNode start(
+      Seams seams,
+      NodeConfig config,
+      ControllerRole controller,
+      DataRole data,
+      Optional<RedisRole> redis,
+      NodeListener listener) {
+    List<NodeRole> roles = new ArrayList<>(List.of(controller, data));
+    redis.ifPresent(roles::add);
+    Node node = new Node(seams, config, roles, listener);
     node.start();
     return new RunningNode(seams, node, controller, data);
   }

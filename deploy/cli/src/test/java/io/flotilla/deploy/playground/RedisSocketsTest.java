@@ -1,0 +1,231 @@
+package io.flotilla.deploy.playground;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.deploy.cli.CommandResult;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Redis port on real sockets: TLS, users, and clients that misbehave. */
+@Tag("process")
+final class RedisSocketsTest {
+  private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+
+  @TempDir static Path temp;
+  private static Playground plain;
+  private static Playground secure;
+  private static TlsFiles admin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    plain = start("plain", false);
+    secure = start("secure", true);
+    admin = new PlaygroundCertificates(secure.layout().dir()).ofAdmin();
+  }
+
+  @AfterAll
+  static void stop() {
+    plain.close();
+    secure.close();
+  }
+
+  @Test
+  void passwordGivesTheRightsOfItsUser() throws Exception {
+    Path password = Files.writeString(Files.createTempFile(temp, "ada", ""), "open-sesame");
+    user("add ada --new-password-file " + password);
+    user("grant ada write ada/");
+    try (Client client = new Client(secure, Tls.forClient(admin.ca()))) {
+      assertThat(client.call("GET ada/k")).startsWith("-NOAUTH");
+      assertThat(client.call("HELLO 3")).startsWith("-NOAUTH");
+      assertThat(client.call("AUTH ada open-sesame\r\nSET ada/k v")).isEqualTo("+OK");
+      assertThat(client.line()).isEqualTo("+OK");
+      assertThat(client.call("MSET ada/k w bob/k w")).startsWith("-NOPERM").contains("user ada");
+      assertThat(client.call("FLUSHALL")).startsWith("-NOPERM");
+      assertThat(client.call("KEYS *")).startsWith("-NOPERM");
+      assertThat(client.call("AUTH ada wrong")).startsWith("-WRONGPASS");
+      assertThat(client.call("STRLEN ada/k")).isEqualTo(":1");
+      assertThat(client.call("RESET")).isEqualTo("+RESET");
+      assertThat(client.call("STRLEN ada/k")).startsWith("-NOAUTH");
+    }
+    Path audit = secure.layout().nodeDir(1).resolve("logs/audit.log");
+    await(() -> Files.readString(audit).contains("password of user:ada"));
+  }
+
+  @Test
+  void openConnectionLosesTheRightsOfARemovedUser() throws Exception {
+    user("add bob");
+    user("grant bob read bob/");
+    String token = user("token bob").strip();
+    try (Client client = new Client(secure, Tls.forClient(admin.ca()))) {
+      assertThat(client.call("AUTH " + token)).isEqualTo("+OK");
+      assertThat(client.call("EXISTS bob/k")).isEqualTo(":0");
+      assertThat(client.call("SET bob/k v")).startsWith("-NOPERM");
+      user("remove bob");
+      await(() -> client.call("EXISTS bob/k").startsWith("-NOAUTH"));
+    }
+  }
+
+  @Test
+  void certificateNeedsNoAuth() throws IOException {
+    try (Client client = new Client(secure, Tls.forClient(admin))) {
+      assertThat(client.call("INCR certified")).isEqualTo(":1");
+    }
+  }
+
+  @Test
+  void wrongProtocolClosesTheConnection() throws IOException {
+    try (Client withoutTls = new Client(secure, Tls.NONE);
+        Client withTls = new Client(plain, Tls.forClient(admin))) {
+      assertThatThrownBy(() -> withoutTls.call("PING")).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> withTls.call("PING")).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void clientThatHasStoppedSendingGetsAllRepliesAndItsHalfFrameHasNoEffect() throws IOException {
+    try (Client client = new Client(plain, Tls.NONE);
+        Client other = new Client(plain, Tls.NONE)) {
+      client.send("INCR half\r\n".repeat(3_000) + "*2\r\n$4\r\nINCR\r\n$4\r\nhalf");
+      client.socket.shutdownOutput();
+
+      assertThat(client.lines.lines().toList()).hasSize(3_000).endsWith(":3000");
+      assertThat(other.call("INCR half")).isEqualTo(":3001");
+    }
+  }
+
+  /** The replies are far more than the sockets' buffers hold. */
+  @Test
+  void clientMayWriteItsWholePipelineBeforeItReads() throws IOException {
+    try (Client client = new Client(plain, Tls.NONE)) {
+      client.send(("ECHO " + "v".repeat(1_000) + "\r\n").repeat(15_000) + "QUIT\r\n");
+      assertThat(client.lines.lines().count()).isEqualTo(2 * 15_000 + 1);
+    }
+  }
+
+  @Test
+  void pipelineThatNeverReadsIsStoppedAndOthersAreServed() throws Exception {
+    String echo = ReplyWriter.encode(Request.of("ECHO", "v".repeat(1 << 20))).toString(ISO_8859_1);
+    long heapMib = Runtime.getRuntime().maxMemory() >> 20;
+    AtomicLong sentMib = new AtomicLong();
+    try (Client greedy = new Client(plain, Tls.NONE);
+        Client other = new Client(plain, Tls.NONE)) {
+      var unused =
+          CompletableFuture.runAsync(
+              () -> {
+                while (sentMib.get() < heapMib && greedy.trySend(echo)) {
+                  sentMib.incrementAndGet();
+                }
+              });
+      List<Long> seen = new ArrayList<>();
+      await(
+          () -> {
+            seen.add(sentMib.get());
+            return seen.size() > 10 && seen.get(seen.size() - 10) == sentMib.get();
+          });
+
+      assertThat(sentMib.get()).isLessThan(heapMib / 4 + 64);
+      assertThat(other.call("INCR served")).isEqualTo(":1");
+    }
+  }
+
+  private static Playground start(String name, boolean isSecure) throws IOException {
+    Layout layout =
+        new Layout(1, 1, 1, 4, temp.resolve(name).toAbsolutePath(), Ports.base(1), isSecure)
+            .withRedis();
+    Playground playground =
+        new Playground(layout, new InProcessServers(layout, Shell.real()), false);
+    playground.start(line -> {});
+    return playground;
+  }
+
+  private static String user(String arguments) {
+    Map<String, String> env =
+        Map.of(
+            "FLOTILLA_ENDPOINTS", secure.layout().endpoints().get(0),
+            "FLOTILLA_CA", admin.ca().toString(),
+            "FLOTILLA_CERT", admin.cert().toString(),
+            "FLOTILLA_KEY", admin.key().toString());
+    return CommandResult.run(env, new byte[0], ("ctl user " + arguments).split(" "))
+        .succeeded()
+        .out();
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    Instant deadline = Instant.now().plus(WAIT_MAX);
+    while (!condition.call()) {
+      assertThat(Instant.now()).isBefore(deadline);
+      Thread.sleep(50);
+    }
+  }
+
+  private static final class Client implements AutoCloseable {
+    private final Socket socket;
+    private final BufferedReader lines;
+
+    Client(Playground server, Tls tls) throws IOException {
+      HostPort address = HostPort.parse(server.layout().redis().get(0));
+      SocketFactory sockets =
+          tls.isEnabled() ? tls.httpsContext().getSocketFactory() : SocketFactory.getDefault();
+      socket = sockets.createSocket(address.host(), address.port());
+      socket.setSoTimeout((int) WAIT_MAX.toMillis());
+      lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+    }
+
+    void send(String text) throws IOException {
+      socket.getOutputStream().write(text.getBytes(ISO_8859_1));
+    }
+
+    boolean trySend(String text) {
+      try {
+        send(text);
+        return true;
+      } catch (IOException closed) {
+        return false;
+      }
+    }
+
+    String call(String command) throws IOException {
+      send(command + "\r\n");
+      return line();
+    }
+
+    String line() throws IOException {
+      String line = lines.readLine();
+      if (line == null) {
+        throw new IOException("the node has closed the connection");
+      }
+      return line;
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.flotilla.deploy.config;
+
+import io.flotilla.base.rpc.HostPort;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The two faces of a node's Redis port. Each is off without its address.
+ *
+ * @param single where it looks like one Redis
+ * @param cluster where it looks like Redis Cluster
+ * @param advertised where cluster clients are sent; present if {@code cluster} is
+ */
+public record RedisConfig(
+    Optional<HostPort> single, Optional<HostPort> cluster, Optional<HostPort> advertised) {
+
+  /**
+   * @param clientHost the advertised host of the client port
+   * @param holdsData if false, the port stays off, so that all nodes can share one file
+   */
+  static RedisConfig read(Settings settings, String clientHost, boolean holdsData)
+      throws ConfigException {
+    Optional<HostPort> single = address(settings, Keys.LISTEN_REDIS).filter(any -> holdsData);
+    Optional<HostPort> cluster =
+        address(settings, Keys.LISTEN_REDIS_CLUSTER).filter(any -> holdsData);
+    Optional<HostPort> advertised = address(settings, Keys.ADVERTISE_REDIS_CLUSTER);
+    if (advertised.filter(HostPort::isEveryAddress).isPresent()) {
+      throw settings
+          .need(Keys.ADVERTISE_REDIS_CLUSTER)
+          .wrong("clients cannot reach this node at %s", advertised.get());
+    }
+    return new RedisConfig(
+        single,
+        cluster,
+        cluster.map(
+            listen ->
+                advertised.orElse(
+                    listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)));
+  }
+
+  /** The addresses on which the node listens. */
+  public Stream<HostPort> addresses() {
+    return Stream.concat(single.stream(), cluster.stream());
+  }
+
+  private static Optional<HostPort> address(Settings settings, Keys key) throws ConfigException {
+    // The word lets a variable switch off what a package's file has switched on.
+    if (settings.text(key, "off").equals("off")) {
+      return Optional.empty();
+    }
+    Setting found = settings.need(key);
+    return Optional.of(Settings.address(found, found.text()));
+  }
+}

@@ -1,0 +1,245 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Executes the commands that use no data, and holds what they set. Owned by the loop. */
+final class ConnectionCommands {
+  private static final List<Command> BEFORE_LOGIN =
+      List.of(entry("auth", -2), entry("hello", -1), entry("quit", -1), entry("reset", 1));
+
+  private static final List<Command> AFTER_LOGIN =
+      List.of(
+          entry("asking", 1),
+          entry("client", -2),
+          entry("cluster", -2),
+          entry("command", -1),
+          entry("config", -2),
+          entry("echo", 2),
+          entry("function", -2),
+          entry("info", -1),
+          entry("ping", -1),
+          entry("readonly", 1),
+          entry("readwrite", 1),
+          entry("select", 2),
+          entry("time", 1),
+          entry("wait", 3));
+
+  private static final int NAME_BYTES_MAX = 1 << 10;
+  private static final int QUOTED_CHARS_MAX = 128;
+  private static final Reply PONG = new Reply.Status("PONG");
+  private static final Reply NO_INTEGER = Reply.error("value is not an integer or out of range");
+  private static final Reply NO_CLUSTER = Reply.error("This instance has cluster support disabled");
+
+  private final Face face;
+  private final Login login;
+  private final long id;
+  private int protocol = 2;
+  private ByteString name = ByteString.EMPTY;
+
+  ConnectionCommands(Face face, Login login, long id) {
+    this.face = face;
+    this.login = login;
+    this.id = id;
+  }
+
+  /** The commands that the port executes itself. */
+  static List<Command> table() {
+    return List.of(BEFORE_LOGIN, AFTER_LOGIN).stream().flatMap(List::stream).toList();
+  }
+
+  static boolean needsNoLogin(Command command) {
+    return command.kind() == Command.Kind.CONNECTION && BEFORE_LOGIN.contains(command);
+  }
+
+  /** The error for a subcommand that the port lacks, or that has the wrong arguments. */
+  static Reply unknownSubcommand(Request request, String known) {
+    return Reply.error(
+        "unknown subcommand or wrong number of arguments for '"
+            + quoted(request, 1)
+            + "'. This port has "
+            + known
+            + ".");
+  }
+
+  int protocol() {
+    return protocol;
+  }
+
+  void reset(Consumer<Reply> done) {
+    protocol = 2;
+    name = ByteString.EMPTY;
+    login.reset(() -> done.accept(new Reply.Status("RESET")));
+  }
+
+  /** Executes AUTH or HELLO. */
+  void greet(Command command, Request request, Consumer<Reply> done) {
+    if (command.name().equals("hello")) {
+      hello(request, done);
+    } else if (request.size() > 3) {
+      done.accept(Reply.SYNTAX_ERROR);
+    } else if (request.size() == 3) {
+      login.authenticate(request.word(1), request.word(2), done);
+    } else if (login.isPlaintext()) {
+      done.accept(
+          Reply.error(
+              "AUTH <password> called without any password configured for the default user."
+                  + " Are you sure your configuration is correct?"));
+    } else {
+      login.authenticate(Login.DEFAULT_USER, request.word(1), done);
+    }
+  }
+
+  /** Executes a command that needs a login. */
+  Reply execute(Command command, Request request) {
+    return switch (command.name()) {
+      case "ping" -> ping(request);
+      case "echo" -> Reply.of(request.word(1));
+      case "select" -> select(request);
+      case "client" -> client(request);
+      case "wait" -> await(request);
+      case "command" -> face.server().command(request);
+      case "config" -> face.server().config(request);
+      case "info" -> face.server().info(request);
+      case "time" -> face.server().time();
+      case "function" ->
+          request.keyword(1).equals("flush")
+              ? Reply.OK
+              : unknownSubcommand(request, "no functions or scripts");
+      case "cluster" ->
+          face.topology().map(known -> ClusterCommands.execute(known, request)).orElse(NO_CLUSTER);
+      default -> face.topology().isPresent() ? Reply.OK : NO_CLUSTER;
+    };
+  }
+
+  private void hello(Request request, Consumer<Reply> done) {
+    Optional<Long> version =
+        request.size() > 1 ? integer(request, 1) : Optional.of((long) protocol);
+    if (version.isEmpty()) {
+      done.accept(Reply.error("Protocol version is not an integer or out of range"));
+      return;
+    } else if (version.get() != 2 && version.get() != 3) {
+      done.accept(new Reply.Failure("NOPROTO unsupported protocol version"));
+      return;
+    }
+    int userAt = 0;
+    ByteString newName = name;
+    int at = 2;
+    while (at < request.size()) {
+      if (request.keyword(at).equals("auth") && at + 2 < request.size()) {
+        userAt = at + 1;
+        at += 3;
+      } else if (request.keyword(at).equals("setname") && at + 1 < request.size()) {
+        newName = request.word(at + 1);
+        at += 2;
+      } else {
+        done.accept(Reply.error("Syntax error in HELLO option '" + quoted(request, at) + "'"));
+        return;
+      }
+    }
+    ByteString given = newName;
+    Consumer<Reply> then =
+        verdict ->
+            done.accept(
+                verdict.equals(Reply.OK) ? welcome(version.get().intValue(), given) : verdict);
+    if (userAt > 0) {
+      login.authenticate(request.word(userAt), request.word(userAt + 1), then);
+    } else {
+      then.accept(login.access().isPresent() ? Reply.OK : login.refusal());
+    }
+  }
+
+  private Reply welcome(int version, ByteString newName) {
+    Reply named = rename(newName);
+    if (!named.equals(Reply.OK)) {
+      return named;
+    }
+    protocol = version;
+    return Reply.pairs(
+        Reply.of("server"),
+        Reply.of("redis"),
+        Reply.of("version"),
+        Reply.of(ServerCommands.REDIS_VERSION),
+        Reply.of("proto"),
+        Reply.of(protocol),
+        Reply.of("id"),
+        Reply.of(id),
+        Reply.of("mode"),
+        Reply.of(Face.mode(face.topology().isPresent())),
+        Reply.of("role"),
+        Reply.of("master"),
+        Reply.of("modules"),
+        Reply.array());
+  }
+
+  private static Reply ping(Request request) {
+    return switch (request.size()) {
+      case 1 -> PONG;
+      case 2 -> Reply.of(request.word(1));
+      default -> Reply.wrongArity("ping");
+    };
+  }
+
+  private static Reply select(Request request) {
+    return integer(request, 1)
+        .map(index -> index == 0 ? Reply.OK : Reply.error("DB index is out of range"))
+        .orElse(NO_INTEGER);
+  }
+
+  private Reply client(Request request) {
+    return switch (request.keyword(1) + "/" + request.size()) {
+      case "id/2" -> Reply.of(id);
+      case "getname/2" -> name.isEmpty() ? Reply.NIL : Reply.of(name);
+      case "setname/3" -> rename(request.word(2));
+      case "setinfo/4" -> Reply.OK;
+      default -> unknownSubcommand(request, "CLIENT ID, GETNAME, SETNAME and SETINFO");
+    };
+  }
+
+  private Reply rename(ByteString newName) {
+    if (newName.size() > NAME_BYTES_MAX) {
+      return Reply.error("a client name has at most " + NAME_BYTES_MAX + " bytes");
+    }
+    for (byte each : newName) {
+      if (each < '!' || each > '~') {
+        return Reply.error("Client names cannot contain spaces, newlines or special characters.");
+      }
+    }
+    name = newName;
+    return Reply.OK;
+  }
+
+  /** The reply follows those of the earlier writes, which a majority has on disk by then. */
+  private Reply await(Request request) {
+    Optional<Long> timeout = integer(request, 2);
+    if (integer(request, 1).isEmpty()) {
+      return NO_INTEGER;
+    } else if (timeout.isEmpty()) {
+      return Reply.error("timeout is not an integer or out of range");
+    }
+    return timeout.get() < 0
+        ? Reply.error("timeout is negative")
+        : Reply.of(face.server().followersInMajority());
+  }
+
+  private static Optional<Long> integer(Request request, int index) {
+    String text = request.text(index);
+    return text.matches("0|-?[1-9][0-9]{0,17}")
+        ? Optional.of(Long.parseLong(text))
+        : Optional.empty();
+  }
+
+  private static String quoted(Request request, int index) {
+    String text = request.text(index);
+    return text.substring(0, Math.min(text.length(), QUOTED_CHARS_MAX));
+  }
+
+  private static Command entry(String name, int arity) {
+    return Command.keyless(name, arity, Command.Kind.CONNECTION);
+  }
+}

@@ -1,0 +1,252 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.internal.v1.RedisNode;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Checks the requests of one connection in the order of Redis: name, arity, login, rights and slot.
+ * It passes on those that remain. Owned by the loop.
+ */
+final class Dispatcher {
+  private static final int NO_SLOT = -1;
+  private static final int SEVERAL_SLOTS = -2;
+  private static final int HTTP_WORD_BYTES_MAX = 5;
+  private static final Reply CROSS_SLOT =
+      new Reply.Failure("CROSSSLOT Keys in request don't hash to the same slot");
+
+  private final Face face;
+  private final Runnable onResumed;
+  private final Runnable onQuit;
+  private final Login login;
+  private final DataSession session;
+  private final ConnectionCommands connection;
+
+  /** The slot of the commands that MULTI has queued on the cluster face. */
+  private int queuedSlot = NO_SLOT;
+
+  private boolean isWaiting;
+  private boolean isClosed;
+
+  /**
+   * @param onResumed runs when {@link #isWaiting} has turned false
+   */
+  Dispatcher(Face face, ByteStream stream, long id, Runnable onResumed, Runnable onQuit) {
+    this.face = face;
+    this.onResumed = onResumed;
+    this.onQuit = onQuit;
+    this.login = new Login(stream, face.logins());
+    this.session = face.data().open(slot -> face.topology().map(t -> t.hasSlot(slot)).orElse(true));
+    this.connection = new ConnectionCommands(face, login, id);
+    isWaiting = true;
+    login.reset(
+        () -> {
+          isWaiting = false;
+          onResumed.run();
+        });
+  }
+
+  /** A web page can make a browser send HTTP to a loopback port, with commands in its body. */
+  static boolean isHttp(Request request) {
+    int size = request.word(0).size();
+    return size >= HTTP_WORD_BYTES_MAX - 1
+        && size <= HTTP_WORD_BYTES_MAX
+        && (request.keyword(0).equals("post") || request.keyword(0).equals("host:"));
+  }
+
+  /** Whether a login or a survey is under way, before which no further command may start. */
+  boolean isWaiting() {
+    return isWaiting;
+  }
+
+  boolean isAnonymous() {
+    return login.access().isEmpty();
+  }
+
+  void close() {
+    isClosed = true;
+    session.reset();
+  }
+
+  /**
+   * @param hasRoom whether the node has memory for a command that uses data
+   */
+  void dispatch(Request request, Place place, boolean hasRoom) {
+    Optional<Command> known = face.server().find(request.keyword(0));
+    if (known.isEmpty()) {
+      refuse(DataCommands.unknown(request), place);
+      return;
+    }
+    Command command = known.get();
+    if (!command.fits(request)) {
+      refuse(command, Reply.wrongArity(command.name()), place);
+    } else if (ConnectionCommands.needsNoLogin(command)) {
+      changeConnection(command, request, place);
+    } else {
+      check(command, request, hasRoom)
+          .ifPresentOrElse(
+              refusal -> refuse(command, refusal, place), () -> locate(command, request, place));
+    }
+  }
+
+  /** Answers with an error, which inside MULTI also fails the transaction. */
+  void refuse(Reply error, Place place) {
+    if (session.isQueuing()) {
+      session.spoil();
+    }
+    place.answer(error, connection.protocol());
+  }
+
+  private void refuse(Command command, Reply error, Place place) {
+    if (command.name().equals("exec") && error instanceof Reply.Failure failure) {
+      session.reset();
+      String reason = failure.line().replaceFirst("^ERR ", "");
+      refuse(new Reply.Failure("EXECABORT Transaction discarded because of: " + reason), place);
+    } else {
+      refuse(error, place);
+    }
+  }
+
+  private Optional<Reply> check(Command command, Request request, boolean hasRoom) {
+    if (isAnonymous()) {
+      return Optional.of(login.refusal());
+    }
+    Access access = login.access().orElseThrow();
+    boolean usesData = command.kind() != Command.Kind.CONNECTION;
+    if (usesData && !hasRoom) {
+      return Optional.of(Failures.of(CallerMemory.FULL));
+    }
+    if (access instanceof Access.Unrestricted) {
+      return Optional.empty();
+    }
+    // SAFETY redis-checks-the-caller: the port reaches the store with the rights of its node
+    Optional<RpcFailure> refusal = command.check(request, access);
+    if (refusal.isEmpty() && usesData) {
+      refusal = access.charge(Math.max(1, command.keys(request).size()));
+    }
+    return refusal.map(Failures::of);
+  }
+
+  private void changeConnection(Command command, Request request, Place place) {
+    Consumer<Reply> done =
+        reply -> {
+          isWaiting = false;
+          place.answer(reply, connection.protocol());
+        };
+    if (command.name().equals("quit")) {
+      done.accept(Reply.OK);
+      onQuit.run();
+    } else if (command.name().equals("reset")) {
+      session.reset();
+      isWaiting = true;
+      connection.reset(done);
+    } else if (session.isQueuing()) {
+      refuse(Reply.error("Command not allowed inside a transaction"), place);
+    } else {
+      isWaiting = true;
+      connection.greet(command, request, done);
+    }
+  }
+
+  /** On the cluster face, sends the client to the leader of the command's slot. */
+  private void locate(Command command, Request request, Place place) {
+    if (face.topology().isEmpty()) {
+      execute(command, request, place);
+      return;
+    }
+    Topology topology = face.topology().get();
+    if (!session.isQueuing()) {
+      queuedSlot = NO_SLOT;
+    }
+    int slot = slotOf(command.keys(request));
+    if (slot == SEVERAL_SLOTS) {
+      refuse(CROSS_SLOT, place);
+    } else if (queuedSlot == SEVERAL_SLOTS && command.name().equals("exec")) {
+      session.reset();
+      refuse(CROSS_SLOT, place);
+    } else if (!needsTopology(command, slot, topology)) {
+      executeIn(slot, command, request, place);
+    } else if (topology.isFresh()) {
+      redirect(slot, command, request, place);
+    } else {
+      isWaiting = true;
+      topology.refresh(
+          () -> {
+            isWaiting = false;
+            if (!isClosed) {
+              redirect(slot, command, request, place);
+              onResumed.run();
+            }
+          });
+    }
+  }
+
+  /** A transaction that has begun here also ends here. */
+  private boolean needsTopology(Command command, int slot, Topology topology) {
+    return slot == NO_SLOT
+        ? command.kind() == Command.Kind.READ || command.name().equals("cluster")
+        : slot != queuedSlot && !topology.isLedHere(slot);
+  }
+
+  private void redirect(int slot, Command command, Request request, Place place) {
+    Optional<RedisNode> leader =
+        slot == NO_SLOT ? Optional.empty() : face.topology().orElseThrow().redirect(slot);
+    if (leader.isPresent()) {
+      refuse(
+          new Reply.Failure("MOVED " + slot + " " + ClusterCommands.address(leader.get())), place);
+    } else {
+      executeIn(slot, command, request, place);
+    }
+  }
+
+  private void executeIn(int slot, Command command, Request request, Place place) {
+    if (slot != NO_SLOT) {
+      queuedSlot = queuedSlot == NO_SLOT || queuedSlot == slot ? slot : SEVERAL_SLOTS;
+    }
+    execute(command, request, place);
+  }
+
+  private void execute(Command command, Request request, Place place) {
+    int protocol = connection.protocol();
+    if (!ServerCommands.isOfPort(command)) {
+      Access access = login.access().orElseThrow();
+      session.execute(
+          command,
+          request,
+          access,
+          command.kind() == Command.Kind.READ
+              ? reply -> place.answerRead(reply, protocol)
+              : reply -> place.answer(reply, protocol));
+    } else if (session.isQueuing()) {
+      place.answer(session.queue(request, () -> connection.execute(command, request)), protocol);
+    } else {
+      place.answerRead(connection.execute(command, request), protocol);
+    }
+  }
+
+  private static int slotOf(List<ByteString> keys) {
+    int slot = NO_SLOT;
+    for (ByteString key : keys) {
+      int next = KeySlot.slot(key);
+      if (slot != NO_SLOT && slot != next) {
+        return SEVERAL_SLOTS;
+      }
+      slot = next;
+    }
+    return slot;
+  }
+}

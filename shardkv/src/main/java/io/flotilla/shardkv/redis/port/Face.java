@@ -1,0 +1,26 @@
+package io.flotilla.shardkv.redis.port;
+
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import java.util.Optional;
+
+/**
+ * What the connections of one face share. Owned by the loop.
+ *
+ * @param topology present on the face that looks like Redis Cluster
+ */
+record Face(
+    EventLoop loop,
+    Meter meter,
+    Logins logins,
+    DataCommands data,
+    ServerCommands server,
+    Optional<Topology> topology) {
+
+  /** The name of the face in HELLO and INFO. */
+  static String mode(boolean isCluster) {
+    return isCluster ? "cluster" : "standalone";
+  }
+}

@@ -1,0 +1,151 @@
+package io.flotilla.shardkv.redis.port;
+
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.shardkv.redis.resp.RequestReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/**
+ * One client's connection. It starts commands while there is room for their replies, and stops
+ * reading when there is none. Owned by the loop.
+ *
+ * <p>Many libraries write a whole pipeline before they read. So unread replies stop the reading
+ * only when they fill the connection's share of the port's budget.
+ */
+final class RedisConnection implements ByteStream.Listener {
+  private final EventLoop loop;
+  private final ByteStream stream;
+  private final Consumer<RedisConnection> onClosed;
+  private final RequestReader reader = new RequestReader();
+  private final ReplyQueue replies;
+  private final Dispatcher dispatcher;
+
+  /** The bytes that arrived while no command could start. */
+  private final ArrayDeque<ByteBuffer> backlog = new ArrayDeque<>();
+
+  private long backlogBytes;
+  private boolean isPaused;
+  private boolean isAdvanceQueued;
+  private boolean hasClientEnded;
+  private boolean isEnding;
+
+  RedisConnection(Face face, ByteStream stream, long id, Consumer<RedisConnection> onClosed) {
+    this.loop = face.loop();
+    this.stream = stream;
+    this.onClosed = onClosed;
+    this.replies = new ReplyQueue(stream, face.meter(), this::advanceSoon);
+    this.dispatcher = new Dispatcher(face, stream, id, this::advanceSoon, this::end);
+  }
+
+  @Override
+  public void onBytes(ByteBuffer bytes) {
+    if (backlog.isEmpty()) {
+      take(bytes);
+    }
+    if (bytes.hasRemaining() && !isEnding) {
+      backlogBytes += bytes.remaining();
+      backlog.add(ByteBuffer.allocate(bytes.remaining()).put(bytes).flip());
+    }
+    settle();
+  }
+
+  @Override
+  public void onWritable() {
+    advanceSoon();
+  }
+
+  @Override
+  public void onEnd() {
+    hasClientEnded = true;
+    advanceSoon();
+  }
+
+  @Override
+  public void onClosed() {
+    isEnding = true;
+    backlog.clear();
+    replies.discard();
+    dispatcher.close();
+    onClosed.accept(this);
+  }
+
+  /** Starts no more commands, and closes the connection after the replies to the earlier ones. */
+  void end() {
+    isEnding = true;
+    advanceSoon();
+  }
+
+  private void take(ByteBuffer bytes) {
+    while (bytes.hasRemaining() && canStart()) {
+      reader.next(bytes, dispatcher.isAnonymous()).ifPresent(this::found);
+    }
+  }
+
+  private void found(RequestReader.Found found) {
+    if (found instanceof RequestReader.Whole whole) {
+      if (Dispatcher.isHttp(whole.request())) {
+        end();
+      } else {
+        boolean hasRoom = !replies.isEmpty() || hasRoom();
+        dispatcher.dispatch(whole.request(), replies.add(whole.bytes()), hasRoom);
+      }
+    } else if (found instanceof RequestReader.Skipped skipped) {
+      dispatcher.refuse(skipped.error(), replies.add(0));
+    } else {
+      dispatcher.refuse(((RequestReader.Broken) found).error(), replies.add(0));
+      end();
+    }
+  }
+
+  /** If the client has all its replies, no event would end a wait, so a command always starts. */
+  private boolean canStart() {
+    if (isEnding || dispatcher.isWaiting() || replies.isDiscarded()) {
+      return false;
+    }
+    return replies.isEmpty()
+        ? stream.isWritable() || hasRoom()
+        : replies.isWindowOpen() && hasRoom();
+  }
+
+  /** Asking takes one of the port's places, which a stranger must not get. */
+  private boolean hasRoom() {
+    return dispatcher.isAnonymous() || stream.memory().hasRoom(0);
+  }
+
+  /** All replies of one turn of the loop share a write. */
+  private void advanceSoon() {
+    if (!isAdvanceQueued) {
+      isAdvanceQueued = true;
+      loop.execute(this::advance);
+    }
+  }
+
+  private void advance() {
+    isAdvanceQueued = false;
+    replies.flush();
+    while (!backlog.isEmpty() && canStart()) {
+      take(backlog.element());
+      if (!backlog.element().hasRemaining()) {
+        backlogBytes -= backlog.remove().capacity();
+      }
+    }
+    settle();
+  }
+
+  private void settle() {
+    if (isEnding) {
+      backlog.clear();
+      backlogBytes = 0;
+    }
+    replies.holdInput(backlogBytes + reader.heldBytes());
+    if (isPaused == backlog.isEmpty()) {
+      isPaused = !isPaused;
+      stream.pause(isPaused);
+    }
+    if ((isEnding || hasClientEnded) && backlog.isEmpty() && replies.isEmpty()) {
+      stream.close();
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.flotilla.shardkv.redis.port;
+
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.NodeRole;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.DataRole;
+import io.flotilla.shardkv.node.DataNode;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.service.Operations;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The Redis port of a node. It starts after the node's {@link DataRole}, and reaches the store with
+ * a client of its own, whose session makes each retried write count once. Owned by the loop.
+ */
+public final class RedisRole implements NodeRole {
+  /** Cluster libraries send a command again after two seconds, so it must have ended by then. */
+  private static final Duration CLUSTER_DEADLINE = Duration.ofMillis(1_500);
+
+  private static final long DRAIN_NANOS_MAX = 2_000_000_000L;
+
+  private static final Reply NOT_STARTED =
+      new Reply.Failure(
+          "LOADING this node does not serve now; a new cluster needs 'flotilla init'");
+
+  private record Running(Seams seams, FlotillaClient client, Face single, Optional<Face> cluster) {}
+
+  private final DataRole data;
+  private final WallClock clock;
+  private final Logins logins;
+  private final Optional<HostPort> clusterAddress;
+  private final String release;
+  private final Set<RedisConnection> open = new LinkedHashSet<>();
+  private Optional<Running> running = Optional.empty();
+  private Optional<Runnable> onDrained = Optional.empty();
+  private long lastId;
+
+  /**
+   * @param logins finds the users of connections over TLS
+   * @param clusterAddress where clients reach the cluster face; empty if the node has none
+   * @param release the version that INFO shows
+   */
+  public RedisRole(
+      DataRole data,
+      WallClock clock,
+      Logins logins,
+      Optional<HostPort> clusterAddress,
+      String release) {
+    this.data = data;
+    this.clock = clock;
+    this.logins = logins;
+    this.clusterAddress = clusterAddress;
+    this.release = release;
+  }
+
+  @Override
+  public void start(NodeAccess node) {
+    Seams seams = node.seams();
+    DataNode store = data.node().orElseThrow();
+    Operations operations = store.operations();
+    FlotillaClient client = store.openClient();
+    Optional<Topology> topology =
+        clusterAddress.map(
+            address -> new Topology(seams, operations, node.identity().node(), address));
+    topology.ifPresent(Topology::bind);
+    running =
+        Optional.of(
+            new Running(
+                seams,
+                client,
+                face(seams, operations, client, Optional.empty()),
+                topology.map(
+                    any ->
+                        face(seams, operations, client.withDeadline(CLUSTER_DEADLINE), topology))));
+  }
+
+  /** Takes the connections of the face that looks like one Redis. */
+  public ByteStream.Listener acceptSingle(ByteStream stream) {
+    return accept(stream, running.map(Running::single));
+  }
+
+  /** Takes the connections of the face that looks like Redis Cluster. */
+  public ByteStream.Listener acceptCluster(ByteStream stream) {
+    return accept(stream, running.flatMap(Running::cluster));
+  }
+
+  /**
+   * Takes no more commands, and closes each connection after its last reply. So a planned stop
+   * leaves no client in doubt about a command.
+   */
+  public void drain(Runnable then) {
+    onDrained = Optional.of(then);
+    running.flatMap(Running::cluster).flatMap(Face::topology).ifPresent(Topology::withdraw);
+    running.ifPresent(parts -> parts.seams.loop().schedule(DRAIN_NANOS_MAX, this::drained));
+    List.copyOf(open).forEach(RedisConnection::end);
+    if (open.isEmpty()) {
+      drained();
+    }
+  }
+
+  @Override
+  public void stop() {
+    running.ifPresent(parts -> parts.client.close());
+    running = Optional.empty();
+  }
+
+  private Face face(
+      Seams seams, Operations operations, FlotillaClient client, Optional<Topology> topology) {
+    EventLoop loop = seams.loop();
+    Supplier<Optional<ShardMap>> map = operations::map;
+    return new Face(
+        loop,
+        seams.meter(),
+        logins,
+        new DataCommands(
+            loop,
+            client,
+            () -> map.get().map(ShardMap::shardCount).orElse(0),
+            clock::millis,
+            seams.random()),
+        new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
+        topology);
+  }
+
+  private ByteStream.Listener accept(ByteStream stream, Optional<Face> face) {
+    if (face.isEmpty() || onDrained.isPresent()) {
+      return new Refused(stream);
+    }
+    RedisConnection connection = new RedisConnection(face.get(), stream, ++lastId, this::closed);
+    open.add(connection);
+    report();
+    return connection;
+  }
+
+  private void closed(RedisConnection connection) {
+    open.remove(connection);
+    report();
+    if (open.isEmpty()) {
+      drained();
+    }
+  }
+
+  private void report() {
+    running.ifPresent(
+        parts -> parts.seams.meter().gauge("flotilla_redis_connections", open.size()));
+  }
+
+  private void drained() {
+    onDrained.ifPresent(
+        then -> {
+          onDrained = Optional.of(() -> {});
+          then.run();
+        });
+  }
+
+  private record Refused(ByteStream stream) implements ByteStream.Listener {
+    @Override
+    public void onBytes(ByteBuffer bytes) {
+      stream.write(ReplyWriter.encode(NOT_STARTED, 2));
+      stream.close();
+    }
+
+    @Override
+    public void onWritable() {}
+
+    @Override
+    public void onEnd() {
+      stream.close();
+    }
+
+    @Override
+    public void onClosed() {}
+  }
+}

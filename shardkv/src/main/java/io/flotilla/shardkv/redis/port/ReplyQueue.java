@@ -1,0 +1,163 @@
+package io.flotilla.shardkv.redis.port;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.Meter;
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * The unanswered commands of one connection, whose replies leave in order. It accounts for all
+ * memory of the connection, except for what the stream has taken. Owned by the loop.
+ */
+final class ReplyQueue {
+  private static final int COMMANDS_MAX = 1_024;
+
+  /** Bounds the requests under way, together with the replies that they are expected to get. */
+  private static final long WINDOW_BYTES = 4 << 20;
+
+  /** A new connection may have 32 commands under way, until its replies turn out to be small. */
+  private static final long FIRST_EXPECTED_BYTES = WINDOW_BYTES / 32;
+
+  private static final int SMALL_REPLY_BYTES = 8 << 10;
+  private static final long REPLY_BYTES_MAX = 64L << 20;
+
+  /** Smaller changes of the held bytes are not worth the budget's lock. */
+  private static final int UNREPORTED_BYTES_MAX = 4 << 10;
+
+  private static final List<String> COUNTED_ERRORS =
+      List.of("MOVED", "UNKNOWN", "CLUSTERDOWN", "TRYAGAIN", "NOAUTH", "NOPERM");
+
+  private final ByteStream stream;
+  private final CallerMemory memory;
+  private final Meter meter;
+  private final Runnable onReply;
+  private final ArrayDeque<Place> places = new ArrayDeque<>();
+  private long queuedBytes;
+  private long inputBytes;
+  private long reportedBytes;
+  private long expectedBytes = FIRST_EXPECTED_BYTES;
+  private boolean isDiscarded;
+
+  /**
+   * @param onReply runs when a command has got its reply
+   */
+  ReplyQueue(ByteStream stream, Meter meter, Runnable onReply) {
+    this.stream = stream;
+    this.memory = stream.memory();
+    this.meter = meter;
+    this.onReply = onReply;
+  }
+
+  /** The place of one command in the order. */
+  final class Place {
+    private long bytes;
+    private ByteString reply = ByteString.EMPTY;
+
+    private Place(long requestBytes) {
+      this.bytes = requestBytes;
+    }
+
+    /** A read has no effect, so it can still be refused if there is no room for its result. */
+    void answerRead(Reply result, int protocol) {
+      long size = ReplyWriter.bytesMax(result);
+      expect(size);
+      if (size > REPLY_BYTES_MAX) {
+        answer(Reply.error("a reply has at most " + REPLY_BYTES_MAX + " bytes"), protocol);
+      } else if (size > SMALL_REPLY_BYTES && !memory.hasRoom(size)) {
+        answer(Failures.of(CallerMemory.FULL), protocol);
+      } else {
+        answer(result, protocol);
+      }
+    }
+
+    void answer(Reply result, int protocol) {
+      if (isDiscarded) {
+        return;
+      }
+      if (result instanceof Reply.Failure failure) {
+        count(failure);
+      }
+      reply = ReplyWriter.encode(result, protocol);
+      expect(reply.size());
+      queuedBytes += reply.size() - bytes;
+      bytes = reply.size();
+      report();
+      onReply.run();
+    }
+  }
+
+  Place add(long requestBytes) {
+    Place place = new Place(requestBytes);
+    places.add(place);
+    queuedBytes += requestBytes;
+    return place;
+  }
+
+  boolean isEmpty() {
+    return places.isEmpty();
+  }
+
+  /** Whether another command may start beside those under way. */
+  boolean isWindowOpen() {
+    return places.size() < COMMANDS_MAX
+        && queuedBytes + places.size() * expectedBytes < WINDOW_BYTES;
+  }
+
+  /** Whether the connection has ended, or the port's budget is closing it. */
+  boolean isDiscarded() {
+    return isDiscarded;
+  }
+
+  /** Counts the bytes that have been read and are not yet a command. */
+  void holdInput(long bytes) {
+    inputBytes = bytes;
+    report();
+  }
+
+  /** Sends the replies that are next in order, in one write. */
+  void flush() {
+    ByteString ready = ByteString.EMPTY;
+    int count = 0;
+    for (; !places.isEmpty() && !places.element().reply.isEmpty(); count++) {
+      ready = ready.concat(places.remove().reply);
+    }
+    if (count > 0) {
+      queuedBytes -= ready.size();
+      report();
+      meter.count("flotilla_redis_commands_total", count);
+      stream.write(ready);
+    }
+  }
+
+  void discard() {
+    isDiscarded = true;
+    places.clear();
+    memory.add(-reportedBytes);
+    reportedBytes = 0;
+  }
+
+  private void expect(long replyBytes) {
+    expectedBytes = Math.max(replyBytes, expectedBytes - expectedBytes / 16);
+  }
+
+  private void count(Reply.Failure failure) {
+    String code = failure.line().split(" ", 2)[0];
+    meter.count("flotilla_redis_errors_total", COUNTED_ERRORS.contains(code) ? code : "OTHER", 1);
+  }
+
+  private void report() {
+    long held = queuedBytes + inputBytes;
+    long change = held - reportedBytes;
+    if (!isDiscarded && (Math.abs(change) > UNREPORTED_BYTES_MAX || (held == 0 && change != 0))) {
+      reportedBytes = held;
+      if (!memory.add(change)) {
+        discard();
+      }
+    }
+  }
+}

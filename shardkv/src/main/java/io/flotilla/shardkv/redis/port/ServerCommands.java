@@ -1,0 +1,207 @@
+package io.flotilla.shardkv.redis.port;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.WallClock;
+import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.shardkv.redis.Command;
+import io.flotilla.shardkv.redis.data.DataCommands;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Holds the table of all commands, and says what libraries ask about a server. On the loop. */
+final class ServerCommands {
+  /** The release whose replies the port gives. Libraries choose their commands by it. */
+  static final String REDIS_VERSION = "7.0.15";
+
+  private static final List<Command> OF_PORT = ConnectionCommands.table();
+
+  /** The settings of a Redis that comes closest to this port. */
+  private static final List<String> SETTINGS =
+      List.of(
+          "appendfsync=always",
+          "appendonly=yes",
+          "databases=1",
+          "maxmemory=0",
+          "maxmemory-policy=noeviction",
+          "notify-keyspace-events=",
+          "proto-max-bulk-len=" + KeyLimits.VALUE_BYTES_MAX,
+          "save=",
+          "timeout=0");
+
+  /** COMMAND INFO and CONFIG GET do work for each argument. */
+  private static final int WORDS_MAX = 256;
+
+  private static final List<String> ALL_SECTIONS = List.of("all", "default", "everything");
+
+  private final EventLoop loop;
+  private final WallClock clock;
+  private final String release;
+  private final boolean isCluster;
+  private final IntSupplier connections;
+  private final Supplier<Optional<ShardMap>> map;
+  private final long startedNanos;
+  private final Map<String, Command> commands = new LinkedHashMap<>();
+
+  ServerCommands(
+      EventLoop loop,
+      WallClock clock,
+      String release,
+      boolean isCluster,
+      IntSupplier connections,
+      Supplier<Optional<ShardMap>> map) {
+    this.loop = loop;
+    this.clock = clock;
+    this.release = release;
+    this.isCluster = isCluster;
+    this.connections = connections;
+    this.map = map;
+    this.startedNanos = loop.nanoTime();
+    Stream.concat(DataCommands.table().stream(), OF_PORT.stream())
+        .forEach(command -> commands.put(command.name(), command));
+  }
+
+  static String lines(String... lines) {
+    return String.join("\r\n", lines) + "\r\n";
+  }
+
+  /** Whether {@link ConnectionCommands} executes the command. */
+  static boolean isOfPort(Command command) {
+    return command.kind() == Command.Kind.CONNECTION && OF_PORT.contains(command);
+  }
+
+  Optional<Command> find(String name) {
+    return Optional.ofNullable(commands.get(name));
+  }
+
+  Reply time() {
+    long millis = clock.millis();
+    return Reply.array(
+        Reply.of(Long.toString(millis / 1_000)), Reply.of(Long.toString(millis % 1_000 * 1_000)));
+  }
+
+  /** How many followers have each acknowledged write at least. */
+  int followersInMajority() {
+    return map.get().stream()
+        .flatMap(known -> known.groups().values().stream())
+        .mapToInt(group -> group.nodeIds().size() / 2)
+        .min()
+        .orElse(0);
+  }
+
+  /** Without COMMAND DOCS, redis-cli takes its hints from its own table. */
+  Reply command(Request request) {
+    String subcommand = request.size() == 1 ? "info" : request.keyword(1);
+    if (subcommand.equals("info") && request.size() <= 2) {
+      return new Reply.Array(commands.values().stream().map(ServerCommands::describe).toList());
+    } else if (subcommand.equals("info") && request.size() <= WORDS_MAX) {
+      return new Reply.Array(
+          keywords(request, 2).stream()
+              .map(name -> find(name).map(ServerCommands::describe).orElse(Reply.NIL))
+              .toList());
+    } else if (subcommand.equals("count") && request.size() == 2) {
+      return Reply.of(commands.size());
+    } else if (subcommand.equals("list") && request.size() == 2) {
+      return new Reply.Array(commands.keySet().stream().map(Reply::of).toList());
+    } else if (subcommand.equals("getkeys") && request.size() > 2) {
+      return keysOf(new Request(request.words().subList(2, request.size())));
+    }
+    return ConnectionCommands.unknownSubcommand(request, "COMMAND COUNT, GETKEYS, INFO and LIST");
+  }
+
+  Reply config(Request request) {
+    if (!request.keyword(1).equals("get") || request.size() < 3 || request.size() > WORDS_MAX) {
+      return ConnectionCommands.unknownSubcommand(
+          request, "only CONFIG GET, because its settings are in the node's file");
+    }
+    List<String> patterns = keywords(request, 2);
+    List<Reply> found = new ArrayList<>();
+    for (String setting : SETTINGS) {
+      String[] parts = setting.split("=", 2);
+      if (patterns.stream().anyMatch(pattern -> matches(pattern, parts[0]))) {
+        found.add(Reply.of(parts[0]));
+        found.add(Reply.of(parts[1]));
+      }
+    }
+    return new Reply.Pairs(found);
+  }
+
+  Reply info(Request request) {
+    Map<String, String> sections = new LinkedHashMap<>();
+    sections.put(
+        "Server",
+        lines(
+            "redis_version:" + REDIS_VERSION,
+            "redis_mode:" + Face.mode(isCluster),
+            "server_name:flotilla",
+            "flotilla_version:" + release,
+            "uptime_in_seconds:" + (loop.nanoTime() - startedNanos) / 1_000_000_000));
+    sections.put(
+        "Clients", lines("connected_clients:" + connections.getAsInt(), "blocked_clients:0"));
+    sections.put("Memory", lines("maxmemory:0", "maxmemory_policy:noeviction"));
+    sections.put("Persistence", lines("loading:0", "aof_enabled:1"));
+    sections.put("Replication", lines("role:master", "connected_slaves:0"));
+    sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));
+    List<String> asked = keywords(request, 1);
+    if (!asked.isEmpty() && asked.stream().noneMatch(ALL_SECTIONS::contains)) {
+      sections.keySet().removeIf(title -> !asked.contains(title.toLowerCase(Locale.ROOT)));
+    }
+    List<String> texts = new ArrayList<>();
+    sections.forEach((title, text) -> texts.add(lines("# " + title) + text));
+    return new Reply.Verbatim(String.join("\r\n", texts));
+  }
+
+  /** Libraries ask for a name, or for all names with some beginning. */
+  private static boolean matches(String pattern, String name) {
+    return pattern.endsWith("*")
+        ? name.startsWith(pattern.substring(0, pattern.length() - 1))
+        : name.equals(pattern);
+  }
+
+  private Reply keysOf(Request request) {
+    Optional<Command> command = find(request.keyword(0));
+    if (command.isEmpty()) {
+      return Reply.error("Invalid command specified");
+    } else if (command.get().firstKey() == 0) {
+      return Reply.error("The command has no key arguments");
+    } else if (!command.get().fits(request)) {
+      return Reply.error("Invalid number of arguments specified for command");
+    }
+    return new Reply.Array(command.get().keys(request).stream().map(Reply::of).toList());
+  }
+
+  private static Reply describe(Command command) {
+    String flag =
+        switch (command.kind()) {
+          case CONNECTION -> "fast";
+          case READ -> "readonly";
+          case WRITE, ADMIN -> "write";
+        };
+    Reply none = new Reply.Members(List.of());
+    return Reply.array(
+        Reply.of(command.name()),
+        Reply.of(command.arity()),
+        new Reply.Members(List.of(new Reply.Status(flag))),
+        Reply.of(command.firstKey()),
+        Reply.of(command.lastKey()),
+        Reply.of(command.keyStep()),
+        none,
+        none,
+        none,
+        none);
+  }
+
+  private static List<String> keywords(Request request, int from) {
+    return IntStream.range(from, request.size()).mapToObj(request::keyword).toList();
+  }
+}

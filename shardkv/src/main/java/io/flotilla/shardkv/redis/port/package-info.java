@@ -1,0 +1,17 @@
+/**
+ * Serves the connections of the Redis port, on the node's loop.
+ *
+ * <pre>
+ * RedisRole               the port's part in a node; accepts connections
+ * ├ Face                  what the connections of one face share
+ * └ Topology              which node a cluster client should ask for a slot
+ * RedisConnection         reads requests while there is room for their replies
+ * ├ ReplyQueue            sends the replies in order
+ * └ Dispatcher            checks a request, and redirects it or passes it on
+ *   ├ Login               who the caller is
+ *   ├ ConnectionCommands  HELLO, CLIENT, PING and the like
+ *   ├ ServerCommands      COMMAND, CONFIG and INFO
+ *   └ ClusterCommands     CLUSTER
+ * </pre>
+ */
+package io.flotilla.shardkv.redis.port;

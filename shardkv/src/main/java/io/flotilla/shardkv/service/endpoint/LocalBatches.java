@@ -1,0 +1,52 @@
+package io.flotilla.shardkv.service.endpoint;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.rpc.StreamHandler;
+
+/**
+ * The network of a client that runs on a node's loop. Its batches for that node need no socket, and
+ * everything else goes to {@code network}. Owned by the loop.
+ */
+record LocalBatches(Rpc network, String self, StreamHandler batches) implements Rpc {
+  @Override
+  public void ask(
+      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+    network.ask(address, method, request, timeoutNanos, reply);
+  }
+
+  @Override
+  public void askWhenConnected(
+      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+    network.askWhenConnected(address, method, request, timeoutNanos, reply);
+  }
+
+  @Override
+  public RpcStream open(String address, String method, RpcStream.Listener listener) {
+    if (!address.equals(self) || !method.equals(KvService.BATCH)) {
+      return network.open(address, method, listener);
+    }
+    return new End(batches.accept(new End(listener)));
+  }
+
+  /** Both listeners only queue a task for the loop, so an end may call them directly. */
+  private record End(RpcStream.Listener other) implements RpcStream {
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void send(ByteString frame) {
+      other.onFrame(frame, () -> {});
+    }
+
+    @Override
+    public void close() {
+      other.onClosed(new RpcFailure(RpcFailure.Code.NO_ANSWER, "closed by the other side"));
+    }
+  }
+}
