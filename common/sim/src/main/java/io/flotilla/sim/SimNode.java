@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.EventLoop;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator.SplittableGenerator;
 
 /**
@@ -84,7 +85,12 @@ public final class SimNode {
 
   /** Keeps {@code loop}, one of this node's, busy for {@code nanos} after the tasks it has now. */
   public void occupy(EventLoop loop, long nanos) {
-    loop.execute(() -> simulation.charge(nanos));
+    occupy(loop::execute, nanos);
+  }
+
+  /** Gives {@code executor} a task that blocks its loop for {@code nanos}. */
+  public void occupy(Executor executor, long nanos) {
+    executor.execute(() -> simulation.charge(nanos));
   }
 
   /** Its generator for {@code component}; it goes on after a restart. */

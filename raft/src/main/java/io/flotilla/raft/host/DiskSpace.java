@@ -209,7 +209,7 @@ public final class DiskSpace {
         && (isDue || headroomBytes() - lentBytes < MARGINS_NEAR * rules.marginBytes())) {
       isMeasuring = true;
       long lentBefore = lentBytes;
-      seams.readLoop().execute(() -> measure(lentBefore));
+      seams.readLoop().executeUnordered(() -> measure(lentBefore));
     }
   }
 

@@ -14,7 +14,8 @@ import java.util.random.RandomGenerator;
  * @param loop owns the groups and all other mutable state of the node
  * @param logLoop runs only the write-ahead log's blocking calls
  * @param fileLoop runs checkpoint and snapshot I/O, so that the log never waits for it
- * @param readLoop runs checkpoint reads, so that they never wait for writes
+ * @param readLoop runs checkpoint reads, so that they wait neither for writes nor, as unordered
+ *     tasks, for each other
  * @param disk the node's directory
  * @param rpc requests to other processes
  * @param server the client port; methods are bound before it opens

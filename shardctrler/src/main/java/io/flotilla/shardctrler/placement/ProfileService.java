@@ -46,7 +46,7 @@ public final class ProfileService {
             .toByteString());
     if (!isMeasuring) {
       isMeasuring = true;
-      node.seams().readLoop().execute(this::measure);
+      node.seams().readLoop().executeUnordered(this::measure);
     }
   }
 

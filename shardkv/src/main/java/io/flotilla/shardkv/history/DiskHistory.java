@@ -177,7 +177,7 @@ public final class DiskHistory {
         };
     seams
         .readLoop()
-        .execute(
+        .executeUnordered(
             () -> {
               read.run(seams.disk());
               seams.loop().execute(finish);

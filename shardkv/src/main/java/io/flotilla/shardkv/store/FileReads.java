@@ -44,7 +44,7 @@ final class FileReads {
     rows += count;
     seams
         .readLoop()
-        .execute(
+        .executeUnordered(
             () -> {
               Runnable answer = answer(look, heard);
               seams.loop().execute(() -> answered(count, answer, heard));

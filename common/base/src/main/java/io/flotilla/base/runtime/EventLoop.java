@@ -19,6 +19,14 @@ public interface EventLoop {
    */
   void execute(Runnable task);
 
+  /**
+   * Runs a task that owns no state of this loop and may block. A {@link LoopPool} runs several such
+   * tasks at once. Any thread.
+   */
+  default void executeUnordered(Runnable task) {
+    execute(task);
+  }
+
   /** Runs {@code task} on this loop, not before {@code delayNanos} have passed. Any thread. */
   Timeout schedule(long delayNanos, Runnable task);
 

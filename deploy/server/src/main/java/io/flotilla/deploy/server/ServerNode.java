@@ -8,6 +8,7 @@ import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.Secrets;
@@ -45,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +57,9 @@ import org.slf4j.LoggerFactory;
  * #start} and {@link #close} are called from one thread, and both always return.
  */
 public final class ServerNode implements AutoCloseable {
+  /** The reads of files that may wait for the disk at the same time. */
+  private static final int READERS = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
   private static final long STOP_SECONDS_MAX = 5;
   private static final Duration ASK_CONTROLLERS = Duration.ofSeconds(5);
@@ -240,7 +245,7 @@ public final class ServerNode implements AutoCloseable {
             loop,
             loop("log"),
             loop("files"),
-            loop("reads"),
+            new LoopPool(loop("reads"), readers()),
             disk,
             open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)),
             router,
@@ -304,6 +309,10 @@ public final class ServerNode implements AutoCloseable {
 
   private CompletableFuture<Boolean> areUsersCurrent() {
     return CompletableFuture.supplyAsync(() -> users.checkCurrent().isEmpty(), loop::execute);
+  }
+
+  private List<ThreadEventLoop> readers() {
+    return IntStream.rangeClosed(1, READERS).mapToObj(each -> loop("reads-" + each)).toList();
   }
 
   private ThreadEventLoop loop(String name) {

@@ -6,6 +6,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.Wire;
+import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.internal.v1.InitRequest;
 import io.flotilla.internal.v1.Voter;
@@ -15,9 +16,13 @@ import io.flotilla.sim.Simulation;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Creates the seams of simulated nodes and initializes their cluster. One thread. */
 public final class ClusterInit {
+  /** The workers of a node's read loop. A server has more, but a few reach the same states. */
+  public static final int READERS = 3;
+
   private static final String NODE = "flotilla.internal.v1.Node/";
   private static final long SECOND = 1_000_000_000L;
   private static final long HELLO_NANOS_MAX = 30 * SECOND;
@@ -37,7 +42,9 @@ public final class ClusterInit {
         process.loop("main"),
         process.loop("log"),
         process.loop("file"),
-        process.loop("read"),
+        new LoopPool(
+            process.loop("read"),
+            IntStream.range(0, READERS).mapToObj(each -> process.loop("reader")).toList()),
         process.disk(),
         simulation.network().rpc(process),
         simulation.network().server(process, client),

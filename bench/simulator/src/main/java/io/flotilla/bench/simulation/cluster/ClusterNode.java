@@ -197,9 +197,11 @@ public final class ClusterNode {
     process.occupy(running.orElseThrow().seams().fileLoop(), nanos);
   }
 
-  /** Makes reads of rows from files wait for {@code nanos}. */
-  public void stallReads(long nanos) {
-    process.occupy(running.orElseThrow().seams().readLoop(), nanos);
+  /** Has {@code count} reads of files hang for {@code nanos}. The other workers go on. */
+  public void stallReads(int count, long nanos) {
+    for (int i = 0; i < count; i++) {
+      process.occupy(running.orElseThrow().seams().readLoop()::executeUnordered, nanos);
+    }
   }
 
   /** Replaces the disk of the dead node by an empty one. */

@@ -40,7 +40,7 @@ public enum FaultKind {
   STARVED_LOOPS(true),
   /** A disk becomes slow. */
   SLOW_DISK(true),
-  /** Reads of rows from files stall, while the log and checkpoints go on. */
+  /** Some or all reads of rows from files stall, while the log and checkpoints go on. */
   STALLED_READS(true),
   /** Checkpoints stall while writes go on; then the next change of a file name fails. */
   FAILED_CHECKPOINT(true),

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.fault;
 
+import io.flotilla.bench.simulation.cluster.ClusterInit;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.sim.FaultPlan;
@@ -185,7 +186,8 @@ public final class Nemesis {
         node.stallCheckpoints(own.nextLong(500 * MILLI));
         process.disk().fail(IoKind.NAME, 1);
       }
-      case STALLED_READS -> node.stallReads(own.nextLong(1_000 * MILLI));
+      case STALLED_READS ->
+          node.stallReads(1 + own.nextInt(2 * ClusterInit.READERS), own.nextLong(500 * MILLI));
       case CLOCK_RATE -> process.clockRate(own.nextLong(-1_000, 1_001));
       case CLOCK_JUMP -> process.clockJump(own.nextLong(5_000 * MILLI));
       case PARTITION, ISOLATE, ONE_WAY, BRIDGE, RING, HALF_OPEN -> cut(kind, process, own);

@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
+import io.flotilla.bench.simulation.cluster.ClusterInit;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.shardkv.rules.Phase;
@@ -38,7 +39,7 @@ public final class ReadsAtFreeze {
   /** Half of the moves are left alone, so that fast ones stay covered. */
   public void freezing(ClusterNode leader, Stamp move) {
     if (random.nextBoolean()) {
-      leader.stallReads(random.nextLong(STALL_NANOS_MAX));
+      leader.stallReads(ClusterInit.READERS, random.nextLong(STALL_NANOS_MAX));
       leader.execute(() -> readAll(leader, move.group().gid(), move.shard()));
     }
   }
