@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The source's side of a move, driven by the source group's leader. It sends the shard piece by
@@ -61,6 +62,7 @@ final class Exporter {
   private final Operations operations;
   private final GroupCalls calls;
   private final Meter meter;
+  private final IntSupplier level;
   private final Runnable onNoLeader;
   private final Consumer<ShardStatus> onStuck;
   private final Pace pace = new Pace(COPY_BYTES_PER_SECOND);
@@ -86,12 +88,14 @@ final class Exporter {
       Operations operations,
       GroupCalls calls,
       Meter meter,
+      IntSupplier level,
       Runnable onNoLeader,
       Consumer<ShardStatus> onStuck) {
     this.loop = loop;
     this.operations = operations;
     this.calls = calls;
     this.meter = meter;
+    this.level = level;
     this.onNoLeader = onNoLeader;
     this.onStuck = onStuck;
   }
@@ -256,10 +260,9 @@ final class Exporter {
     // Counted only when sent: a delayed piece is planned twice but is one refusal.
     export.refusals += CopyPlan.isNearEnd(state, piece) ? 1 : 0;
     PieceRequest request = MoveMessages.toProto(withOutages(piece, group, state));
-    int bytes = request.getSerializedSize();
-    pace.sent(loop.nanoTime(), bytes);
+    pace.sent(loop.nanoTime(), request.getSerializedSize());
     meter.count("flotilla_move_pieces_total", 1);
-    meter.count("flotilla_move_sent_bytes_total", bytes);
+    meter.count("flotilla_move_sent_bytes_total", request.getSerializedSize());
     send(export, heard.move(), to, request);
   }
 
@@ -302,10 +305,12 @@ final class Exporter {
           }
           answered(export, move, piece, answer);
         };
+    ByteString request = PackedPieces.pack(piece, level.getAsInt());
+    meter.count("flotilla_move_packed_bytes_total", request.size());
     if (isFrozen(export.place)) {
-      calls.askUrgently(to, PIECE, piece.toByteString(), Exporter::read, heard);
+      calls.askUrgently(to, PIECE, request, Exporter::read, heard);
     } else {
-      calls.ask(to, PIECE, piece.toByteString(), Exporter::read, heard);
+      calls.ask(to, PIECE, request, Exporter::read, heard);
     }
   }
 

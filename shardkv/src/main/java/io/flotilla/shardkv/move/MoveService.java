@@ -92,6 +92,7 @@ public final class MoveService {
             operations,
             new GroupCalls(loop, rpc, ASK_NANOS),
             meter,
+            level::value,
             onOldMap,
             stuck -> report(MoveMessages.toProto(stuck)));
     this.pauses = new PauseClock(loop, meter);
@@ -248,17 +249,21 @@ public final class MoveService {
   }
 
   private void piece(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    KvCommand.Piece piece =
-        MoveMessages.piece(PieceRequest.parseFrom(call.request()))
-            .orElseThrow(MoveService::unreadable);
+    ByteString bytes = call.request();
+    PieceRequest request = PieceRequest.parseFrom(bytes);
+    if (!request.getPacked().isEmpty()) {
+      bytes = PackedPieces.unpack(request);
+      request = PieceRequest.parseFrom(bytes);
+    }
+    KvCommand.Piece piece = MoveMessages.piece(request).orElseThrow(MoveService::unreadable);
     Optional<String> shortage = operations.shortage(piece.stamp().group());
     // A frozen shard serves nobody, so its last pieces may use the space above the quota.
     if (shortage.isPresent() && !piece.isAwaited()) {
       reply.fail(new RpcFailure(RpcFailure.Code.NO_SPACE, shortage.get()));
       return;
     }
-    // The log stores the request as it came, which saves encoding and checksumming it again.
-    ByteString command = KvCommandCodec.encodePiece(call.request());
+    // The log stores the request as it was built, which saves encoding and checksumming it again.
+    ByteString command = KvCommandCodec.encodePiece(bytes);
     piece(piece.stamp().group(), command, Math.min(ASK_NANOS, call.remainingNanos() / 2), reply);
   }
 

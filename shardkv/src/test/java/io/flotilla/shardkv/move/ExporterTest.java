@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.GroupCalls;
 import io.flotilla.base.rpc.Rpc;
@@ -63,6 +64,7 @@ class ExporterTest {
           operations,
           new GroupCalls(loop, new Questions(), 1_000_000_000L),
           Meter.NONE,
+          () -> FeatureLevel.THIRD,
           () -> oldMaps++,
           stuck::add);
 

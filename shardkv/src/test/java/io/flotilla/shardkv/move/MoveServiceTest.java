@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -29,9 +30,11 @@ import io.flotilla.shardkv.service.SoloGroup;
 import io.flotilla.sim.SimEventLoop;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -112,14 +115,7 @@ class MoveServiceTest {
 
   @Test
   void onlyAnIntactPieceIsLoggedAndItsBytesAreTheCodecs() {
-    ByteString key = ByteString.copyFromUtf8("key");
-    KvCommand.Piece piece =
-        new KvCommand.Piece(
-            group.stamp(1, SHARD, 1),
-            ByteString.EMPTY,
-            new PieceCursor(PieceCursor.Stage.ROWS, key, 4).encode(),
-            List.of(new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, key, key, 4)),
-            Optional.empty());
+    KvCommand.Piece piece = pieceWith(ByteString.copyFromUtf8("value"));
     PieceRequest intact = MoveMessages.toProto(piece);
 
     ask("Piece", intact.toBuilder().setCrc32C(intact.getCrc32C() + 1).build().toByteString());
@@ -129,6 +125,58 @@ class MoveServiceTest {
         .extracting(RpcFailure::code)
         .containsExactly(RpcFailure.Code.INVALID_ARGUMENT);
     assertThat(group.uncommitted()).containsExactly(KvCommandCodec.encode(piece));
+  }
+
+  @Test
+  void aPieceTravelsPackedFromItsLevelOnAndIsLoggedUnpacked() {
+    KvCommand.Piece piece = pieceWith(ByteString.copyFromUtf8("{\"quantity\":1},".repeat(4_000)));
+    PieceRequest request = MoveMessages.toProto(piece);
+    ByteString packed = PackedPieces.pack(request, FeatureLevel.FOURTH);
+
+    ask("Piece", packed);
+
+    assertThat(packed.size()).isLessThan(request.getSerializedSize() / 10);
+    assertThat(group.uncommitted()).containsExactly(KvCommandCodec.encode(piece));
+    assertThat(PackedPieces.pack(request, FeatureLevel.THIRD)).isEqualTo(request.toByteString());
+  }
+
+  @Test
+  void aPieceThatDoesNotCompressTravelsAsItIs() {
+    byte[] noise = new byte[64 << 10];
+    new SplittableRandom(1).nextBytes(noise);
+    PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(noise)));
+
+    assertThat(PackedPieces.pack(request, FeatureLevel.FOURTH)).isEqualTo(request.toByteString());
+  }
+
+  @Test
+  void aPackedPieceThatLiesAboutItsSizeIsRefused() throws Exception {
+    PieceRequest request = MoveMessages.toProto(pieceWith(ByteString.copyFrom(new byte[50_000])));
+    byte[] packed =
+        PieceRequest.parseFrom(PackedPieces.pack(request, FeatureLevel.FOURTH))
+            .getPacked()
+            .toByteArray();
+
+    for (int length : new int[] {Integer.MAX_VALUE - 16, -1, 1_000, 60_000}) {
+      ByteString lie = ByteString.copyFrom(ByteBuffer.wrap(packed).putInt(0, length));
+      ask("Piece", PieceRequest.newBuilder().setPacked(lie).build().toByteString());
+    }
+
+    assertThat(failures)
+        .extracting(RpcFailure::code)
+        .hasSize(4)
+        .containsOnly(RpcFailure.Code.INVALID_ARGUMENT);
+    assertThat(group.proposals).isZero();
+  }
+
+  private KvCommand.Piece pieceWith(ByteString value) {
+    ByteString key = ByteString.copyFromUtf8("key");
+    return new KvCommand.Piece(
+        group.stamp(1, SHARD, 1),
+        ByteString.EMPTY,
+        new PieceCursor(PieceCursor.Stage.ROWS, key, 4).encode(),
+        List.of(new KvCommand.MovedRow(KvCommand.MovedRow.Kind.DATA, key, value, 4)),
+        Optional.empty());
   }
 
   @Test

@@ -14,7 +14,7 @@ import net.jpountz.lz4.LZ4SafeDecompressor;
  * Stores bytes compressed with LZ4, or as they are if that saves too little. The stored form is
  * their length, the length of what follows, and then that. Stateless.
  */
-final class Packing {
+public final class Packing {
   private static final int HEAD_BYTES = 2 * Integer.BYTES;
 
   /** Every read pays for the compression, so it must save this part at least. */
@@ -29,7 +29,7 @@ final class Packing {
   private Packing() {}
 
   /** The stored form of the bytes, from position 0 to the limit. */
-  static ByteBuffer pack(byte[] bytes, boolean compresses) {
+  public static ByteBuffer pack(byte[] bytes, boolean compresses) {
     int length = bytes.length;
     byte[] out = new byte[HEAD_BYTES + COMPRESSOR.maxCompressedLength(length)];
     int stored = compresses ? COMPRESSOR.compress(bytes, 0, length, out, HEAD_BYTES) : length;
@@ -51,7 +51,7 @@ final class Packing {
   }
 
   /** Reads the stored form from {@code at} to the end; empty if a length in it is a lie. */
-  static Optional<byte[]> unpack(byte[] packed, int at, int lengthMax) {
+  public static Optional<byte[]> unpack(byte[] packed, int at, int lengthMax) {
     int from = at + HEAD_BYTES;
     if (from > packed.length) {
       return Optional.empty();

@@ -1,0 +1,40 @@
+package io.flotilla.shardkv.move;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.flotilla.base.FeatureLevel;
+import io.flotilla.internal.v1.PieceRequest;
+import io.flotilla.shardkv.store.table.Packing;
+import java.nio.ByteBuffer;
+
+/** Compresses a piece for its way to the destination's leader. Logs get it unpacked. Stateless. */
+final class PackedPieces {
+  /** No larger piece fits into a message when it is not packed. */
+  private static final int BYTES_MAX = 4 << 20;
+
+  private PackedPieces() {}
+
+  /** The request as it is sent: packed if the cluster's level allows it and it gets smaller. */
+  static ByteString pack(PieceRequest piece, int level) {
+    byte[] plain = piece.toByteArray();
+    // SAFETY packed-pieces-need-their-level: an older destination could never read the piece
+    if (level < FeatureLevel.FOURTH) {
+      return UnsafeByteOperations.unsafeWrap(plain);
+    }
+    ByteBuffer packed = Packing.pack(plain, true);
+    return packed.remaining() < plain.length
+        ? PieceRequest.newBuilder()
+            .setPacked(UnsafeByteOperations.unsafeWrap(packed))
+            .build()
+            .toByteString()
+        : UnsafeByteOperations.unsafeWrap(plain);
+  }
+
+  /** The request that a {@link PieceRequest#getPacked packed} one holds. */
+  static ByteString unpack(PieceRequest request) throws InvalidProtocolBufferException {
+    return Packing.unpack(request.getPacked().toByteArray(), 0, BYTES_MAX)
+        .map(UnsafeByteOperations::unsafeWrap)
+        .orElseThrow(() -> new InvalidProtocolBufferException("a packed piece has a wrong length"));
+  }
+}
