@@ -111,6 +111,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has less than 15% left"
           description: Grow the volume or add a node.
+      - alert: FlotillaDataTooLarge
+        expr: flotilla_cluster_size_warnings > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: A node, a group or a shard is getting too large
+          description: Run flotilla ctl status, and follow its warnings.
       - alert: FlotillaDiskSlow
         expr: flotilla_wal_write_delay_seconds > 0.25
         for: 2m
@@ -123,7 +130,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has found corrupt data since it started"
-          description: The node fetches the data from its peers. Check or replace the disk.
+          description: The node mends the data or fetches it from its peers. Check or replace the disk.
       - alert: FlotillaCheckpointsFailing
         expr: rate(flotilla_store_checkpoint_failures_total[5m]) > 0
         for: 5m

@@ -275,6 +275,20 @@ tests:
             exp_annotations:
               summary: The disk of a has less than 15% left
               description: Grow the volume or add a node.
+  - name: FlotillaDataTooLarge
+    interval: 1m
+    input_series:
+      - series: 'flotilla_cluster_size_warnings{job="flotilla",instance="a"}'
+        values: 0x9 1x40
+    alert_rule_test:
+      - {alertname: FlotillaDataTooLarge, eval_time: 39m, exp_alerts: []}
+      - alertname: FlotillaDataTooLarge
+        eval_time: 42m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: A node, a group or a shard is getting too large
+              description: Run flotilla ctl status, and follow its warnings.
   - name: FlotillaDiskSlow
     interval: 1m
     input_series:
@@ -304,7 +318,7 @@ tests:
           - exp_labels: {severity: warning, job: flotilla, instance: a}
             exp_annotations:
               summary: a has found corrupt data since it started
-              description: The node fetches the data from its peers. Check or replace the disk.
+              description: The node mends the data or fetches it from its peers. Check or replace the disk.
   - name: FlotillaCheckpointsFailing
     interval: 1m
     input_series:

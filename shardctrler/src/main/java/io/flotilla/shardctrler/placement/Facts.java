@@ -8,6 +8,7 @@ import io.flotilla.shardctrler.planner.ClusterFacts;
 import io.flotilla.shardctrler.planner.GroupFacts;
 import io.flotilla.shardctrler.planner.NodeFacts;
 import io.flotilla.shardctrler.planner.NodeFacts.Health;
+import io.flotilla.shardctrler.planner.Sizes;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.FailureDomain;
 import io.flotilla.shardctrler.state.PlacementRules;
@@ -29,6 +30,7 @@ final class Facts {
   private final Reports reports;
   private final Optional<NodeHistory> history;
   private final int self;
+  private final Sizes sizes;
   private final TreeMap<Integer, Long> operations = new TreeMap<>();
   private final List<GroupMembers> members = new ArrayList<>();
   private final List<GroupFacts> groups;
@@ -36,19 +38,29 @@ final class Facts {
   /**
    * @param history empty while placement is off; then every node that responds counts as up
    * @param self the node that leads the controller
+   * @param groupBytes see {@link PlacementConfig}
    */
-  Facts(ControllerState state, Reports reports, Optional<NodeHistory> history, int self) {
+  Facts(
+      ControllerState state,
+      Reports reports,
+      Optional<NodeHistory> history,
+      int self,
+      long groupBytes) {
     this.state = state;
     this.reports = reports;
     this.history = history;
     this.self = self;
+    TreeMap<Integer, Long> shardBytes = new TreeMap<>();
     reports.replicas().values().stream()
         .flatMap(node -> node.getLoadsList().stream())
         .filter(load -> load.getShard() >= 0 && load.getShard() < state.map().shardCount())
         .forEach(
-            load ->
-                operations.merge(
-                    state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum));
+            load -> {
+              operations.merge(
+                  state.map().shard(load.getShard()).owner(), load.getOperations(), Long::sum);
+              shardBytes.merge(load.getShard(), load.getBytes(), Math::max);
+            });
+    this.sizes = new Sizes(groupBytes, shardBytes);
     state.group(Seats.GID).ifPresent(members::add);
     members.addAll(state.map().groups().values());
     this.groups = members.stream().map(this::group).toList();
@@ -79,7 +91,8 @@ final class Facts {
             : state.map().groups().size() - state.leaving().size(),
         PlacementRules.nextGid(state),
         (int)
-            state.map().shards().stream().filter(shard -> shard.owner() != shard.target()).count());
+            state.map().shards().stream().filter(shard -> shard.owner() != shard.target()).count(),
+        sizes);
   }
 
   private NodeFacts node(NodeAddress address) {

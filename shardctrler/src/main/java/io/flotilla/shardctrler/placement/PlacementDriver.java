@@ -10,6 +10,7 @@ import io.flotilla.shardctrler.planner.PlacementStep;
 import io.flotilla.shardctrler.planner.PlacementStep.Action;
 import io.flotilla.shardctrler.planner.Plan;
 import io.flotilla.shardctrler.planner.Planner;
+import io.flotilla.shardctrler.planner.Sizes;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardctrler.state.PlacementCommand;
@@ -32,6 +33,7 @@ public final class PlacementDriver {
   private final Supplier<ControllerState> state;
   private final Decisions decisions;
   private final Cluster cluster;
+  private final long groupBytes;
   private final NodeHistory nodes;
   private final LeaderHistory leaders;
   private Optional<Reports> latest = Optional.empty();
@@ -60,14 +62,16 @@ public final class PlacementDriver {
     this.state = state;
     this.decisions = decisions;
     this.cluster = cluster;
+    this.groupBytes = config.groupBytes();
     this.nodes = new NodeHistory(config.replaceAfterNanos(), loop.nanoTime());
     this.leaders = new LeaderHistory(loop.nanoTime());
     this.ended = List.copyOf(state.get().replacements().ended());
   }
 
   /** The planner's input while no driver runs; {@code self} leads the controller. */
-  public static ClusterFacts preview(ControllerState state, Reports reports, int self) {
-    return new Facts(state, reports, Optional.empty(), self).cluster();
+  public static ClusterFacts preview(
+      ControllerState state, Reports reports, int self, PlacementConfig config) {
+    return new Facts(state, reports, Optional.empty(), self, config.groupBytes()).cluster();
   }
 
   /** Starts the first round. */
@@ -78,6 +82,11 @@ public final class PlacementDriver {
   /** Starts no further step. */
   public void stop() {
     isStopped = true;
+    reportSizeWarnings(0);
+  }
+
+  private void reportSizeWarnings(int count) {
+    node.seams().meter().gauge("flotilla_cluster_size_warnings", count);
   }
 
   /** The log has advanced, perhaps by a new node or a drain. */
@@ -118,6 +127,7 @@ public final class PlacementDriver {
     Facts surveyed = factsOf(reports);
     record(reports, surveyed.groups());
     ClusterFacts facts = surveyed.cluster();
+    reportSizeWarnings(Sizes.warnings(facts, true).size());
     Plan plan = pausing().isEmpty() ? Planner.plan(facts) : Planner.planDrains(facts);
     List<PlacementStep> next = plan.next().stream().filter(this::isAllowed).toList();
     if (!next.isEmpty()) {
@@ -131,7 +141,7 @@ public final class PlacementDriver {
   }
 
   private Facts factsOf(Reports reports) {
-    return new Facts(state.get(), reports, Optional.of(nodes), node.identity().node());
+    return new Facts(state.get(), reports, Optional.of(nodes), node.identity().node(), groupBytes);
   }
 
   private void record(Reports reports, List<GroupFacts> groups) {

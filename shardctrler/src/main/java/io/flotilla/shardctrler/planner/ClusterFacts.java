@@ -14,6 +14,7 @@ import java.util.SortedMap;
  *     left
  * @param nextGid this gid and all above it are unused
  * @param movingShards how many shards are not with their target group yet
+ * @param sizes of the shards, and how large a group should be
  */
 public record ClusterFacts(
     SortedMap<Integer, NodeFacts> nodes,
@@ -22,7 +23,8 @@ public record ClusterFacts(
     int shards,
     int groupsMade,
     int nextGid,
-    int movingShards) {
+    int movingShards,
+    Sizes sizes) {
   NodeFacts node(int id) {
     return Objects.requireNonNull(nodes.get(id));
   }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Creates the first groups, and more as the cluster grows. */
+/** Creates the first groups, and more as the cluster or its data grows. */
 final class NewGroups {
   /** Divides evenly over 1, 2, 3, 4 and 6 nodes: a small cluster grows without shard moves. */
   private static final int FIRST_GROUPS = 12;
@@ -41,6 +41,6 @@ final class NewGroups {
   private static int wanted(ClusterFacts facts, int nodes) {
     int wanted = Math.max(GROUPS_PER_NODE * nodes, facts.groupsMade() == 0 ? FIRST_GROUPS : 0);
     int limit = Math.max(facts.shards() / SHARDS_PER_GROUP_MIN, Math.min(facts.shards(), nodes));
-    return Math.min(wanted, limit);
+    return Math.max(Math.min(wanted, limit), Sizes.groupsNeeded(facts));
   }
 }

@@ -36,6 +36,7 @@ public final class Warnings {
     warnings.checkZoneNames();
     warnings.checkDomains();
     warnings.checkBalance();
+    warnings.lines.addAll(Sizes.warnings(facts, isAutomatic));
     return List.copyOf(warnings.lines);
   }
 

@@ -138,7 +138,7 @@ final class PlacementService {
   }
 
   private ClusterFacts preview(Reports reports) {
-    return PlacementDriver.preview(state.get(), reports, node.identity().node());
+    return PlacementDriver.preview(state.get(), reports, node.identity().node(), config);
   }
 
   private PlacementResponse dryRun(Reports reports) {

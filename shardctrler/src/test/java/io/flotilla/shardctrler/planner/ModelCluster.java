@@ -19,7 +19,10 @@ final class ModelCluster {
   final TreeMap<Integer, Machine> machines = new TreeMap<>();
   final TreeMap<Integer, Group> groups = new TreeMap<>();
   final SplittableRandom random;
+  final TreeMap<Integer, Long> shardBytes = new TreeMap<>();
   int replicas = 3;
+  long wantedGroupBytes = Sizes.GROUP_BYTES;
+  long groupBytes = GROUP_BYTES;
 
   static final class Machine {
     FailureDomain domain;
@@ -118,13 +121,21 @@ final class ModelCluster {
                   live,
                   group.leader,
                   group.change,
-                  GROUP_BYTES,
-                  2 * GROUP_BYTES,
+                  groupBytes,
+                  2 * groupBytes,
                   group.operations,
                   group.isManual,
                   false));
         });
-    return new ClusterFacts(nodes, all, replicas, 256, groups.size(), groups.size() + 1, 0);
+    return new ClusterFacts(
+        nodes,
+        all,
+        replicas,
+        256,
+        groups.size(),
+        groups.size() + 1,
+        0,
+        new Sizes(wantedGroupBytes, shardBytes));
   }
 
   private void start(PlacementStep step) {

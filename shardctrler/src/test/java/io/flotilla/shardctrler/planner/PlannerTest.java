@@ -9,6 +9,7 @@ import io.flotilla.shardctrler.state.FailureDomain;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,7 +148,14 @@ final class PlannerTest {
     ClusterFacts idle = cluster.facts();
     ClusterFacts moving =
         new ClusterFacts(
-            idle.nodes(), idle.groups(), 3, idle.shards(), idle.groupsMade(), idle.nextGid(), 1);
+            idle.nodes(),
+            idle.groups(),
+            3,
+            idle.shards(),
+            idle.groupsMade(),
+            idle.nextGid(),
+            1,
+            idle.sizes());
 
     assertThat(Planner.plan(moving).next())
         .extracting(PlacementStep::cause)
@@ -199,6 +207,39 @@ final class PlannerTest {
             "'eu' and 'EU'",
             "node 4 has no zone",
             "nodes 1 and 5 share host a but not a zone");
+  }
+
+  @Test
+  void groupsAreAddedAsTheDataGrowsButNotForOneLargeShard() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.wantedGroupBytes = 8_000;
+    IntStream.range(0, 256).forEach(shard -> cluster.shardBytes.put(shard, 300L));
+    cluster.shardBytes.put(7, 1_000_000L);
+    assertThat(cluster.converge()).isEmpty();
+
+    IntStream.range(0, 256).forEach(shard -> cluster.shardBytes.put(shard, 1_000L));
+    cluster.converge();
+    assertThat(cluster.groups).hasSize(32);
+
+    IntStream.range(0, 256).forEach(shard -> cluster.shardBytes.put(shard, 50_000L));
+    assertThat(Planner.plan(cluster.facts()).next()).as("one for each shard").hasSize(256 - 32);
+  }
+
+  @Test
+  void largeShardsGroupsAndNodesAreReported() {
+    ModelCluster cluster = ModelCluster.of(3);
+    cluster.machines.values().forEach(machine -> machine.diskBytes = 1L << 50);
+    cluster.shardBytes.put(7, 16L << 30);
+    cluster.groupBytes = 32L << 30;
+    assertThat(warnings(cluster)).isEmpty();
+
+    cluster.shardBytes.put(7, 17L << 30);
+    cluster.groupBytes = 65L << 30;
+    assertThat(warnings(cluster))
+        .contains(
+            "shard 7 holds 17.0 GiB",
+            "groups 1,2,3,4,5,6,7,8,9,10,11,12: over 4 times placement.group-size",
+            "node 3 holds 1560 GiB");
   }
 
   private static String warnings(ModelCluster cluster) {

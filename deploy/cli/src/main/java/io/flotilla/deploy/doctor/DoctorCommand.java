@@ -37,6 +37,11 @@ import picocli.CommandLine.Option;
             + " broadcast time << election timeout holds. Exit code 1 if something is wrong.")
 public final class DoctorCommand extends TlsCommand {
   private static final long FILES_MIN = 4_096;
+  private static final Path MAPPINGS_MAX = Path.of("/proc/sys/vm/max_map_count");
+
+  /** Half of a full table, because a table may have a values file. */
+  private static final long MAPPING_BYTES = 32 << 20;
+
   private static final long NANOS_A_MILLI = 1_000_000;
 
   /** The paper asks for an order of magnitude (5.6). */
@@ -80,6 +85,7 @@ public final class DoctorCommand extends TlsCommand {
     ports(server);
     clock();
     files();
+    mappings(server);
     Samples fsync = fsync(server);
     Samples trip = roundTrips();
     timeouts(server.map(ServerConfig::raft).orElse(RaftConfig.DEFAULT), fsync, trip);
@@ -147,9 +153,29 @@ public final class DoctorCommand extends TlsCommand {
     }
   }
 
-  private Samples fsync(Optional<ServerConfig> server) throws IOException {
+  /** A node maps all its files. The disk may hold other data too, so this is only a note. */
+  private void mappings(Optional<ServerConfig> server) throws IOException {
+    if (!Files.isReadable(MAPPINGS_MAX)) {
+      return;
+    }
+    long limit = Long.parseLong(Files.readAllLines(MAPPINGS_MAX).get(0).trim());
+    long needed = Files.getFileStore(dataDirectory(server)).getTotalSpace() / MAPPING_BYTES;
+    String found = "up to " + limit + ", for " + ((limit * MAPPING_BYTES) >> 30) + " GiB";
+    if (needed <= limit) {
+      good("mapped files", found);
+    } else {
+      table.row(
+          "mapped files", "note", found, "to fill this disk, set vm.max_map_count to " + needed);
+    }
+  }
+
+  private Path dataDirectory(Optional<ServerConfig> server) {
     Path place = dir.or(() -> server.map(ServerConfig::dir)).orElse(Path.of("."));
-    Path existing = Files.isDirectory(place) ? place : Path.of(".");
+    return Files.isDirectory(place) ? place : Path.of(".");
+  }
+
+  private Samples fsync(Optional<ServerConfig> server) throws IOException {
+    Path existing = dataDirectory(server);
     Samples fsync;
     try {
       fsync = Measure.fsync(existing);

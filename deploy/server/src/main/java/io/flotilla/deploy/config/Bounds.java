@@ -42,6 +42,7 @@ public record Bounds(String least, String greatest, String advice) {
           case SLOW_OPERATION -> new Bounds("0s", DURATION_MAX);
           case REPLACE_AFTER ->
               new Bounds("1s", DURATION_MAX, "; 'placement.auto: false' turns it off");
+          case GROUP_SIZE -> new Bounds("1MiB", SIZE_MAX, "; a large size turns it off");
           case FEATURE_LEVEL ->
               new Bounds(
                   Integer.toString(FeatureLevel.FIRST), Integer.toString(FeatureLevel.LATEST));

@@ -145,7 +145,8 @@ final class ConfigCheck {
         settings.nanos(Keys.REPLACE_AFTER, PlacementConfig.DEFAULT.replaceAfterNanos());
     boolean isAuto =
         settings.find(Keys.PLACEMENT_AUTO).isEmpty() || settings.flag(Keys.PLACEMENT_AUTO);
-    return new PlacementConfig(isAuto, replaceAfter, host);
+    long groupBytes = settings.bytes(Keys.GROUP_SIZE, PlacementConfig.DEFAULT.groupBytes());
+    return new PlacementConfig(isAuto, replaceAfter, host, groupBytes);
   }
 
   private static Path dir(Setting found) throws ConfigException {

@@ -81,6 +81,7 @@ public final class ConfigReference {
       case SLOW_OPERATION -> Durations.exact(config.slowOperationNanos());
       case PLACEMENT_AUTO -> config.placement().isAuto();
       case REPLACE_AFTER -> Durations.exact(config.placement().replaceAfterNanos());
+      case GROUP_SIZE -> size(config.placement().groupBytes());
       case FEATURE_LEVEL -> config.featureLevel();
       case USER_REQUESTS -> config.users().requestsPerSecond();
       case PASSWORD_DELAY -> Durations.exact(config.users().passwordDelayNanos());

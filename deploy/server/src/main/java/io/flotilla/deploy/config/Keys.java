@@ -188,6 +188,11 @@ public enum Keys {
       Kind.DURATION,
       "30m",
       "How long a node may be silent before other nodes take its replicas."),
+  GROUP_SIZE(
+      "placement.group-size",
+      Kind.SIZE,
+      "8GiB",
+      "Placement adds groups when they hold more keys and values than this on average."),
   FEATURE_LEVEL(
       "upgrade.feature-level",
       Kind.NUMBER,

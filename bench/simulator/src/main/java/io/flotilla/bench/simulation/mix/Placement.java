@@ -8,7 +8,10 @@ import io.flotilla.v1.SetPlacementRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** Automatic placement, which replaces a silent node after a few seconds, beside the mover. */
+/**
+ * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
+ * groups for a few kilobytes.
+ */
 record Placement(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
 
@@ -17,7 +20,12 @@ record Placement(RandomGenerator random) implements Activity {
     return config.with(
         config
             .controller()
-            .with(new PlacementConfig(true, random.nextLong(2 * SECOND, 6 * SECOND), "")));
+            .with(
+                new PlacementConfig(
+                    true,
+                    random.nextLong(2 * SECOND, 6 * SECOND),
+                    "",
+                    4L << random.nextInt(10, 16))));
   }
 
   @Override

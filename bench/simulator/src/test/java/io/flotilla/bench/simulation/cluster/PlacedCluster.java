@@ -27,6 +27,10 @@ final class PlacedCluster {
   final AdminClient admin;
 
   PlacedCluster(long seed, boolean isAuto) {
+    this(seed, new PlacementConfig(isAuto, REPLACE_AFTER, ""));
+  }
+
+  PlacedCluster(long seed, PlacementConfig placement) {
     ClusterConfig base = ClusterConfig.smallest();
     scene =
         new Scene(
@@ -38,7 +42,7 @@ final class PlacedCluster {
                 base.shards(),
                 base.raft(),
                 base.wal(),
-                base.controller().with(new PlacementConfig(isAuto, REPLACE_AFTER, "")),
+                base.controller().with(placement),
                 base.moves(),
                 base.store()));
     admin = scene.operator().admin();

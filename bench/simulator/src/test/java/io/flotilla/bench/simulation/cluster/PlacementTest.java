@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.simulation.seed.Scene;
+import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.state.PlacementState;
 import io.flotilla.v1.LeaveRequest;
 import io.flotilla.v1.PlacedNode;
@@ -21,6 +22,33 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Automatic placement in a whole simulated cluster, under all judges. */
 final class PlacementTest {
   private static final int GID = PlacementState.FIRST_GID;
+
+  @Test
+  @Tag("slow")
+  void groupsAreAddedForBytesAndALargeShardIsReported() {
+    PlacedCluster cluster =
+        new PlacedCluster(1, new PlacementConfig(true, REPLACE_AFTER, "", 50_000));
+    Scene scene = cluster.scene;
+    cluster.enable(3);
+    cluster.awaitBalance();
+    assertThat(cluster.state().map().groups()).hasSize(4);
+
+    for (int key = 0; key < 400; key++) {
+      scene.await(scene.operator().put(ByteString.copyFromUtf8("k" + key), Noise.of(1_000, key)));
+    }
+    cluster.awaitBalance();
+    assertThat(cluster.state().map().groups()).hasSize(9);
+    assertThat(scene.await(cluster.admin.status()).getWarningsList()).isEmpty();
+
+    scene.await(scene.operator().put(ByteString.copyFromUtf8("large"), Noise.of(100_000, 0)));
+    cluster.awaitBalance();
+    scene.pass(6 * SECOND);
+    assertThat(scene.await(cluster.admin.status()).getWarningsList())
+        .singleElement()
+        .asString()
+        .contains("cannot be split");
+    scene.end();
+  }
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("flotilla.placement.seeds", 3));
