@@ -106,6 +106,7 @@ public final class DrillRun {
             prefix,
             drill.isCrowded());
     Path history = Files.createDirectories(plan.directory()).resolve("history.jsonl");
+    drill.prepare(site, progress);
     load(config, keys);
     try (FlotillaClient operator = FlotillaClient.connect(config);
         FlotillaClient users = FlotillaClient.connect(config);

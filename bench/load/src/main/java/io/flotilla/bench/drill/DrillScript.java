@@ -6,22 +6,36 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** What a drill does to the cluster while the clients run. */
 public final class DrillScript {
   public static final String UPGRADE = "upgrade";
   public static final String MANUAL = "manual";
+  public static final String LARGE = "large";
 
   private final String word;
   private final String about;
   private final boolean isCrowded;
   private final Steps steps;
+  private final BiConsumer<DrillSite, Consumer<String>> preparation;
 
   private interface Steps {
     void play(Stage stage) throws IOException;
   }
 
   private DrillScript(String word, String about, boolean isCrowded, Steps steps) {
+    this(word, about, isCrowded, steps, (site, progress) -> {});
+  }
+
+  private DrillScript(
+      String word,
+      String about,
+      boolean isCrowded,
+      Steps steps,
+      BiConsumer<DrillSite, Consumer<String>> preparation) {
+    this.preparation = preparation;
     this.word = word;
     this.about = about;
     this.isCrowded = isCrowded;
@@ -53,6 +67,13 @@ public final class DrillScript {
         stage -> follow(stage, steps));
   }
 
+  /** A node that holds so much data is killed, restarted and replaced, once. */
+  public static DrillScript large(double gigabytes) {
+    LargeNode drill = new LargeNode(gigabytes);
+    return new DrillScript(
+        LARGE, "a large node is killed, restarted and replaced", false, drill::play, drill::fill);
+  }
+
   /** The name on the command line. */
   public String word() {
     return word;
@@ -64,6 +85,11 @@ public final class DrillScript {
 
   boolean isCrowded() {
     return isCrowded;
+  }
+
+  /** Runs before the clients start. */
+  void prepare(DrillSite site, Consumer<String> progress) {
+    preparation.accept(site, progress);
   }
 
   void play(Stage stage) throws IOException {

@@ -21,23 +21,26 @@ final class ReplicaChanges {
    */
   static void wipeNode(Stage stage) throws IOException {
     while (stage.goesOn()) {
-      int node = any(stage, stage.site().nodes());
-      RecordedLoad.Fault lost = stage.fault("node %d loses its disk", node);
-      List<Long> stores = storesOf(stage.map(), node);
-      int controllers = stage.status().getControllersCount();
-      stage.site().kill(node);
-      stage.holdFully(DEAD_MILLIS);
-      stage.site().wipe(node);
-      stage.site().start(node);
-      stage.until(
-          "node " + node + " has its replicas back",
-          () ->
-              isQuiet(stage)
-                  && stores.stream().noneMatch(storesOf(stage.map(), node)::contains)
-                  && stage.status().getControllersCount() == controllers);
-      lost.over();
+      wipe(stage, any(stage, stage.site().nodes()));
       stage.hold(REST_MILLIS);
     }
+  }
+
+  static void wipe(Stage stage, int node) throws IOException {
+    RecordedLoad.Fault lost = stage.fault("node %d loses its disk", node);
+    List<Long> stores = storesOf(stage.map(), node);
+    int controllers = stage.status().getControllersCount();
+    stage.site().kill(node);
+    stage.holdFully(DEAD_MILLIS);
+    stage.site().wipe(node);
+    stage.site().start(node);
+    stage.until(
+        "node " + node + " has its replicas back",
+        () ->
+            isQuiet(stage)
+                && stores.stream().noneMatch(storesOf(stage.map(), node)::contains)
+                && stage.status().getControllersCount() == controllers);
+    lost.over();
   }
 
   /** Moves one replica to a node outside its group, or sometimes drains a whole node. */

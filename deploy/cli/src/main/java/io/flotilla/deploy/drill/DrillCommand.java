@@ -45,13 +45,19 @@ import picocli.CommandLine.Parameters;
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
             + " partition, rolling-restart, wipe-node, replace-node, transfers, backup, standby, full-disk, or all of them;"
-            + " upgrade --from DIR; manual, for your own steps on the cluster at --endpoints."
+            + " upgrade --from DIR; large --gigabytes N; manual, for your own steps on the cluster at --endpoints."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
 public final class DrillCommand extends TlsCommand {
   private static final String ALL = "all";
   private static final int PORTS_TRIED_MAX = 100;
   private static final double SECONDS_MAX = 86_400;
+  private static final double GIGABYTES_MAX = 2_000;
+
+  /** Three compressed replicas and room for their merges, and then the three logs. */
+  private static final double DISK_FACTOR = 0.75;
+
+  private static final double LOG_GIGABYTES = 3;
 
   @Parameters(paramLabel = "NAME", description = "A drill, or all.")
   private String name = "";
@@ -93,6 +99,12 @@ public final class DrillCommand extends TlsCommand {
       description = "For upgrade: the unpacked tar.gz or the built checkout of the old release.")
   private Optional<Path> from = Optional.empty();
 
+  @Option(
+      names = "--gigabytes",
+      paramLabel = "N",
+      description = "For large: the documents that each of its three nodes holds (default 1).")
+  private Optional<Double> gigabytes = Optional.empty();
+
   private final Function<Shell, Commands> commands;
 
   /**
@@ -111,6 +123,7 @@ public final class DrillCommand extends TlsCommand {
         switch (name) {
           case DrillScript.UPGRADE -> List.of(upgrade(drawn));
           case DrillScript.MANUAL -> List.of(manual(drawn));
+          case DrillScript.LARGE -> List.of(large(drawn));
           default -> timed(drawn);
         });
   }
@@ -119,8 +132,14 @@ public final class DrillCommand extends TlsCommand {
     if (name.equals(DrillScript.UPGRADE) != from.isPresent()) {
       throw CommandFailure.usage("drill upgrade needs --from DIR, and no other drill takes it");
     }
-    if (from.isPresent() && !endpoints.isEmpty()) {
-      throw CommandFailure.usage("drill upgrade starts its own cluster; leave --endpoints out");
+    if ((from.isPresent() || name.equals(DrillScript.LARGE)) && !endpoints.isEmpty()) {
+      throw CommandFailure.usage("drill %s starts its own cluster; leave --endpoints out", name);
+    }
+    if (gigabytes.isPresent() && !name.equals(DrillScript.LARGE)) {
+      throw CommandFailure.usage("only drill large takes --gigabytes");
+    }
+    if (gigabytes.filter(size -> !(size > 0 && size <= GIGABYTES_MAX)).isPresent()) {
+      throw CommandFailure.usage("--gigabytes must be above 0, at most 2000");
     }
     if (name.equals(DrillScript.MANUAL) && endpoints.isEmpty()) {
       throw CommandFailure.usage("drill manual needs --endpoints of a running cluster");
@@ -152,6 +171,22 @@ public final class DrillCommand extends TlsCommand {
     DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, openHome().resolve(name));
     DrillGround ground = ground(name, plan, false, false);
     return onOwnCluster(DrillScript.upgrade(ground.installOld(launcher)), ground, plan);
+  }
+
+  private DrillReport large(long drawn) throws IOException {
+    double size = gigabytes.orElse(1.0);
+    Path home = openHome();
+    double needed = DISK_FACTOR * size + LOG_GIGABYTES;
+    double free = Files.getFileStore(home).getUsableSpace() / 1e9;
+    if (free < needed) {
+      throw CommandFailure.usage(
+          "drill large needs %.0f GB in %s, which has %.0f GB free; choose another --report",
+          needed, home, free);
+    }
+    DrillRun.Plan plan = new DrillRun.Plan(seconds, drawn, home.resolve(name));
+    DrillGround ground =
+        DrillGround.withManyGroups(emptyDirectory(plan), freeBasePort(), progress(name));
+    return onOwnCluster(DrillScript.large(size), ground, plan);
   }
 
   private DrillReport manual(long drawn) throws IOException {
@@ -193,7 +228,7 @@ public final class DrillCommand extends TlsCommand {
         name.equals(ALL) ? List.of(Drill.values()) : Drill.named(name).stream().toList();
     if (drills.isEmpty()) {
       throw CommandFailure.usage(
-          "there is no drill '%s': choose one of %s, all, upgrade, manual",
+          "there is no drill '%s': choose one of %s, all, upgrade, large, manual",
           name, String.join(", ", Drill.words()));
     }
     if (endpoints.isEmpty()) {

@@ -82,6 +82,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
         progress);
   }
 
+  /** The same for three nodes with as many groups as a new cluster has. */
+  public static DrillGround withManyGroups(Path dir, int basePort, Consumer<String> progress) {
+    return new DrillGround(
+        new Layout(REPLICAS, GROUPS_TO_SHARE, REPLICAS, SHARDS, dir, basePort),
+        Optional.empty(),
+        progress);
+  }
+
   /** The same for three nodes that keep the history of the feed on disk. */
   public static DrillGround withHistory(Path dir, int basePort, Consumer<String> progress) {
     return new DrillGround(
