@@ -124,6 +124,11 @@ public interface StateMachine<R> {
   /** Prepares to receive a checkpoint of {@code length} bytes from the leader. */
   SnapshotSink beginRestore(SnapshotHeader header, long length);
 
+  /** Present if interrupted snapshots resume; it then replaces {@link #beginRestore}. */
+  default Optional<SnapshotParts> snapshotParts() {
+    return Optional.empty();
+  }
+
   /**
    * Replaces the state by the checkpoint whose {@link SnapshotSink#commit} has just succeeded.
    * Until then the old state stays in force; no batch is applied between commit and this call.

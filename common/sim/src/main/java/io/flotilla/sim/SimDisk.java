@@ -4,6 +4,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -270,6 +271,15 @@ public final class SimDisk implements Disk {
   /** Length of a file; works on a dead node too. */
   public long length(String path) {
     return names.find(path).orElseThrow().size();
+  }
+
+  /**
+   * One byte of a file, from 0 to 255, or -1 if there is none. It costs no time and never fails.
+   */
+  public int peek(String path, long offset) {
+    ByteBuffer one = ByteBuffer.allocate(1);
+    int read = names.find(path).map(inode -> inode.read(offset, one)).orElse(0);
+    return read == 1 ? Byte.toUnsignedInt(one.get(0)) : -1;
   }
 
   /** One number for all names and contents, to compare two disks. */

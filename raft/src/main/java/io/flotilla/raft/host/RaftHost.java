@@ -208,6 +208,21 @@ public final class RaftHost {
             });
   }
 
+  /**
+   * Gives a suspended replica its log back, because its checkpoint is intact after all. From {@code
+   * then} on, it opens as after a restart.
+   */
+  public void resume(GroupId id, Runnable then) {
+    wal.reread(
+        id,
+        seams.loop(),
+        log -> {
+          // SAFETY mended-replicas-get-their-log: they vote, so they must hold what they promised
+          log.ifPresent(closed::put);
+          then.run();
+        });
+  }
+
   private void close(GroupRunner<?> runner) {
     runner.close();
     budget.changed(runner.logGrowth());

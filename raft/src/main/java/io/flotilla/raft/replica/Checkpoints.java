@@ -202,9 +202,9 @@ final class Checkpoints {
         });
   }
 
-  /** Whether there is a durable checkpoint to send to a follower. */
-  boolean hasOne() {
-    return newest.index() > 0;
+  /** Whether there is a durable checkpoint with the entry at {@code index}, to send to a peer. */
+  boolean covers(long index) {
+    return newest.index() >= index;
   }
 
   /** A received snapshot has become the newest checkpoint. */

@@ -15,7 +15,9 @@ import io.flotilla.raft.core.FetchRequest;
 import io.flotilla.raft.core.HardState;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.Ready;
+import io.flotilla.raft.core.ReceivedChunk;
 import io.flotilla.raft.core.message.Message;
+import io.flotilla.raft.core.message.MessageCheck;
 import io.flotilla.raft.wal.RecoveredGroup;
 import io.flotilla.raft.wal.WalRecord;
 import java.util.List;
@@ -285,11 +287,32 @@ public final class GroupRunner<R>
   public void step(int from, Message message) {
     boolean wasQuiescent = core.isQuiescent();
     core.step(from, message);
-    if (message instanceof Message.SnapshotReply reply && core.status().isLeader()) {
+    if (message instanceof Message.SnapshotReply reply) {
       snapshots.onReply(from, reply);
+      wake();
+    } else if (message instanceof Message.SnapshotWanted wanted && concernsFollower(from, wanted)) {
+      lend(from, wanted.index());
+    } else if (message instanceof Message.LentChunk lent && concernsFollower(from, lent)) {
+      snapshots.onLentChunk(new ReceivedChunk(from, lent.chunk()));
       wake();
     }
     wakeIfNeeded(wasQuiescent);
+  }
+
+  /** The core takes only the term from a message between two followers. */
+  private boolean concernsFollower(int from, Message message) {
+    return message.term() == core.term()
+        && !core.status().isLeader()
+        && MessageCheck.acceptable(core.self(), from, message);
+  }
+
+  private void lend(int peer, long index) {
+    if (checkpoints.covers(index)) {
+      snapshots.lendTo(peer, index);
+    } else if (applier.applied().index() >= index) {
+      checkpoints.start();
+    }
+    wake();
   }
 
   /** Schedules a turn only if needed: replies after the quorum's often change nothing. */
@@ -393,7 +416,7 @@ public final class GroupRunner<R>
   }
 
   private void sendSnapshot(int peer) {
-    if (checkpoints.hasOne()) {
+    if (checkpoints.covers(1)) {
       retained.behind(snapshots.sendTo(peer), peer);
     } else {
       checkpoints.start();

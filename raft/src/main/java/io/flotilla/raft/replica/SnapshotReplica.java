@@ -2,11 +2,13 @@ package io.flotilla.raft.replica;
 
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.RaftCore;
 import io.flotilla.raft.core.message.Message;
+import java.util.Optional;
 
 /**
  * Gives {@link SnapshotTraffic} the parts of a replica it needs, and puts an installed snapshot in
@@ -69,6 +71,11 @@ final class SnapshotReplica implements SnapshotTraffic.Replica {
   @Override
   public SnapshotSink beginRestore(SnapshotHeader header, long length) {
     return machine.beginRestore(header, length);
+  }
+
+  @Override
+  public Optional<SnapshotParts> parts() {
+    return machine.snapshotParts();
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.flotilla.raft.replica;
 import com.google.protobuf.ByteString;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
+import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.core.ReceivedChunk;
 import io.flotilla.raft.core.message.Message;
 import io.flotilla.raft.snapshot.IncomingSnapshot;
@@ -13,6 +15,7 @@ import io.flotilla.raft.snapshot.SnapshotLoops;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,6 +35,11 @@ final class SnapshotTraffic {
     SnapshotSource openSnapshot();
 
     SnapshotSink beginRestore(SnapshotHeader header, long length);
+
+    /** See {@link StateMachine#snapshotParts}. */
+    default Optional<SnapshotParts> parts() {
+      return Optional.empty();
+    }
 
     /**
      * Holds applying and, once no checkpoint is running, calls {@code commit}; or {@code overtaken}
@@ -64,6 +72,7 @@ final class SnapshotTraffic {
   private final Replica replica;
   private final SnapshotLoops loops;
   private final TreeMap<Integer, OutgoingSnapshot> outgoing = new TreeMap<>();
+  private final SnapshotLoan loan = new SnapshotLoan();
   private Optional<Arrival> incoming = Optional.empty();
   private boolean isInstalling;
   private int backoffTicks;
@@ -84,9 +93,23 @@ final class SnapshotTraffic {
    * @return the last entry it covers
    */
   LogPosition sendTo(int peer) {
+    return send(peer, chunk -> chunk);
+  }
+
+  /**
+   * Sends the newest checkpoint although this replica does not lead, unless a transfer under way
+   * already covers {@code index}.
+   */
+  void lendTo(int peer, long index) {
+    if (!outgoing.containsKey(peer) || outgoing.get(peer).position().index() < index) {
+      send(peer, Message.LentChunk::new);
+    }
+  }
+
+  private LogPosition send(int peer, Function<Message.SnapshotChunk, Message> envelope) {
     stop(peer);
     SnapshotSource source = replica.openSnapshot();
-    outgoing.put(peer, new OutgoingSnapshot(source, loops, outgoingPort(peer)));
+    outgoing.put(peer, new OutgoingSnapshot(source, loops, outgoingPort(peer, envelope)));
     return source.header().position();
   }
 
@@ -118,10 +141,19 @@ final class SnapshotTraffic {
     outgoing.values().forEach(OutgoingSnapshot::tick);
     outgoing.values().removeIf(OutgoingSnapshot::isOver);
     backoffTicks = Math.max(0, backoffTicks - 1);
+    loan.applied(replica.appliedIndex());
     if (!isInstalling && incoming.filter(Arrival::isOvertaken).isPresent()) {
       // The leader sends no more chunks, so the staged bytes would stay forever.
       drop();
     }
+    if (incoming.isEmpty()
+        && kept().filter(old -> old.index() <= replica.appliedIndex()).isPresent()) {
+      replica.parts().ifPresent(parts -> loops.files().execute(parts::discard));
+    }
+  }
+
+  private Optional<SnapshotParts.Kept> kept() {
+    return replica.parts().flatMap(SnapshotParts::kept);
   }
 
   /** Aborts all outgoing transfers after leadership is lost. */
@@ -135,19 +167,46 @@ final class SnapshotTraffic {
     drop();
   }
 
+  /** Takes a chunk from the leader, or keeps the leader waiting while another replica sends. */
   void onChunk(ReceivedChunk received) {
-    Message.SnapshotChunk chunk = received.chunk();
-    if (backoffTicks > 0 || crc32c(chunk.bytes()) != chunk.crc32c()) {
+    if (!isAcceptable(received.chunk())) {
       return;
     }
-    if (incoming.filter(arrival -> arrival.isOf(received)).isEmpty()) {
+    int lender = isOfIncoming(received) ? 0 : loan.lenderFor(received, kept());
+    if (lender == 0) {
+      take(received);
+      return;
+    }
+    SnapshotHeader header = received.chunk().header();
+    replica.send(lender, new Message.SnapshotWanted(replica.term(), header.position().index()));
+    reply(received.from(), header, 0, false);
+  }
+
+  /** Takes a chunk from a replica that was asked in place of the leader. */
+  void onLentChunk(ReceivedChunk received) {
+    if (isAcceptable(received.chunk()) && loan.accepts(received)) {
+      take(received);
+    }
+  }
+
+  private boolean isAcceptable(Message.SnapshotChunk chunk) {
+    return backoffTicks == 0 && crc32c(chunk.bytes()) == chunk.crc32c();
+  }
+
+  private boolean isOfIncoming(ReceivedChunk received) {
+    return incoming.filter(arrival -> arrival.isOf(received)).isPresent();
+  }
+
+  private void take(ReceivedChunk received) {
+    Message.SnapshotChunk chunk = received.chunk();
+    if (!isOfIncoming(received)) {
       if (isInstalling) {
         return; // The sender times out and retries after this installation.
       }
       drop();
       incoming = Optional.of(new Arrival(received));
     }
-    incoming.get().transfer.onChunk(chunk.offset(), chunk.bytes());
+    incoming.orElseThrow().transfer.onChunk(chunk.offset(), chunk.bytes());
   }
 
   private void drop() {
@@ -162,14 +221,21 @@ final class SnapshotTraffic {
     }
   }
 
-  private OutgoingSnapshot.Port outgoingPort(int peer) {
+  private OutgoingSnapshot.Port outgoingPort(
+      int peer, Function<Message.SnapshotChunk, Message> envelope) {
     return new OutgoingSnapshot.Port() {
       @Override
       public void send(SnapshotSource source, long offset, ByteString bytes) {
         replica.send(
             peer,
-            new Message.SnapshotChunk(
-                replica.term(), source.header(), source.length(), offset, bytes, crc32c(bytes)));
+            envelope.apply(
+                new Message.SnapshotChunk(
+                    replica.term(),
+                    source.header(),
+                    source.length(),
+                    offset,
+                    bytes,
+                    crc32c(bytes))));
       }
 
       @Override
@@ -179,10 +245,9 @@ final class SnapshotTraffic {
     };
   }
 
-  private void reply(int leader, SnapshotHeader header, long nextOffset, boolean installed) {
+  private void reply(int to, SnapshotHeader header, long nextOffset, boolean installed) {
     replica.send(
-        leader,
-        new Message.SnapshotReply(replica.term(), header.position(), nextOffset, installed));
+        to, new Message.SnapshotReply(replica.term(), header.position(), nextOffset, installed));
   }
 
   private static int crc32c(ByteString bytes) {
@@ -194,24 +259,28 @@ final class SnapshotTraffic {
   }
 
   /**
-   * One snapshot from one leader. Another leader's snapshot of the same position is a separate
+   * One snapshot from one sender. Another sender's snapshot of the same position is a separate
    * transfer: replies go elsewhere, and the bytes may differ.
    */
   private final class Arrival implements IncomingSnapshot.Port {
-    private final int leader;
+    private final int sender;
     private final SnapshotHeader header;
     private final IncomingSnapshot transfer;
 
     Arrival(ReceivedChunk first) {
-      this.leader = first.from();
+      this.sender = first.from();
       this.header = first.chunk().header();
       long length = first.chunk().length();
-      this.transfer =
-          new IncomingSnapshot(header, length, replica.beginRestore(header, length), loops, this);
+      SnapshotSink sink =
+          replica
+              .parts()
+              .map(parts -> parts.resume(first.from(), first.chunk().header(), length))
+              .orElseGet(() -> replica.beginRestore(first.chunk().header(), length));
+      this.transfer = new IncomingSnapshot(header, length, sink, loops, this);
     }
 
     boolean isOf(ReceivedChunk received) {
-      return leader == received.from()
+      return sender == received.from()
           && transfer.isOf(received.chunk().header(), received.chunk().length());
     }
 
@@ -221,7 +290,7 @@ final class SnapshotTraffic {
 
     @Override
     public void staged(long nextOffset) {
-      reply(leader, header, nextOffset, false);
+      reply(sender, header, nextOffset, false);
     }
 
     @Override
@@ -240,7 +309,7 @@ final class SnapshotTraffic {
       if (isCurrent()) {
         over();
         transfer.discard();
-        replica.overtaken(leader, header);
+        replica.overtaken(sender, header);
       }
     }
 
@@ -248,7 +317,7 @@ final class SnapshotTraffic {
     public void committed() {
       over();
       replica.installed(header);
-      reply(leader, header, 0, true);
+      reply(sender, header, 0, true);
     }
 
     /** Ignores the late failure of an aborted transfer. */
@@ -256,6 +325,7 @@ final class SnapshotTraffic {
     public void failed(String reason) {
       if (isCurrent()) {
         over();
+        loan.failed();
         backoffTicks = BACKOFF_TICKS;
         replica.notInstalled(reason);
       }

@@ -14,6 +14,7 @@
  * ├ Applier, TurnBudget               apply entries; bound the time for it
  * ├ Checkpoints                       schedules checkpoints
  * ├ SnapshotTraffic, SnapshotReplica  send, receive and install snapshots
+ * │ └ SnapshotLoan                    when a former leader sends the snapshot
  * ├ RetainedLog                       keeps the entries after a sent snapshot
  * └ ReplicaPorts                      the node's services for a replica
  *   ├ LogBudget                       bounds the log of all replicas together

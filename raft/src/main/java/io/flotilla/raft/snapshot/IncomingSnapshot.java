@@ -88,7 +88,21 @@ public final class IncomingSnapshot {
   private void write(long offset, ByteString bytes) {
     try {
       sink.write(offset, bytes);
-      loops.loop().execute(() -> written(offset + bytes.size()));
+      skipFrom(offset + bytes.size());
+    } catch (DiskException failure) {
+      fail(failure);
+    }
+  }
+
+  /** Each skip is a task of its own, because the sink may read what it skips. */
+  private void skipFrom(long offset) {
+    try {
+      long next = sink.next(offset);
+      if (next == offset) {
+        loops.loop().execute(() -> written(next));
+      } else {
+        loops.files().execute(() -> skipFrom(next));
+      }
     } catch (DiskException failure) {
       fail(failure);
     }

@@ -2,6 +2,7 @@ package io.flotilla.raft.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
+import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.core.message.Message;
 
@@ -81,6 +82,11 @@ public final class OutgoingSnapshot {
     } else {
       sendFrom(offset);
     }
+  }
+
+  /** The last entry in the snapshot. */
+  public LogPosition position() {
+    return source.header().position();
   }
 
   public boolean isOver() {

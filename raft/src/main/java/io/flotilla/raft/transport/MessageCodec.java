@@ -10,6 +10,7 @@ import io.flotilla.raft.core.message.Message.AppendEntries;
 import io.flotilla.raft.core.message.Message.AppendReply;
 import io.flotilla.raft.core.message.Message.Heartbeat;
 import io.flotilla.raft.core.message.Message.HeartbeatReply;
+import io.flotilla.raft.core.message.Message.LentChunk;
 import io.flotilla.raft.core.message.Message.PreVote;
 import io.flotilla.raft.core.message.Message.PreVoteReply;
 import io.flotilla.raft.core.message.Message.Quiesce;
@@ -19,6 +20,7 @@ import io.flotilla.raft.core.message.Message.ReadRequest;
 import io.flotilla.raft.core.message.Message.RequestVote;
 import io.flotilla.raft.core.message.Message.SnapshotChunk;
 import io.flotilla.raft.core.message.Message.SnapshotReply;
+import io.flotilla.raft.core.message.Message.SnapshotWanted;
 import io.flotilla.raft.core.message.Message.TimeoutNow;
 import io.flotilla.raft.core.message.Message.VoteReply;
 import io.flotilla.raft.core.message.Message.Wake;
@@ -46,6 +48,8 @@ final class MessageCodec {
   private static final int QUIESCE = 14;
   private static final int QUIESCE_REPLY = 15;
   private static final int WAKE = 16;
+  private static final int SNAPSHOT_WANTED = 17;
+  private static final int LENT_CHUNK = 18;
 
   /** Tag, term and all numbers a message without bytes can have, in their longest form. */
   private static final int FIXED_BYTES_MAX = 128;
@@ -58,6 +62,8 @@ final class MessageCodec {
       return FIXED_BYTES_MAX + ValueCodec.bytesMax(append.entries());
     } else if (message instanceof SnapshotChunk chunk) {
       return FIXED_BYTES_MAX + chunk.header().membership().toBytes().size() + chunk.bytes().size();
+    } else if (message instanceof LentChunk lent) {
+      return bytesMax(lent.chunk());
     }
     return FIXED_BYTES_MAX;
   }
@@ -97,7 +103,12 @@ final class MessageCodec {
     } else if (message instanceof Wake) {
       start(WAKE, message, out);
     } else if (message instanceof SnapshotChunk chunk) {
-      writeChunk(chunk, out);
+      writeChunk(SNAPSHOT_CHUNK, chunk, out);
+    } else if (message instanceof LentChunk lent) {
+      writeChunk(LENT_CHUNK, lent.chunk(), out);
+    } else if (message instanceof SnapshotWanted wanted) {
+      start(SNAPSHOT_WANTED, message, out);
+      out.writeInt64NoTag(wanted.index());
     } else if (message instanceof SnapshotReply reply) {
       start(SNAPSHOT_REPLY, message, out);
       ValueCodec.writePosition(reply.snapshot(), out);
@@ -131,8 +142,9 @@ final class MessageCodec {
     }
   }
 
-  private static void writeChunk(SnapshotChunk chunk, CodedOutputStream out) throws IOException {
-    start(SNAPSHOT_CHUNK, chunk, out);
+  private static void writeChunk(int tag, SnapshotChunk chunk, CodedOutputStream out)
+      throws IOException {
+    start(tag, chunk, out);
     ValueCodec.writePosition(chunk.header().position(), out);
     out.writeBytesNoTag(chunk.header().membership().toBytes());
     out.writeInt64NoTag(chunk.length());
@@ -155,6 +167,8 @@ final class MessageCodec {
       case HEARTBEAT -> new Heartbeat(term, in.readInt64(), in.readInt64());
       case HEARTBEAT_REPLY -> new HeartbeatReply(term, in.readInt64());
       case SNAPSHOT_CHUNK -> readChunk(term, in);
+      case LENT_CHUNK -> new LentChunk(readChunk(term, in));
+      case SNAPSHOT_WANTED -> new SnapshotWanted(term, in.readInt64());
       case SNAPSHOT_REPLY ->
           new SnapshotReply(term, ValueCodec.readPosition(in), in.readInt64(), in.readBool());
       case READ_REQUEST -> new ReadRequest(term, in.readInt64());

@@ -22,15 +22,18 @@ final class EntryReader {
   List<RecoveredGroup> readAll(LogIndex index) throws DiskException {
     List<RecoveredGroup> groups = new ArrayList<>();
     for (GroupIndex group : index.all()) {
-      groups.add(
-          new RecoveredGroup(
-              group.group(),
-              group.hardState(),
-              group.isBroken() ? LogPosition.ZERO : group.compacted(),
-              group.isBroken() ? List.of() : all(group),
-              group.lost().map(GroupIndex.Loss::upTo)));
+      groups.add(readAll(group));
     }
     return groups;
+  }
+
+  RecoveredGroup readAll(GroupIndex group) throws DiskException {
+    return new RecoveredGroup(
+        group.group(),
+        group.hardState(),
+        group.isBroken() ? LogPosition.ZERO : group.compacted(),
+        group.isBroken() ? List.of() : all(group),
+        group.lost().map(GroupIndex.Loss::upTo));
   }
 
   /**

@@ -64,7 +64,7 @@ public final class Wal {
 
   private volatile long durableBatch;
 
-  /** The peer that a read is for. */
+  /** The peer that a read is for; 0 for this node. */
   private record Reader(GroupId group, int peer) {}
 
   private Wal(
@@ -137,9 +137,32 @@ public final class Wal {
             replyTo.execute(() -> onRead.accept(entries));
           }
         };
+    afterAppends(new Reader(group, wanted.peer()), task);
+  }
+
+  /**
+   * Reads what a restart would find of {@code group}; empty if it has no records. Any loop; sees
+   * all earlier appends from that loop.
+   */
+  public void reread(GroupId group, EventLoop replyTo, Consumer<Optional<RecoveredGroup>> onRead) {
+    afterAppends(
+        new Reader(group, 0),
+        () -> {
+          try {
+            Optional<GroupIndex> known = index.find(group);
+            Optional<RecoveredGroup> log =
+                known.isPresent() ? Optional.of(reader.readAll(known.get())) : Optional.empty();
+            replyTo.execute(() -> onRead.accept(log));
+          } catch (DiskException broken) {
+            latch(broken);
+          }
+        });
+  }
+
+  private void afterAppends(Reader whose, Runnable read) {
     logLoop.execute(
         () -> {
-          reads.put(new Reader(group, wanted.peer()), task);
+          reads.put(whose, read);
           serveReads();
         });
   }

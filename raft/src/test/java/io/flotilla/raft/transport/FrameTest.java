@@ -98,6 +98,14 @@ class FrameTest {
       return ByteString.copyFrom(noise(50));
     } else if (type == List.class) {
       return entries();
+    } else if (type == Message.SnapshotChunk.class) {
+      return new Message.SnapshotChunk(
+          number(),
+          (SnapshotHeader) value(SnapshotHeader.class),
+          number(),
+          number(),
+          (ByteString) value(ByteString.class),
+          random.nextInt());
     } else if (type == SnapshotHeader.class) {
       Membership membership = new Membership(List.of(1, 2, 3), List.of(2, 9), List.of(7));
       return new SnapshotHeader(new LogPosition(number(), number()), membership);

@@ -9,6 +9,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
@@ -290,6 +291,11 @@ public final class KvMachine implements StateMachine<KvResult> {
   }
 
   @Override
+  public Optional<SnapshotParts> snapshotParts() {
+    return store.snapshotParts();
+  }
+
+  @Override
   public void restored() {
     ShardStates old = states;
     store.restored();
@@ -298,11 +304,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     states = load();
     rules = new GroupRules(states, rows, sizes, this::keyChanged);
     rules.transactions().listen(this::transactionsChanged);
-    for (int shard = 0; shard < Math.max(old.bound(), states.bound()); shard++) {
-      if (!old.get(shard).standsLike(states.get(shard))) {
-        events.changed(shard, old.get(shard), states.get(shard));
-      }
-    }
+    events.replaced(old, states);
     events.publish();
     restoreListeners.forEach(Runnable::run);
   }
@@ -464,12 +466,10 @@ public final class KvMachine implements StateMachine<KvResult> {
     return store.checkpointsBegun();
   }
 
-  /** The size limits of moves. */
   public MoveSizes sizes() {
     return sizes;
   }
 
-  /** The size of the group's store. */
   public StoreStats stats() {
     return store.stats();
   }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.group;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.rules.ShardStates;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,15 @@ final class ShardEvents {
   /** Buffers a change. */
   void changed(int shard, ShardState before, ShardState after) {
     pending.add(new Change(shard, before, after));
+  }
+
+  /** Buffers the differences between the states before and after a snapshot. */
+  void replaced(ShardStates old, ShardStates states) {
+    for (int shard = 0; shard < Math.max(old.bound(), states.bound()); shard++) {
+      if (!old.get(shard).standsLike(states.get(shard))) {
+        changed(shard, old.get(shard), states.get(shard));
+      }
+    }
   }
 
   /** Discards the buffered changes. */

@@ -15,6 +15,7 @@ import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.store.KvStore;
+import io.flotilla.shardkv.store.Parities;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -204,15 +205,38 @@ final class LocalGroups {
     }
   }
 
-  /**
-   * Discards a damaged checkpoint, so that the leader sends a snapshot. The replica's promised
-   * position is recorded first, and it does not vote until its log reaches that position again.
-   */
+  /** Mends a damaged page from its parity, and otherwise gives the checkpoint up. */
   private void repair(GroupMembers group, GroupId id, StoreDamage damage) {
     if (isStopped || node.host().isLatched()) {
       return;
     }
     count("flotilla_shard_checkpoints_damaged_total");
+    node.seams()
+        .fileLoop()
+        .execute(
+            () -> {
+              boolean isMended = Parities.mend(stores.disk(), GroupFile.storeOf(id), damage.file());
+              node.seams()
+                  .loop()
+                  .execute(
+                      isMended ? () -> mended(group, id, damage) : () -> lost(group, id, damage));
+            });
+  }
+
+  private void mended(GroupMembers group, GroupId id, StoreDamage damage) {
+    count("flotilla_shard_checkpoints_mended_total");
+    node.listener().damaged("group " + id + " was mended from parity: " + damage.getMessage());
+    node.host().resume(id, () -> node.seams().fileLoop().execute(() -> openStore(group, id)));
+  }
+
+  /**
+   * Discards a damaged checkpoint, so that the leader sends a snapshot. The replica's promised
+   * position is recorded first, and it does not vote until its log reaches that position again.
+   */
+  private void lost(GroupMembers group, GroupId id, StoreDamage damage) {
+    if (isStopped || node.host().isLatched()) {
+      return;
+    }
     node.listener().damaged("group " + id + " is fetched from its peers: " + damage.getMessage());
     LogPosition promised = node.host().promised(id);
     node.seams().fileLoop().execute(() -> giveUp(group, id, promised));

@@ -16,6 +16,7 @@ import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.shardkv.store.table.TableWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The files of one store. The manifest is the only commit point: files that it does not list are
@@ -59,8 +61,12 @@ final class CheckpointDirectory {
     this.path = path;
   }
 
-  /** Makes the directory if it is missing, and reads its newest checkpoint, which is retained. */
-  Checkpoint open() throws DiskException, StoreDamage {
+  /**
+   * Makes the directory if it is missing, and reads its newest checkpoint, which is retained.
+   *
+   * @param spared files that stay although the manifest may not list them
+   */
+  Checkpoint open(Collection<FileEntry> spared) throws DiskException, StoreDamage {
     disk.createDirectories(path);
     // These names may exist only in the page cache: a killed process may have renamed the manifest,
     // or created the directory, without syncing.
@@ -68,8 +74,13 @@ final class CheckpointDirectory {
       disk.dirSync(path.substring(0, end));
     }
     disk.dirSync("");
-    Manifest manifest = readManifest();
-    deleteLeftovers(new TreeSet<>(manifest.files().stream().map(FileEntry::name).toList()));
+    Manifest manifest = readManifest(disk, path);
+    Set<String> named = new TreeSet<>();
+    for (FileEntry file : Stream.concat(manifest.files().stream(), spared.stream()).toList()) {
+      named.add(file.name());
+      lastNumber = Math.max(lastNumber, file.number());
+    }
+    deleteLeftovers(named);
     current = openTables(manifest, table -> !table.hasBlocks());
     retain(current);
     return current;
@@ -145,6 +156,8 @@ final class CheckpointDirectory {
   }
 
   private TableFile register(TableFile table) {
+    // A snapshot may have a table that is open already.
+    forget(table.entry().file().number());
     opened.put(table.entry().file().number(), table);
     return table;
   }
@@ -194,7 +207,7 @@ final class CheckpointDirectory {
   void settle() throws DiskException, StoreDamage {
     if (!doubtful.isEmpty()) {
       disk.dirSync(path);
-      discardDoubtful(readManifest());
+      discardDoubtful(readManifest(disk, path));
     }
   }
 
@@ -218,6 +231,18 @@ final class CheckpointDirectory {
   /** Whether a retained checkpoint has the file. */
   boolean keeps(FileEntry file) {
     return uses.containsKey(file.name());
+  }
+
+  /** Whether the file must stay as it is, because a checkpoint has or may have it. */
+  boolean isInUse(FileEntry file) {
+    return isClosed || keeps(file) || doubtful.contains(file.number());
+  }
+
+  /** Deletes a file that no checkpoint of this store has. */
+  void deleteIfPresent(String name) throws DiskException {
+    if (disk.exists(path + "/" + name)) {
+      mapped.deleteLeftover(path, name);
+    }
   }
 
   /** Keeps the files of a checkpoint until it is released. */
@@ -267,7 +292,7 @@ final class CheckpointDirectory {
     }
   }
 
-  private Manifest readManifest() throws DiskException, StoreDamage {
+  static Manifest readManifest(Disk disk, String path) throws DiskException, StoreDamage {
     String manifestPath = path + "/" + MANIFEST;
     if (!disk.exists(manifestPath)) {
       return Manifest.NONE;

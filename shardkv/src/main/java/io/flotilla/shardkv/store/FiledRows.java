@@ -3,7 +3,6 @@ package io.flotilla.shardkv.store;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
-import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -29,6 +28,8 @@ final class FiledRows {
   private final CheckpointDirectory directory;
   private final FileReads reads;
   private final Rewrites rewrites;
+  private final ArrivedFiles arrived;
+  private Optional<Parities> parities = Optional.empty();
   private final AtomicReference<Optional<Checkpoint>> committed =
       new AtomicReference<>(Optional.empty());
   private Checkpoint newest;
@@ -44,14 +45,27 @@ final class FiledRows {
     this.seams = seams;
     this.directory = new CheckpointDirectory(seams, path);
     this.reads = new FileReads(seams, this::damaged);
-    this.newest = directory.open();
+    SnapshotOrigin origin = SnapshotOrigin.read(seams.disk(), path);
+    this.newest = directory.open(origin.copies().values());
+    this.arrived =
+        new ArrivedFiles(
+            seams,
+            directory,
+            origin,
+            restored -> committed.getAndSet(Optional.of(restored)).ifPresent(directory::release));
     this.rewrites = new Rewrites(seams, directory, this);
   }
 
-  /** Starts the scrubber and sets the listener for all damage found. */
+  /** Starts the scrubber and the parities, and sets the listener for all damage found. */
   void onDamage(Consumer<StoreDamage> listener) {
     onDamage = listener;
     new Scrubber(seams, directory, this::damaged).start();
+    parities = Optional.of(new Parities(seams, directory, this::damaged));
+    updateParities();
+  }
+
+  private void updateParities() {
+    parities.ifPresent(kept -> seams.fileLoop().execute(kept::update));
   }
 
   SnapshotHeader header() {
@@ -255,12 +269,9 @@ final class FiledRows {
     return () -> seams.fileLoop().execute(unpin);
   }
 
-  SnapshotSink beginRestore(SnapshotHeader header, long length) {
-    return new CheckpointSink(
-        directory,
-        header,
-        length,
-        checkpoint -> committed.getAndSet(Optional.of(checkpoint)).ifPresent(directory::release));
+  /** Receives snapshots. */
+  ArrivedFiles arrived() {
+    return arrived;
   }
 
   /** Switches to the checkpoint that a sink has committed. */
@@ -281,6 +292,7 @@ final class FiledRows {
     newest = checkpoint;
     heads = Collections.emptyMap();
     release(before);
+    updateParities();
   }
 
   /** Releases a checkpoint once the earlier reads of it have finished. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
@@ -230,6 +231,11 @@ public interface KvStore {
 
   /** Prepares to receive a snapshot; see {@link StateMachine}. */
   SnapshotSink beginRestore(SnapshotHeader header, long length);
+
+  /** See {@link StateMachine#snapshotParts}. */
+  default Optional<SnapshotParts> snapshotParts() {
+    return Optional.empty();
+  }
 
   /**
    * Replaces rows and {@link #recovered} by the checkpoint that a sink has just committed. A

@@ -6,8 +6,6 @@ import io.flotilla.shardkv.store.table.FileEntry;
 import io.flotilla.shardkv.store.table.TableEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -45,10 +43,8 @@ record Manifest(SnapshotHeader header, ByteString meta, List<LayerEntry> layers)
     return files().stream().mapToLong(FileEntry::bytes).sum();
   }
 
-  /** The same contents with a number from {@code fresh} in place of each of its own. */
-  Manifest renumbered(LongSupplier fresh) {
-    TreeMap<Long, Long> numbers = new TreeMap<>();
-    LongUnaryOperator local = old -> numbers.computeIfAbsent(old, any -> fresh.getAsLong());
+  /** The same contents under other numbers. */
+  Manifest renumbered(LongUnaryOperator local) {
     List<LayerEntry> others = new ArrayList<>();
     for (LayerEntry layer : layers) {
       List<TableEntry> tables =

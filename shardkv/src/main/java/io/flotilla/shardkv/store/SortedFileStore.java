@@ -6,6 +6,7 @@ import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts;
 import io.flotilla.raft.SnapshotSink;
 import io.flotilla.raft.SnapshotSource;
 import io.flotilla.raft.StateMachine;
@@ -347,7 +348,12 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public SnapshotSink beginRestore(SnapshotHeader header, long length) {
-    return files.beginRestore(header, length);
+    return files.arrived().resume(ArrivedFiles.UNKNOWN_SENDER, header, length);
+  }
+
+  @Override
+  public Optional<SnapshotParts> snapshotParts() {
+    return Optional.of(files.arrived());
   }
 
   @Override

@@ -25,6 +25,8 @@
  * │ │ ├ Manifest, LayerEntry               list the files of a checkpoint
  * │ │ └ ManifestCodec, HeaderCodec         that list as bytes
  * │ ├ CheckpointSource, CheckpointSink     send and receive a snapshot
+ * │ ├ ArrivedFiles, SnapshotOrigin         keep its files for the next one
+ * │ ├ Parities                             side files that mend a damaged page
  * │ └ Scrubber                             rereads files to find damage
  * ├ RangeHeads                             finds the first keys of a range for a rule
  * └ PageRun, PageCut, FiledPage            read one page of a scan

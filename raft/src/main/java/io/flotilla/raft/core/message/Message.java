@@ -139,7 +139,25 @@ public sealed interface Message {
       implements Message {}
 
   /**
-   * Answers a {@link SnapshotChunk}.
+   * Asks a replica that does not lead for its newest checkpoint, because the sender has a part of
+   * its files.
+   *
+   * @param index the checkpoint must contain this entry
+   */
+  record SnapshotWanted(long term, long index) implements Message {}
+
+  /**
+   * Answers a {@link SnapshotWanted}. Unlike a bare chunk, it does not say that its sender leads.
+   */
+  record LentChunk(SnapshotChunk chunk) implements Message {
+    @Override
+    public long term() {
+      return chunk.term();
+    }
+  }
+
+  /**
+   * Answers a {@link SnapshotChunk} or a {@link LentChunk}.
    *
    * @param snapshot which snapshot
    * @param nextOffset the first byte still missing

@@ -82,6 +82,12 @@ public final class MessageCheck {
     if (message instanceof SnapshotChunk chunk) {
       return plausible(chunk);
     }
+    if (message instanceof Message.LentChunk lent) {
+      return plausible(lent.chunk());
+    }
+    if (message instanceof Message.SnapshotWanted wanted) {
+      return wanted.index() > 0 && bounded(wanted.index());
+    }
     if (message instanceof SnapshotReply reply) {
       return plausible(reply.snapshot(), reply.term()) && reply.nextOffset() >= 0;
     }

@@ -31,6 +31,18 @@ public final class AppendFile implements AutoCloseable {
     return new AppendFile(disk, path, disk.create(path));
   }
 
+  /** Goes on at the end of a file that exists. */
+  public static AppendFile resume(Disk disk, String path) throws DiskException {
+    AppendFile resumed = new AppendFile(disk, path, disk.open(path));
+    try {
+      resumed.flushed = resumed.file.size();
+    } catch (DiskException failure) {
+      resumed.close();
+      throw failure;
+    }
+    return resumed;
+  }
+
   /** Bytes appended so far. */
   public long length() {
     return flushed + buffer.position();

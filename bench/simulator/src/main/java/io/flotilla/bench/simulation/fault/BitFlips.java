@@ -30,7 +30,10 @@ final class BitFlips {
   private int looks;
 
   /** The damaged tables, which a replica notices only when it reads them. */
-  private final List<String> tables = new ArrayList<>();
+  private final List<Flip> tables = new ArrayList<>();
+
+  /** A byte of a file, and what it has become. */
+  private record Flip(String file, long offset, int value) {}
 
   /** Bytes that were durable. */
   private record Place(String file, long offset, long bytes) {}
@@ -49,13 +52,17 @@ final class BitFlips {
     victim = Optional.of(node);
     looks = 0;
     tables.clear();
+    List<Place> mendable = checkpoints.stream().filter(each -> hasParity(disk, each)).toList();
+    boolean sparesLog = !mendable.isEmpty() && random.nextInt(3) == 0;
     for (int flips = 1 + random.nextInt(FLIPS_MAX); flips > 0; flips--) {
-      List<Place> places = checkpoints.isEmpty() || random.nextInt(3) > 0 ? log : checkpoints;
+      List<Place> any = checkpoints.isEmpty() || random.nextInt(3) > 0 ? log : checkpoints;
+      List<Place> places = sparesLog ? mendable : any;
       if (!places.isEmpty()) {
         Place place = places.get(random.nextInt(places.size()));
-        disk.flipBit(place.file, place.offset * 8 + random.nextLong(place.bytes * 8));
+        long bit = place.offset * 8 + random.nextLong(place.bytes * 8);
+        disk.flipBit(place.file, bit);
         if (place.file.matches(TABLES)) {
-          tables.add(place.file);
+          tables.add(new Flip(place.file, bit / 8, disk.peek(place.file, bit / 8)));
         }
       }
     }
@@ -66,7 +73,10 @@ final class BitFlips {
     Optional<RaftHost> host = victim.flatMap(ClusterNode::host);
     boolean isWhole =
         host.isPresent() && host.get().unopened().isEmpty() && host.get().suspects().isEmpty();
-    victim.ifPresent(node -> tables.retainAll(node.process().disk().files()));
+    victim.ifPresent(
+        node ->
+            tables.removeIf(
+                flip -> node.process().disk().peek(flip.file, flip.offset) != flip.value));
     looks = isWhole && tables.isEmpty() ? looks + 1 : 0;
     if (looks >= POLLS_UNTIL_HEALED) {
       victim = Optional.empty();
@@ -101,9 +111,17 @@ final class BitFlips {
         .orElse(0);
   }
 
+  private static boolean hasParity(SimDisk disk, Place place) {
+    String parity = place.file.replaceFirst("/([^/]*)$", "/parity-$1-");
+    return disk.files().stream().anyMatch(file -> file.startsWith(parity));
+  }
+
   private static List<Place> checkpoints(SimDisk disk) {
     return disk.files().stream()
-        .filter(file -> file.matches("groups/.*/(MANIFEST|sorted-.*|values-.*|checkpoint)"))
+        .filter(
+            file ->
+                file.matches(
+                    "groups/.*/(MANIFEST|ORIGIN|parity-.*|sorted-.*|values-.*|checkpoint)"))
         .filter(file -> disk.length(file) > 0)
         .map(file -> new Place(file, 0, disk.length(file)))
         .toList();

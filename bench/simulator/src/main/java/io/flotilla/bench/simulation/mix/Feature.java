@@ -32,6 +32,7 @@ public enum Feature {
   COORDINATION(20),
   STANDBY(10),
   TRANSACT_IDS(15),
+  INTERRUPTED_COPIES(20),
   CUTS(35);
 
   private final int percent;
@@ -80,6 +81,7 @@ public enum Feature {
       case COORDINATION -> new Coordinators(random);
       case STANDBY -> new Standbys(random);
       case TRANSACT_IDS -> new TransactIds(random);
+      case INTERRUPTED_COPIES -> new InterruptedCopies(random);
       case TIGHT_LIMITS -> new TightLimits(random);
     };
   }

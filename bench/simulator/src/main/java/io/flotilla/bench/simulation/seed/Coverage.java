@@ -3,9 +3,11 @@ package io.flotilla.bench.simulation.seed;
 import io.flotilla.bench.simulation.cluster.ReplicaViews;
 import io.flotilla.bench.simulation.judge.Judge;
 import io.flotilla.bench.simulation.judge.ObservedReplica;
+import io.flotilla.bench.simulation.judge.ReplicaIdentity;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.raft.core.message.Message;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardctrler.state.Replacement;
 import io.flotilla.shardkv.rules.Phase;
@@ -43,7 +45,10 @@ final class Coverage implements Judge, Truth.Listener {
     REPLICA_REPLACED_WHILE_SHARDS_MOVED,
     REPLICA_BACK_AFTER_IT_HAD_LEFT,
     LOST_DISK_FILLED_AGAIN,
-    NEWCOMER_GIVEN_UP;
+    NEWCOMER_GIVEN_UP,
+    SNAPSHOT_RESUMED,
+    SNAPSHOT_LENT,
+    PAGE_MENDED;
 
     /** The name in reports. */
     String label() {
@@ -76,12 +81,23 @@ final class Coverage implements Judge, Truth.Listener {
         meter.counted("flotilla_raft_checkpoints_unmarked_total"));
     counts.put(Place.TORN_LAST_BATCH, meter.counted("flotilla_wal_torn_tails_total"));
     counts.put(Place.LEASE_RENEWED_BY_READS, meter.counted("flotilla_raft_leases_renewed_total"));
+    counts.put(
+        Place.SNAPSHOT_RESUMED,
+        Math.min(1, meter.counted("flotilla_store_snapshot_skipped_bytes_total")));
+    counts.put(Place.PAGE_MENDED, meter.counted("flotilla_shard_checkpoints_mended_total"));
     return counts;
   }
 
   /** Counts a retry that was answered from a session record which had moved with its shard. */
   void answeredAcrossAMove() {
     reached(Place.RETRY_ANSWERED_ACROSS_A_MOVE);
+  }
+
+  @Override
+  public void sent(ReplicaIdentity from, int to, GroupId group, Message message, long term) {
+    if (message instanceof Message.LentChunk lent && lent.chunk().offset() == 0) {
+      reached(Place.SNAPSHOT_LENT);
+    }
   }
 
   @Override

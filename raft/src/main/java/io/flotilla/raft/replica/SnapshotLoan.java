@@ -1,0 +1,75 @@
+package io.flotilla.raft.replica;
+
+import io.flotilla.raft.SnapshotHeader;
+import io.flotilla.raft.SnapshotParts.Kept;
+import io.flotilla.raft.core.ReceivedChunk;
+import java.util.Optional;
+
+/**
+ * Decides whether a follower takes its snapshot from a former leader, the <i>lender</i>, of whose
+ * files it has a part. The files of the new leader would all have to be sent. Owned by the loop.
+ *
+ * <p>A checkpoint holds only committed entries, so any replica's will do. The leader keeps the log
+ * after the snapshot that it offers, so the lender's must be at least as new.
+ */
+final class SnapshotLoan {
+  /** The leader repeats its offer twice a second with the default heartbeat. */
+  private static final int OFFERS_MIN = 6;
+
+  private static final int OFFERS_MAX = 240;
+
+  /** A silent lender is awaited for about as long as it would take to copy its part again. */
+  private static final long BYTES_PER_OFFER = 25 << 20;
+
+  private int lender;
+  private long index;
+  private long offersMax;
+  private long offersUnanswered;
+
+  /** The replica to ask in place of the leader that makes this offer; 0 to accept the offer. */
+  int lenderFor(ReceivedChunk offer, Optional<Kept> kept) {
+    SnapshotHeader header = offer.chunk().header();
+    if (lender == 0) {
+      kept.filter(Kept::canAskSender).ifPresent(this::begin);
+    }
+    index = header.position().index();
+    if (lender == offer.from()
+        || !header.membership().all().contains(lender)
+        || ++offersUnanswered > offersMax) {
+      end();
+    }
+    return lender;
+  }
+
+  /** Whether a chunk is of the snapshot that was asked for. */
+  boolean accepts(ReceivedChunk lent) {
+    if (lent.from() != lender || lent.chunk().header().position().index() < index) {
+      return false;
+    }
+    offersUnanswered = 0;
+    return true;
+  }
+
+  /** A transfer has failed. If it was the lender's, the leader's next offer is accepted. */
+  void failed() {
+    index = Long.MAX_VALUE;
+    offersMax = 0;
+  }
+
+  /** Ends the loan once the replica has what the leader offered, by whatever way. */
+  void applied(long appliedIndex) {
+    if (appliedIndex >= index) {
+      end();
+    }
+  }
+
+  private void end() {
+    lender = 0;
+  }
+
+  private void begin(Kept kept) {
+    lender = kept.sender();
+    offersMax = Math.min(OFFERS_MAX, OFFERS_MIN + kept.bytes() / BYTES_PER_OFFER);
+    offersUnanswered = 0;
+  }
+}

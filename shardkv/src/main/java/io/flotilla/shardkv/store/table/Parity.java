@@ -1,0 +1,120 @@
+package io.flotilla.shardkv.store.table;
+
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * What it takes to restore damaged pages of one file: the checksum of each page, and the XOR of the
+ * pages in each of a few columns. Neighbours are in different columns. Not thread-safe.
+ */
+public final class Parity {
+  private static final int PAGE_BYTES = 4 << 10;
+
+  /** Any 64 KiB in a row lie in at most this many pages. */
+  private static final int COLUMNS_MAX = 17;
+
+  private static final int PAGES_PER_COLUMN_MIN = 64;
+
+  private final long fileBytes;
+  private final int pages;
+  private final int columns;
+  private final ByteBuffer bytes;
+  private int pagesAdded;
+
+  /** The parity of a file of this length, before any page is added. */
+  public Parity(long fileBytes) {
+    this.fileBytes = fileBytes;
+    this.pages = (int) ((fileBytes + PAGE_BYTES - 1) / PAGE_BYTES);
+    this.columns = Math.max(1, Math.min(COLUMNS_MAX, pages / PAGES_PER_COLUMN_MIN));
+    this.bytes = ByteBuffer.allocate(columns * PAGE_BYTES + pages * Integer.BYTES);
+  }
+
+  /** Reads {@link #toBytes}; empty if they cannot be those of a file of this length. */
+  public static Optional<Parity> of(long fileBytes, byte[] stored) {
+    Parity parity = new Parity(fileBytes);
+    if (stored.length != parity.bytes.capacity()) {
+      return Optional.empty();
+    }
+    parity.bytes.put(0, stored);
+    return Optional.of(parity);
+  }
+
+  /** Adds the file's next bytes, which are whole pages unless the file ends. */
+  public void add(ByteBuffer piece) {
+    for (int at = piece.position(); at < piece.limit(); at += PAGE_BYTES) {
+      ByteBuffer page = piece.slice(at, Math.min(PAGE_BYTES, piece.limit() - at));
+      bytes.putInt(crcAt(pagesAdded), crc(page));
+      xor(pagesAdded++, page);
+    }
+  }
+
+  public byte[] toBytes() {
+    return bytes.array();
+  }
+
+  /**
+   * Rewrites the pages that are damaged or unreadable, which uses this parity up. Blocks.
+   *
+   * @return false if there are none, or two in one column; the file is then unchanged
+   */
+  public boolean mend(String path, DiskFile file) throws DiskException {
+    TreeMap<Integer, Integer> damagedByColumn = new TreeMap<>();
+    for (int page = 0; page < pages; page++) {
+      Optional<ByteBuffer> intact = read(path, file, page);
+      if (intact.isPresent()) {
+        xor(page, intact.get());
+      } else if (damagedByColumn.put(page % columns, page) != null) {
+        return false;
+      }
+    }
+    for (int page : damagedByColumn.values()) {
+      file.write((long) page * PAGE_BYTES, bytes.slice(columnAt(page), lengthOf(page)));
+    }
+    file.datasync();
+    return !damagedByColumn.isEmpty();
+  }
+
+  private Optional<ByteBuffer> read(String path, DiskFile file, int page) {
+    ByteBuffer found = ByteBuffer.allocate(lengthOf(page));
+    try {
+      BadSectors.read(path, file, (long) page * PAGE_BYTES, found);
+    } catch (StoreDamage unreadable) {
+      return Optional.empty();
+    }
+    return Optional.of(found.flip()).filter(read -> crc(read) == bytes.getInt(crcAt(page)));
+  }
+
+  private void xor(int page, ByteBuffer content) {
+    int column = columnAt(page);
+    int at = 0;
+    for (; at + Long.BYTES <= content.limit(); at += Long.BYTES) {
+      bytes.putLong(column + at, bytes.getLong(column + at) ^ content.getLong(at));
+    }
+    for (; at < content.limit(); at++) {
+      bytes.put(column + at, (byte) (bytes.get(column + at) ^ content.get(at)));
+    }
+  }
+
+  private int lengthOf(int page) {
+    return (int) Math.min(PAGE_BYTES, fileBytes - (long) page * PAGE_BYTES);
+  }
+
+  private int columnAt(int page) {
+    return page % columns * PAGE_BYTES;
+  }
+
+  private int crcAt(int page) {
+    return columns * PAGE_BYTES + page * Integer.BYTES;
+  }
+
+  private static int crc(ByteBuffer page) {
+    CRC32C crc = new CRC32C();
+    crc.update(page.duplicate());
+    return (int) crc.getValue();
+  }
+}
