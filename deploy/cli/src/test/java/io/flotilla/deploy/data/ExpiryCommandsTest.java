@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lifetimes through the commands, on a real node. */
 @Tag("process")
-@Tag("sample")
 final class ExpiryCommandsTest {
   @TempDir static Path temp;
   private static SingleNode node;
