@@ -124,6 +124,11 @@ public final class DiskSpace {
         .map(this::describe);
   }
 
+  /** How near the log that no checkpoint covers is to its bound, from 0 to 1. */
+  public double logPressure() {
+    return budget.pressure();
+  }
+
   /** Why a group that is led here cannot log even a delete; empty if it can. */
   public Optional<String> logShortage(RaftGroup<?> group) {
     if (links.haveAllDisksRoom()) {

@@ -67,6 +67,11 @@ public final class LogBudget {
     return isDiskFull || bytes >= bytesMax;
   }
 
+  /** Rises from 0 to 1 over the last quarter of the bound. */
+  public double pressure() {
+    return Math.max(0, Math.min(1, 4.0 * bytes / bytesMax - 3));
+  }
+
   /** Log bytes that no checkpoint covers yet, of all replicas. */
   public long bytes() {
     return bytes;

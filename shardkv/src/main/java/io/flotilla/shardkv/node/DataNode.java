@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WallClock;
@@ -71,13 +72,14 @@ public final class DataNode {
     ClientConfig clientConfig = ClientConfig.of(controllers);
     SteadyClock steady = new SteadyClock(seams.loop(), clock);
     VoterClocks clocks = new VoterClocks(node, steady);
+    StoreSeams stores = storeSeams(store, node.level()::value);
     this.operations =
         new Operations(
             seams.loop(),
             seams.meter(),
             node.level()::value,
             clocks,
-            new Shortages(node.host().space()::shortage, node.host().space()::logShortage));
+            shortages(node.host().space(), stores));
     this.time = new TimeCheck(seams.loop(), seams.meter(), steady, operations);
     this.watch = MapWatch.at(clientSeams, clientConfig, node.identity().cluster());
     this.moves =
@@ -95,7 +97,7 @@ public final class DataNode {
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
     this.groups =
-        new LocalGroups(node, sizes, storeSeams(store, node.level()::value), new Replicas());
+        new LocalGroups(node, sizes, stores, new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, controllers);
@@ -229,6 +231,11 @@ public final class DataNode {
   /** A controller node may serve an older map than this node saw before its restart. */
   private boolean isNewer(ShardMap map) {
     return operations.map().map(ShardMap::version).orElse(-1L) < map.version();
+  }
+
+  private static Shortages shortages(DiskSpace space, StoreSeams stores) {
+    return new Shortages(
+        space::shortage, space::logShortage, () -> Math.max(space.logPressure(), stores.pressure()));
   }
 
   private StoreSeams storeSeams(StoreSizes sizes, IntSupplier level) {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import java.util.function.DoubleSupplier;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
@@ -35,6 +36,7 @@ final class Writes {
   private final Admission admission;
   private final LockQueues locks;
   private final SpaceGate space;
+  private final DoubleSupplier pressure;
   private final Meter meter;
 
   Writes(
@@ -45,6 +47,7 @@ final class Writes {
       Shortages shortages,
       Meter meter) {
     this.space = new SpaceGate(shortages, admission, meter);
+    this.pressure = shortages.pressure();
     this.locks = locks;
     this.meter = meter;
     this.brake = new WriteBrake(loop);
@@ -72,6 +75,7 @@ final class Writes {
         delay = Math.max(delay, WriteBrake.delayNanos(other, group.machine().sizes()));
       }
     }
+    delay = Math.max(delay, paceNanos(operation.request()));
     if (delay == 0) {
       return false;
     }
@@ -79,6 +83,19 @@ final class Writes {
       operation.complete(Refusals.busy());
     }
     return true;
+  }
+
+  /** A decision with participants is not paced, because others wait for its locks. */
+  private long paceNanos(Operation request) {
+    double now = pressure.getAsDouble();
+    if (now == 0 || request.getDecide().getParticipantsCount() > 0) {
+      return 0;
+    }
+    long nanos = brake.paceNanos(now, request.getSerializedSize());
+    if (nanos > 0) {
+      meter.count("flotilla_shard_paced_writes_total", 1);
+    }
+    return nanos;
   }
 
   /** A plain put replaces its key, due or not. */

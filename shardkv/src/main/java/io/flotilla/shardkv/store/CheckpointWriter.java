@@ -118,7 +118,7 @@ final class CheckpointWriter {
       fileLoop.execute(this::run);
     } else {
       turns.add(
-          inputBytes, directory.current().layers().size() >= MergeRules.LAYERS_BEHIND, this::run);
+          inputBytes, directory.current().layers().size(), this::run);
     }
   }
 

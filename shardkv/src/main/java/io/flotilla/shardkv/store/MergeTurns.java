@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
  * first, because it removes layers soonest. On the file loop.
  */
 public final class MergeTurns {
-  private record Slice(long mergeBytes, long number, boolean isUrgent, Runnable work) {}
+  private record Slice(long mergeBytes, long number, int layers, Runnable work) {}
 
   private final EventLoop fileLoop;
   private final PriorityQueue<Slice> waiting =
@@ -19,17 +19,26 @@ public final class MergeTurns {
   private long numbers;
   private boolean isScheduled;
 
+  /** The most layers of a store whose merge waits for its turn. */
+  private volatile int layersMax;
+
   MergeTurns(EventLoop fileLoop) {
     this.fileLoop = fileLoop;
   }
 
-  /** Runs one slice of a merge whose inputs have {@code mergeBytes}. */
-  void add(long mergeBytes, boolean isUrgent, Runnable work) {
-    waiting.add(new Slice(mergeBytes, numbers++, isUrgent, work));
+  /** Runs one slice of a merge whose inputs have {@code mergeBytes}, in a store of so many layers. */
+  void add(long mergeBytes, int layers, Runnable work) {
+    waiting.add(new Slice(mergeBytes, numbers++, layers, work));
     if (!isScheduled) {
       isScheduled = true;
       fileLoop.execute(this::turn);
     }
+  }
+
+  /** Rises from 0 towards 1 while merges are behind. Any loop. */
+  double pressure() {
+    int spare = MergeRules.LAYERS_WITHOUT_SPACE_MAX + 1 - MergeRules.LAYERS_BEHIND;
+    return Math.max(0, Math.min(1, (double) (layersMax - MergeRules.LAYERS_BEHIND) / spare));
   }
 
   private void turn() {
@@ -39,8 +48,9 @@ public final class MergeTurns {
     }
     long startNanos = fileLoop.nanoTime();
     waiting.remove().work.run();
+    layersMax = waiting.stream().mapToInt(Slice::layers).max().orElse(0);
     // Unless they are behind, merges use at most half of the loop's time.
-    boolean isBehind = waiting.stream().anyMatch(Slice::isUrgent);
+    boolean isBehind = layersMax >= MergeRules.LAYERS_BEHIND;
     fileLoop.schedule(isBehind ? 0 : fileLoop.nanoTime() - startNanos, this::turn);
   }
 }

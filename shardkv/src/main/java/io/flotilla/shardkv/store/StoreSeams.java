@@ -74,4 +74,9 @@ public record StoreSeams(
         level,
         meter);
   }
+
+  /** How near checkpoints and merges are to stalling the writers, from 0 to 1. On {@code loop}. */
+  public double pressure() {
+    return Math.max(memory.pressure(), turns.pressure());
+  }
 }

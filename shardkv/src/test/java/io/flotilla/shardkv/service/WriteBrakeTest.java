@@ -52,6 +52,26 @@ class WriteBrakeTest {
     assertThat(brake.delay(1_000, () -> written[0]++)).isTrue();
   }
 
+  @Test
+  void morePressureSetsASlowerPaceAndALightWriterNeverWaits() {
+    assertThat(delayOfBurst(0.25, 1_000)).isBetween(5_000_000L, 15_000_000L);
+    assertThat(delayOfBurst(0.5, 1_000)).isBetween(40_000_000L, 50_000_000L);
+    assertThat(delayOfBurst(1, 100_000)).isBetween(150_000_000L, 200_000_000L);
+    WriteBrake brake = new WriteBrake(loop);
+    for (int i = 0; i < 100; i++) {
+      assertThat(brake.paceNanos(1, 1_000)).isZero();
+      simulation.runFor(1_000_000);
+    }
+  }
+
+  private long delayOfBurst(double pressure, int writes) {
+    WriteBrake brake = new WriteBrake(loop);
+    for (int i = 1; i < writes; i++) {
+      brake.paceNanos(pressure, 1_000);
+    }
+    return brake.paceNanos(pressure, 1_000);
+  }
+
   private long delay() {
     return WriteBrake.delayNanos(group.machine().shard(SHARD), SIZES);
   }

@@ -88,6 +88,11 @@ public final class TableMemory {
         || holders.stream().noneMatch(holder -> holder.activeBytes() > bytes);
   }
 
+  /** Rises from 0 to 1 over the last eighth before {@link Room#LITTLE}. */
+  public double pressure() {
+    return Math.max(0, Math.min(1, 8.0 * held / bytesMax - 5));
+  }
+
   /** The last quarter is reserved for commands already in the logs; new ones must wait. */
   public Room room() {
     if (held >= bytesMax) {
