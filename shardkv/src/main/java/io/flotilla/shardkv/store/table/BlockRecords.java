@@ -13,6 +13,9 @@ import java.util.zip.CRC32C;
  * because each block and the filter are verified when they are read.
  */
 final class BlockRecords implements Records {
+  /** The keys of a page's blocks lie within this many bytes of its start, unless they are long. */
+  private static final int INDEX_BYTES = 4 << 10;
+
   private enum State {
     ON_DISK,
     LOADING,
@@ -24,6 +27,7 @@ final class BlockRecords implements Records {
   private final TableCache cache;
   private final long id;
   private final TableSearch search;
+  private final int fencesAt;
   private final int filterAt;
   private final int filterBytes;
   private final AtomicReference<State> state = new AtomicReference<>(State.ON_DISK);
@@ -37,7 +41,7 @@ final class BlockRecords implements Records {
     this.filterBytes = entry.filterBytes();
     this.filterAt = file.length() - filterBytes;
     int pages = filterAt / (TableFile.PAGE_BYTES + TableSearch.FENCE_BYTES);
-    int fencesAt = pages * TableFile.PAGE_BYTES;
+    this.fencesAt = pages * TableFile.PAGE_BYTES;
     this.search = new TableSearch(file.bytes(), file.bytes().slice(fencesAt, filterAt - fencesAt));
   }
 
@@ -96,6 +100,7 @@ final class BlockRecords implements Records {
   }
 
   private KeyFilter readFilter() throws StoreDamage {
+    cache.cold.before(file, filterAt, filterBytes);
     byte[] bytes = file.copy(filterAt, filterBytes - Integer.BYTES);
     byte[] checksum = file.copy(file.length() - Integer.BYTES, Integer.BYTES);
     // SAFETY filter-is-verified: a bit that was cleared would hide a row
@@ -109,22 +114,33 @@ final class BlockRecords implements Records {
    * The block of {@code key}, or else of the keys just below it. The first block starts with the
    * empty key, so there always is one.
    */
-  private Block blockOf(byte[] key, boolean isInclusive, boolean mayKeep) throws StoreDamage {
-    TableSearch.Node node = file.guarded(() -> search.floor(key, isInclusive));
+  private Block blockOf(byte[] key, boolean isInclusive, boolean isLookup) throws StoreDamage {
+    announce(isLookup, fencesAt, filterAt - fencesAt);
+    int page = file.guarded(() -> search.floorPage(key, isInclusive));
+    announce(isLookup, page * TableFile.PAGE_BYTES, INDEX_BYTES);
+    TableSearch.Node node = file.guarded(() -> search.floor(page, key, isInclusive));
     long place = id + node.valueAt();
     Optional<Block> cached = cache.get(place);
-    Block block = cached.isPresent() ? cached.get() : read(node);
+    Block block = cached.isPresent() ? cached.get() : read(node, isLookup);
     // SAFETY block-covers-its-key: a damaged index may lead to a block that lacks the row
     if (!block.covers(key, isInclusive)) {
       throw file.damage("the index leads to a wrong block");
     }
-    if (cached.isEmpty() && mayKeep) {
+    if (cached.isEmpty() && isLookup) {
       cache.offer(place, block);
     }
     return block;
   }
 
-  private Block read(TableSearch.Node node) throws StoreDamage {
+  /** A walk that goes on to the next block gains from what the system reads ahead. */
+  private void announce(boolean isLookup, int offset, int length) throws StoreDamage {
+    if (isLookup) {
+      cache.cold.before(file, offset, length);
+    }
+  }
+
+  private Block read(TableSearch.Node node, boolean isLookup) throws StoreDamage {
+    announce(isLookup, node.valueAt(), node.valueBytes());
     return Block.decode(
             file.copy(node.keyAt(), node.keyBytes()), file.copy(node.valueAt(), node.valueBytes()))
         .orElseThrow(() -> file.damage("checksum of a block"));

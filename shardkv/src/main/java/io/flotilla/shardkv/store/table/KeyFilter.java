@@ -15,9 +15,10 @@ import java.util.Optional;
  */
 public final class KeyFilter {
   /** Costs ten bits per key. */
-  private static final double FALSE_POSITIVES = 0.01;
+  static final double PLAIN_FALSE_POSITIVES = 0.01;
 
-  private static final int PROBES = 7;
+  /** Costs 13 bits per key. Each put of a new key asks every layer, and each error reads a block. */
+  static final double FALSE_POSITIVES = 0.002;
 
   /** Guava's number for double hashing with both halves of MurmurHash3. */
   private static final byte STRATEGY = 1;
@@ -104,11 +105,12 @@ public final class KeyFilter {
       fingerprints[size++] = fingerprint(tableKey);
     }
 
-    KeyFilter build() {
+    KeyFilter build(double falsePositives) {
+      int probes = (int) Math.round(-Math.log(falsePositives) / Math.log(2));
       long bits =
-          (long) (-Math.max(1, size) * Math.log(FALSE_POSITIVES) / (Math.log(2) * Math.log(2)));
+          (long) (-Math.max(1, size) * Math.log(falsePositives) / (Math.log(2) * Math.log(2)));
       KeyFilter filter =
-          new KeyFilter(PROBES, new long[(int) ((bits + Long.SIZE - 1) / Long.SIZE)]);
+          new KeyFilter(probes, new long[(int) ((bits + Long.SIZE - 1) / Long.SIZE)]);
       for (int i = 0; i < size; i++) {
         filter.probe(fingerprints[i], true);
       }

@@ -14,6 +14,8 @@ public final class TableCache {
 
   private record Cached(long place, Block block) {}
 
+  final ColdReads cold = new ColdReads();
+
   private final long filterBytesMax;
   private final AtomicLong filterBytes = new AtomicLong();
   private final AtomicLong tables = new AtomicLong();

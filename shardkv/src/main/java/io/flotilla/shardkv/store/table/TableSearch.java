@@ -55,11 +55,15 @@ final class TableSearch {
     return fence;
   }
 
-  /** The last node whose first key is below {@code key}, or equal if that is allowed. */
-  Node floor(byte[] key, boolean isInclusive) {
+  /** The page of the {@link #floor}. It reads only the fences, unless some equal the key's start. */
+  int floorPage(byte[] key, boolean isInclusive) {
+    return pageOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0);
+  }
+
+  /** The page's last node whose first key is below {@code key}, or equal if that is allowed. */
+  Node floor(int page, byte[] key, boolean isInclusive) {
     ByteBuffer wanted = ByteBuffer.wrap(key);
     int bound = isInclusive ? 1 : 0;
-    int page = pageOf(wanted, bound);
     int nodes = table.getInt(head(page));
     int node = nodeOf(wanted, bound, page, nodes);
     int keyAt = firstKey(page, node);

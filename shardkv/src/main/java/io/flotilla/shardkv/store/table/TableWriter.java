@@ -127,7 +127,7 @@ public final class TableWriter implements AutoCloseable {
   /** Syncs both files, but not their directory. */
   public TableFile finish() throws DiskException, StoreDamage {
     values.finish();
-    byte[] filter = keys.build().encode();
+    byte[] filter = keys.build(blocks.isPresent() ? KeyFilter.FALSE_POSITIVES : KeyFilter.PLAIN_FALSE_POSITIVES).encode();
     byte[] filterBytes = blocks.isPresent() ? BlockRecords.withChecksum(filter) : filter;
     volume.trailer(filterBytes);
     try {

@@ -10,6 +10,7 @@
  * │ └ PlainRecords                        one pair for each row
  * ├ TableSearch, KeyFilter                find a pair; rule out absent keys
  * ├ TableCache                            bounds the filters and blocks on the heap
+ * ├ ColdReads                             keeps lookups from reading around their pages
  * ├ TableKey, TableRecord, TableChecksum  its format
  * ├ BufferVolume, BytesSerializer         adapters for MapDB
  * └ MappedFile, BadSectors                turn failed reads into damage
