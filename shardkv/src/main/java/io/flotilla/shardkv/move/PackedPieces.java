@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.internal.v1.PieceRequest;
 import io.flotilla.shardkv.store.table.Packing;
+import io.flotilla.shardkv.store.table.TableFormat;
 import java.nio.ByteBuffer;
 
 /** Compresses a piece for its way to the destination's leader. Logs get it unpacked. Stateless. */
@@ -22,7 +23,7 @@ final class PackedPieces {
     if (level < FeatureLevel.FOURTH) {
       return UnsafeByteOperations.unsafeWrap(plain);
     }
-    ByteBuffer packed = Packing.pack(plain, true);
+    ByteBuffer packed = Packing.pack(plain, TableFormat.COMPRESSED);
     return packed.remaining() < plain.length
         ? PieceRequest.newBuilder()
             .setPacked(UnsafeByteOperations.unsafeWrap(packed))

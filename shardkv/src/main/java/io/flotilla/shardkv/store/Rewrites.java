@@ -129,7 +129,7 @@ final class Rewrites {
     if (!isAtLevel && !files.newest().manifest().needsFourthLevel()) {
       return TableFormat.PLAIN;
     }
-    return seams.sizes().compresses() ? TableFormat.COMPRESSED : TableFormat.BLOCKS;
+    return seams.sizes().format();
   }
 
   private LayerWriter.Sources sources(Overlay changes, List<Layer> inputs) {

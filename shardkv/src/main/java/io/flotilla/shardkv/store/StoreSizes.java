@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.store.table.TableFile;
 
@@ -10,9 +11,9 @@ import io.flotilla.shardkv.store.table.TableFile;
  * @param fileBytes the size at which a new table file is started
  * @param smallBytes layers up to a few times this size are always merged into the next one, to save
  *     a file
- * @param compresses whether new tables are compressed
+ * @param format how new tables are written from feature level 4 on
  */
-public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, boolean compresses) {
+public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, TableFormat format) {
   /** For a heap of a gigabyte. */
   public static final StoreSizes DEFAULT = of(256L << 20);
 
@@ -22,12 +23,12 @@ public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, bool
 
   /** Sizes with compression. */
   public StoreSizes(long memoryBytes, long fileBytes, long smallBytes) {
-    this(memoryBytes, fileBytes, smallBytes, true);
+    this(memoryBytes, fileBytes, smallBytes, TableFormat.COMPRESSED);
   }
 
-  /** The same with or without compression. */
+  /** The same for a real node, with or without compression. */
   public StoreSizes compressing(boolean isOn) {
-    return new StoreSizes(memoryBytes, fileBytes, smallBytes, isOn);
+    return new StoreSizes(memoryBytes, fileBytes, smallBytes, isOn ? TableFormat.NATIVELY_COMPRESSED : TableFormat.BLOCKS);
   }
 
   /** The budget for the filters of all tables, beside that of the rows. */

@@ -49,10 +49,10 @@ final class Block {
   }
 
   /** The block's value in the map. */
-  static byte[] encode(byte[] start, byte[] end, ByteBuffer block, boolean compresses) {
+  static byte[] encode(byte[] start, byte[] end, ByteBuffer block, TableFormat format) {
     byte[] records = new byte[block.position()];
     block.get(0, records);
-    ByteBuffer packed = Packing.pack(records, compresses);
+    ByteBuffer packed = Packing.pack(records, format);
     ByteBuffer out = ByteBuffer.allocate(END_AT + end.length + packed.remaining());
     out.putInt(0).putChar((char) end.length).put(end).put(packed);
     return out.putInt(0, crc(start, out.array())).array();

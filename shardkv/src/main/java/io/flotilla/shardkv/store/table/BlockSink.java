@@ -9,15 +9,15 @@ final class BlockSink {
   private static final byte[] UNBOUNDED = {};
 
   private final BiConsumer<byte[], byte[]> map;
-  private final boolean compresses;
+  private final TableFormat format;
   private final ByteBuffer block = ByteBuffer.allocate(Block.BYTES_MAX);
   private int blockBytes = Block.BYTES;
   private byte[] start = UNBOUNDED;
   private byte[] last = UNBOUNDED;
 
-  BlockSink(BiConsumer<byte[], byte[]> map, boolean compresses) {
+  BlockSink(BiConsumer<byte[], byte[]> map, TableFormat format) {
     this.map = map;
-    this.compresses = compresses;
+    this.format = format;
   }
 
   void put(byte[] key, byte[] record) {
@@ -35,7 +35,7 @@ final class BlockSink {
   }
 
   private void end(byte[] next) {
-    byte[] value = Block.encode(start, next, block, compresses);
+    byte[] value = Block.encode(start, next, block, format);
     map.accept(start, value);
     // Only compression needs large blocks. Small ones leave less of each page unused.
     blockBytes = value.length < block.position() ? Block.BYTES : Block.BYTES / 4;

@@ -20,19 +20,19 @@ public final class Packing {
   /** Every read pays for the compression, so it must save this part at least. */
   private static final int SAVED_SHARE = 8;
 
-  /** The Java code writes the same bytes on every machine, as a seed of the simulator needs. */
-  private static final LZ4Compressor COMPRESSOR = LZ4Factory.safeInstance().fastCompressor();
-
+  private static final LZ4Compressor PORTABLE = LZ4Factory.safeInstance().fastCompressor();
+  private static final LZ4Compressor FASTEST = LZ4Factory.fastestInstance().fastCompressor();
   private static final LZ4SafeDecompressor DECOMPRESSOR =
       LZ4Factory.fastestInstance().safeDecompressor();
 
   private Packing() {}
 
   /** The stored form of the bytes, from position 0 to the limit. */
-  public static ByteBuffer pack(byte[] bytes, boolean compresses) {
+  public static ByteBuffer pack(byte[] bytes, TableFormat format) {
+    LZ4Compressor compressor = format == TableFormat.COMPRESSED ? PORTABLE : FASTEST;
     int length = bytes.length;
-    byte[] out = new byte[HEAD_BYTES + COMPRESSOR.maxCompressedLength(length)];
-    int stored = compresses ? COMPRESSOR.compress(bytes, 0, length, out, HEAD_BYTES) : length;
+    byte[] out = new byte[HEAD_BYTES + compressor.maxCompressedLength(length)];
+    int stored = format == TableFormat.BLOCKS ? length : compressor.compress(bytes, 0, length, out, HEAD_BYTES);
     if (stored >= length - length / SAVED_SHARE) {
       stored = length;
       System.arraycopy(bytes, 0, out, HEAD_BYTES, length);

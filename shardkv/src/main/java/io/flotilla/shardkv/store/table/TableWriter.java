@@ -58,7 +58,7 @@ public final class TableWriter implements AutoCloseable {
             .createFromSink();
     this.blocks =
         hasBlocks
-            ? Optional.of(new BlockSink(this::store, format == TableFormat.COMPRESSED))
+            ? Optional.of(new BlockSink(this::store, format))
             : Optional.empty();
   }
 

@@ -65,7 +65,7 @@ final class ValuesSink implements AutoCloseable {
         format == TableFormat.PLAIN
             ? value
             : UnsafeByteOperations.unsafeWrap(
-                Packing.pack(value.toByteArray(), format == TableFormat.COMPRESSED));
+                Packing.pack(value.toByteArray(), format));
     own.get().append(stored, crc, ownCrc);
     // The entry and the mapping of the new file are known only at the end.
     int index =

@@ -129,7 +129,7 @@ final class TableFileTest {
 
   @Test
   void packedBytesThatLieAboutTheirSizeAreRefused() {
-    ByteBuffer packed = Packing.pack(new byte[5_000], true);
+    ByteBuffer packed = Packing.pack(new byte[5_000], TableFormat.COMPRESSED);
     byte[] honest = Arrays.copyOf(packed.array(), packed.limit());
     assertThat(Packing.unpack(honest, 0, Block.BYTES_MAX)).contains(new byte[5_000]);
 
@@ -147,9 +147,9 @@ final class TableFileTest {
     for (int lie : List.of(0, 19, 21, 0xffff)) {
       ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
       Block.append(block, key, noise(20).toByteArray());
-      assertThat(Block.decode(key, Block.encode(key, key, block, true))).isPresent();
+      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isPresent();
       block.putChar(Character.BYTES, (char) lie);
-      assertThat(Block.decode(key, Block.encode(key, key, block, true))).isEmpty();
+      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isEmpty();
     }
   }
 
