@@ -17,8 +17,7 @@ final class Growth {
   private final Lab lab;
   private final DiskStore store;
   private long documents;
-  private long writtenBytes;
-  private long writtenAtLook;
+  private final long writtenAtStart;
 
   /**
    * The figures of a store at one size.
@@ -43,13 +42,12 @@ final class Growth {
     this.lab = lab;
     this.store = store;
     store.start();
-    writtenAtLook = Linux.writtenBytes(store.pid());
+    writtenAtStart = Linux.diskWrittenBytes();
   }
 
   /** Loads up to so many documents, crashes the store, and lets it come to rest after its start. */
   Stage growTo(long count) throws Exception {
     Timing load = load(count);
-    countWrites();
     long oldPid = store.pid();
     store.stop();
     long logBytes = logBytes(store.directory().toFile());
@@ -59,8 +57,8 @@ final class Growth {
     store.start();
     double startSeconds = Driver.secondsSince(startNanos);
     long startBytes = Linux.readBytes(store.pid()) - readBefore;
-    writtenAtLook = store.pid() == oldPid ? writtenAtLook : 0;
     rest();
+    long writtenBytes = Linux.diskWrittenBytes() - writtenAtStart;
     long diskBytes = Linux.bytesIn(store.directory().toFile());
     Stage stage =
         new Stage(count, load, diskBytes, writtenBytes, logBytes, startBytes, startSeconds, gets());
@@ -80,8 +78,9 @@ final class Growth {
   /** Waits until the store has stopped writing. */
   void rest() throws InterruptedException {
     for (int quiet = 0; quiet < (lab.isSmoke ? 1 : REST_SECONDS); ) {
+      long before = Linux.writtenBytes(store.pid());
       Thread.sleep(1_000);
-      quiet = countWrites() > RESTING_BYTES_MAX ? 0 : quiet + 1;
+      quiet = Linux.writtenBytes(store.pid()) - before > RESTING_BYTES_MAX ? 0 : quiet + 1;
     }
   }
 
@@ -99,13 +98,6 @@ final class Growth {
         lab.isSmoke ? seconds / 10 : seconds,
         outstanding,
         i -> Documents.get(store.client(), random.nextLong(count)));
-  }
-
-  private long countWrites() {
-    long more = Linux.writtenBytes(store.pid()) - writtenAtLook;
-    writtenAtLook += more;
-    writtenBytes += more;
-    return more;
   }
 
   /** Both stores name the files of their log alike. */

@@ -50,7 +50,16 @@ final class Linux {
     return io(pid, "read_bytes");
   }
 
-  /** What a process has given to be written to disks. */
+  /**
+   * What this machine has written to its disks. The figure of a process is too high for a log,
+   * because it counts a whole folio of the page cache again after each sync.
+   */
+  static long diskWrittenBytes() {
+    Matcher kib = Pattern.compile("pgpgout (\\d+)").matcher(read(Path.of("/proc/vmstat")));
+    return kib.find() ? Long.parseLong(kib.group(1)) << 10 : 0;
+  }
+
+  /** It grows while a process writes to disks. */
   static long writtenBytes(long pid) {
     return io(pid, "write_bytes");
   }
