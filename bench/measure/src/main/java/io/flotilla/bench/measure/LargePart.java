@@ -53,7 +53,7 @@ final class LargePart {
     old.rest();
     Timing oldGets = old.gets();
     lab.site().clear();
-    long values = Math.max(1, all / 10 * Documents.BYTES / LARGE_VALUE_BYTES);
+    long values = Math.max(1, all / 5 * Documents.BYTES / LARGE_VALUE_BYTES);
     Table table = new Table("calls a second", "this version", "release " + version, "ratio");
     row(table, "puts of 1 KB", ours.get(0).load(), oldLoad);
     row(table, "random gets of 1 KB", ours.get(0).gets(), oldGets);
@@ -62,7 +62,7 @@ final class LargePart {
         "puts of 64 KiB",
         largePuts(lab, lab.release, values),
         largePuts(lab, previous, values));
-    section.add("Beside the previous release, with {} GB:", gigabytes(ours.get(0)));
+    section.add("Beside the previous release, with {} GB of documents, and twice as much of large values:", gigabytes(ours.get(0)));
     section.add(table);
   }
 
