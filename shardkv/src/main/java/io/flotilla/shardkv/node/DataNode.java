@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.node;
 
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.WallClock;
@@ -11,6 +10,7 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.host.DiskSpace;
 import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.backup.BackupService;
@@ -96,8 +96,7 @@ public final class DataNode {
     this.pins = new ViewPins(node, clock);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
-    this.groups =
-        new LocalGroups(node, sizes, stores, new Replicas());
+    this.groups = new LocalGroups(node, sizes, stores, new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, controllers);
@@ -235,7 +234,9 @@ public final class DataNode {
 
   private static Shortages shortages(DiskSpace space, StoreSeams stores) {
     return new Shortages(
-        space::shortage, space::logShortage, () -> Math.max(space.logPressure(), stores.pressure()));
+        space::shortage,
+        space::logShortage,
+        () -> Math.max(space.logPressure(), stores.pressure()));
   }
 
   private StoreSeams storeSeams(StoreSizes sizes, IntSupplier level) {

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.service;
 
-import java.util.function.DoubleSupplier;
 import io.flotilla.raft.RaftGroup;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
 /**
@@ -14,7 +14,8 @@ import java.util.function.Function;
  */
 public record Shortages(
     Function<RaftGroup<?>, Optional<String>> forData,
-    Function<RaftGroup<?>, Optional<String>> forLog, DoubleSupplier pressure) {
+    Function<RaftGroup<?>, Optional<String>> forLog,
+    DoubleSupplier pressure) {
   /** Every group has room. */
   public static final Shortages NONE =
       new Shortages(group -> Optional.empty(), group -> Optional.empty(), () -> 0);

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.service;
 
-import java.util.function.DoubleSupplier;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.Meter;
 import io.flotilla.base.check.Check;
@@ -23,6 +22,7 @@ import io.flotilla.shardkv.service.message.TransactionIntake;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
 final class Writes {

@@ -117,8 +117,7 @@ final class CheckpointWriter {
     if (plan.heading().isPresent()) {
       fileLoop.execute(this::run);
     } else {
-      turns.add(
-          inputBytes, directory.current().layers().size(), this::run);
+      turns.add(inputBytes, directory.current().layers().size(), this::run);
     }
   }
 

@@ -26,7 +26,9 @@ public final class MergeTurns {
     this.fileLoop = fileLoop;
   }
 
-  /** Runs one slice of a merge whose inputs have {@code mergeBytes}, in a store of so many layers. */
+  /**
+   * Runs one slice of a merge whose inputs have {@code mergeBytes}, in a store of so many layers.
+   */
   void add(long mergeBytes, int layers, Runnable work) {
     waiting.add(new Slice(mergeBytes, numbers++, layers, work));
     if (!isScheduled) {

@@ -1,8 +1,8 @@
 package io.flotilla.shardkv.store;
 
-import io.flotilla.shardkv.store.table.TableFormat;
 import io.flotilla.base.check.Check;
 import io.flotilla.shardkv.store.table.TableFile;
+import io.flotilla.shardkv.store.table.TableFormat;
 
 /**
  * The memory and file sizes of a node's stores.
@@ -28,7 +28,11 @@ public record StoreSizes(long memoryBytes, long fileBytes, long smallBytes, Tabl
 
   /** The same for a real node, with or without compression. */
   public StoreSizes compressing(boolean isOn) {
-    return new StoreSizes(memoryBytes, fileBytes, smallBytes, isOn ? TableFormat.NATIVELY_COMPRESSED : TableFormat.BLOCKS);
+    return new StoreSizes(
+        memoryBytes,
+        fileBytes,
+        smallBytes,
+        isOn ? TableFormat.NATIVELY_COMPRESSED : TableFormat.BLOCKS);
   }
 
   /** The budget for the filters of all tables, beside that of the rows. */

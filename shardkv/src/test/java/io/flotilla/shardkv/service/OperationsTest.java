@@ -3,11 +3,13 @@ package io.flotilla.shardkv.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.raft.RoundTiming;
+import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.service.message.Intake;
 import io.flotilla.sim.SimEventLoop;
@@ -37,7 +39,14 @@ class OperationsTest {
   private final Simulation simulation = new Simulation(3);
   private final SimEventLoop loop = simulation.node("node").loop("main");
   private final SimMeter meter = new SimMeter();
-  private final Operations operations = new Operations(loop, meter);
+  private double pressure;
+  private final Operations operations =
+      new Operations(
+          loop,
+          meter,
+          () -> FeatureLevel.LATEST,
+          GroupTime.of(() -> 0),
+          new Shortages(Shortages.NONE.forData(), Shortages.NONE.forLog(), () -> pressure));
   private final SoloGroup group = new SoloGroup(1, loop);
   private final ShardMap empty = ShardMap.empty(SHARDS);
   private final int shard = empty.shardOf(KEY);
@@ -68,6 +77,20 @@ class OperationsTest {
     group.grantReads();
     assertThat(outcomes.get(0).hasPut()).isTrue();
     assertThat(outcomes.get(1).getGet().getValue()).isEqualTo(ByteString.copyFromUtf8("a"));
+  }
+
+  @Test
+  void underPressureWritesAreProposedAtAPaceAndNoneIsRefused() {
+    map(1, 1);
+    pressure = 1;
+    for (int i = 0; i < 100; i++) {
+      execute(put("a".repeat(2_000)));
+    }
+    simulation.runFor(50_000_000);
+    assertThat(group.proposals).isBetween(40, 60);
+    simulation.runFor(60_000_000);
+    group.commit();
+    assertThat(outcomes).hasSize(100).allMatch(Outcome::hasPut);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.flotilla.shardkv.store.row.RowKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,30 @@ final class TableMemoryTest {
     for (int i = from; i < to; i++) {
       store.put(ONE, DATA, bytes("key" + i), Row.of(VALUE, i));
     }
+  }
+
+  @Test
+  void pressureRisesBeforeWritesAreRefusedAndEndsWithACheckpoint() {
+    TreeSet<Double> seen = new TreeSet<>();
+    for (int i = 0; stores.get(0).room() == Room.ENOUGH; i++) {
+      seen.add(seams.pressure());
+      put(stores.get(0), i, i + 1);
+    }
+    assertThat(seen).contains(0.0).hasSizeGreaterThan(20);
+    assertThat(seams.pressure()).isOne();
+    world.checkpoint(stores.get(0), 1, "");
+    assertThat(seams.pressure()).isZero();
+  }
+
+  @Test
+  void mergesThatAreBehindCausePressureUntilTheyHaveEnded() {
+    List<Double> seen = new ArrayList<>();
+    for (int layers : List.of(9, 9, 10, 12)) {
+      seams.turns().add(-layers, layers, () -> seen.add(seams.pressure()));
+    }
+    seams.turns().add(-99, 1, () -> {});
+    world.settle();
+    assertThat(seen).containsExactly(0.75, 0.25, 0.0, 0.0);
   }
 
   @Test

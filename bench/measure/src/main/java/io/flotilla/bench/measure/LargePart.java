@@ -62,7 +62,9 @@ final class LargePart {
         "puts of 64 KiB",
         largePuts(lab, lab.release, values),
         largePuts(lab, previous, values));
-    section.add("Beside the previous release, with {} GB of documents, and twice as much of large values:", gigabytes(ours.get(0)));
+    section.add(
+        "Beside the previous release, with {} GB of documents, and twice as much of large values:",
+        gigabytes(ours.get(0)));
     section.add(table);
   }
 

@@ -5,9 +5,9 @@ import java.nio.MappedByteBuffer;
 
 /**
  * Keeps a lookup from reading more of a file than it needs. At a page fault, Linux reads 128 KiB or
- * more around the page, so a few thousand lookups after a start would read whole tables. Loading the
- * range first prevents that, but costs a system call. So it is done only while samples find pages
- * that are not in memory. Any loop; races only change the sampling.
+ * more around the page, so a few thousand lookups after a start would read whole tables. Loading
+ * the range first prevents that, but costs a system call. So it is done only while samples find
+ * pages that are not in memory. Any loop; races only change the sampling.
  */
 final class ColdReads {
   /** It is prime, so that the samples meet all steps of a lookup. */

@@ -17,7 +17,9 @@ public final class KeyFilter {
   /** Costs ten bits per key. */
   static final double PLAIN_FALSE_POSITIVES = 0.01;
 
-  /** Costs 13 bits per key. Each put of a new key asks every layer, and each error reads a block. */
+  /**
+   * Costs 13 bits per key. Each put of a new key asks every layer, and each error reads a block.
+   */
   static final double FALSE_POSITIVES = 0.002;
 
   /** Guava's number for double hashing with both halves of MurmurHash3. */

@@ -32,7 +32,10 @@ public final class Packing {
     LZ4Compressor compressor = format == TableFormat.COMPRESSED ? PORTABLE : FASTEST;
     int length = bytes.length;
     byte[] out = new byte[HEAD_BYTES + compressor.maxCompressedLength(length)];
-    int stored = format == TableFormat.BLOCKS ? length : compressor.compress(bytes, 0, length, out, HEAD_BYTES);
+    int stored =
+        format == TableFormat.BLOCKS
+            ? length
+            : compressor.compress(bytes, 0, length, out, HEAD_BYTES);
     if (stored >= length - length / SAVED_SHARE) {
       stored = length;
       System.arraycopy(bytes, 0, out, HEAD_BYTES, length);

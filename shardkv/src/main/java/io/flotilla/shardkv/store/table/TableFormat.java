@@ -6,8 +6,13 @@ public enum TableFormat {
   PLAIN,
   /** Blocks of rows. */
   BLOCKS,
-  /** Blocks and large values, each compressed where that pays. The bytes are the same on every machine, as a seed of the simulator needs. */
+  /**
+   * Blocks and large values, each compressed where that pays. The bytes are the same on every
+   * machine, as a seed of the simulator needs.
+   */
   COMPRESSED,
-  /** The same by the library's native code, if it has some for this machine. That is much faster. */
+  /**
+   * The same by the library's native code, if it has some for this machine. That is much faster.
+   */
   NATIVELY_COMPRESSED
 }

@@ -55,7 +55,9 @@ final class TableSearch {
     return fence;
   }
 
-  /** The page of the {@link #floor}. It reads only the fences, unless some equal the key's start. */
+  /**
+   * The page of the {@link #floor}. It reads only the fences, unless some equal the key's start.
+   */
   int floorPage(byte[] key, boolean isInclusive) {
     return pageOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0);
   }

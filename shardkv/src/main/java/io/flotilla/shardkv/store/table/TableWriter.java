@@ -56,10 +56,7 @@ public final class TableWriter implements AutoCloseable {
             .pageSize(TableFile.PAGE_BYTES)
             .nodeSize(hasBlocks ? 1 : NODE_ROWS)
             .createFromSink();
-    this.blocks =
-        hasBlocks
-            ? Optional.of(new BlockSink(this::store, format))
-            : Optional.empty();
+    this.blocks = hasBlocks ? Optional.of(new BlockSink(this::store, format)) : Optional.empty();
   }
 
   /** Whether the table should end, if its files are to have at most about {@code bytesMax}. */
@@ -127,7 +124,9 @@ public final class TableWriter implements AutoCloseable {
   /** Syncs both files, but not their directory. */
   public TableFile finish() throws DiskException, StoreDamage {
     values.finish();
-    byte[] filter = keys.build(blocks.isPresent() ? KeyFilter.FALSE_POSITIVES : KeyFilter.PLAIN_FALSE_POSITIVES).encode();
+    byte[] filter =
+        keys.build(blocks.isPresent() ? KeyFilter.FALSE_POSITIVES : KeyFilter.PLAIN_FALSE_POSITIVES)
+            .encode();
     byte[] filterBytes = blocks.isPresent() ? BlockRecords.withChecksum(filter) : filter;
     volume.trailer(filterBytes);
     try {

@@ -23,7 +23,8 @@ final class KeyFilterTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     guava.writeTo(bytes);
 
-    assertThat(builder.build(KeyFilter.PLAIN_FALSE_POSITIVES).encode()).isEqualTo(bytes.toByteArray());
+    assertThat(builder.build(KeyFilter.PLAIN_FALSE_POSITIVES).encode())
+        .isEqualTo(bytes.toByteArray());
     KeyFilter filter = KeyFilter.decode(bytes.toByteArray()).orElseThrow();
     for (int i = 0; i < 2 * keys; i++) {
       long fingerprint = KeyFilter.fingerprint(Ints.toByteArray(i));

@@ -147,9 +147,11 @@ final class TableFileTest {
     for (int lie : List.of(0, 19, 21, 0xffff)) {
       ByteBuffer block = ByteBuffer.allocate(Block.BYTES);
       Block.append(block, key, noise(20).toByteArray());
-      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isPresent();
+      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED)))
+          .isPresent();
       block.putChar(Character.BYTES, (char) lie);
-      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED))).isEmpty();
+      assertThat(Block.decode(key, Block.encode(key, key, block, TableFormat.COMPRESSED)))
+          .isEmpty();
     }
   }
 
