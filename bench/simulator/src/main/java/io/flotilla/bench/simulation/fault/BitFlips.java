@@ -24,6 +24,8 @@ final class BitFlips {
   private static final int POLLS_UNTIL_HEALED = 10;
 
   private static final int FLIPS_MAX = 3;
+  private static final int INDEX_AT = 64;
+  private static final int INDEX_BYTES = 32;
   private static final String TABLES = "groups/.*/(sorted|values)-.*";
 
   private Optional<ClusterNode> victim = Optional.empty();
@@ -52,8 +54,9 @@ final class BitFlips {
     victim = Optional.of(node);
     looks = 0;
     tables.clear();
-    List<Place> mendable = checkpoints.stream().filter(each -> hasParity(disk, each)).toList();
-    boolean sparesLog = !mendable.isEmpty() && random.nextInt(3) == 0;
+    List<Place> mendable =
+        checkpoints.stream().filter(each -> hasParity(disk, each)).map(BitFlips::readPart).toList();
+    boolean sparesLog = !mendable.isEmpty() && random.nextBoolean();
     for (int flips = 1 + random.nextInt(FLIPS_MAX); flips > 0; flips--) {
       List<Place> any = checkpoints.isEmpty() || random.nextInt(3) > 0 ? log : checkpoints;
       List<Place> places = sparesLog ? mendable : any;
@@ -109,6 +112,11 @@ final class BitFlips {
         .mapToLong(WalDump.Batch::syncedThrough)
         .max()
         .orElse(0);
+  }
+
+  /** Most of a small table is padding, and a merge replaces it before the scrubber gets there. */
+  private static Place readPart(Place file) {
+    return file.file.endsWith(".sdb") ? new Place(file.file, INDEX_AT, INDEX_BYTES) : file;
   }
 
   private static boolean hasParity(SimDisk disk, Place place) {
