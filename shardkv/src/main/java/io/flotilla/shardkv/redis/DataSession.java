@@ -28,6 +28,9 @@ public interface DataSession {
    */
   Reply queue(Request request, Supplier<Reply> command);
 
+  /** The memory of its transactions and watched keys, whose commands already have replies. */
+  long heldBytes();
+
   /** Makes the coming EXEC fail, because a command inside MULTI was refused. */
   void spoil();
 

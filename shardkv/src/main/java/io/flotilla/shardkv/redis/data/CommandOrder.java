@@ -62,6 +62,11 @@ final class CommandOrder {
     admit();
   }
 
+  /** Whether no earlier command can still use the key. */
+  boolean isIdle(ByteString key) {
+    return held.isEmpty() && !lastOfKey.containsKey(key);
+  }
+
   private void admit() {
     while (!held.isEmpty()
         && (admitted == 0 || !(isOneAlone || held.element().mode == Mode.ALONE))) {

@@ -57,9 +57,14 @@ final class Commit {
   }
 
   void start() {
-    Shortcuts.start(store, jobs)
+    Shortcuts.start(inTime(), jobs)
         .ifPresentOrElse(
             replies -> store.when(replies, this::answer, this::shortcutFailed), this::runUnread);
+  }
+
+  /** The first job has the earliest deadline. */
+  private Store inTime() {
+    return store.until(jobs.get(0).deadlineNanos());
   }
 
   private void shortcutFailed(FlotillaException failure) {
@@ -78,10 +83,11 @@ final class Commit {
   private void read() {
     readNanos = store.loop().nanoTime();
     boolean needsValues = jobs.stream().anyMatch(job -> job.rule().needs() != Rule.Needs.HEAD);
+    Store inTime = inTime();
     List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
     for (ByteString key : keys) {
       gets.add(
-          store.call(
+          inTime.call(
               key, needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key)));
     }
     store.when(
@@ -133,12 +139,14 @@ final class Commit {
     boolean isOneGet = writes.isEmpty() && compares.size() <= 1;
     if (isOneGet) {
       answer(replies);
+    } else if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
+      fail(1, new FlotillaException(Code.BUSY, "reading the keys has taken too long"));
     } else if (compares.isEmpty() && writes.size() == 1) {
       priorities.end();
-      store.when(Shortcuts.write(store, writes.get(0)), any -> answer(replies), failed);
+      store.when(Shortcuts.write(inTime(), writes.get(0)), any -> answer(replies), failed);
     } else {
       store.when(
-          store.client().transact(priorities.pass(Transaction.when(compares).then(writes))),
+          inTime().client().transact(priorities.pass(Transaction.when(compares).then(writes))),
           result -> {
             if (result.succeeded()) {
               answer(replies);
@@ -152,11 +160,11 @@ final class Commit {
 
   private void retry() {
     priorities.end();
-    if (store.hasPassed(jobs.get(0).deadlineNanos())) {
+    if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
       fail(1, new FlotillaException(Code.BUSY, "other writers keep changing the keys"));
       return;
     }
-    priorities = new KeyPriorities(store.client(), store.random().nextLong() | 1);
+    priorities = new KeyPriorities(inTime().client(), store.random().nextLong() | 1);
     store.when(
         priorities.take(keys, store.loop().nanoTime() - readNanos, () -> false),
         any -> read(),

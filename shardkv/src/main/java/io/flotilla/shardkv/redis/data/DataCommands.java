@@ -6,6 +6,7 @@ import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataSession;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
@@ -20,15 +21,19 @@ public final class DataCommands {
 
   /**
    * @param client runs on {@code loop}, and has the rights of the node
+   * @param timeout for a command on keys, from the end of those that its connection sent before it
    * @param shardCount 0 while the node has no map
    */
   public DataCommands(
       EventLoop loop,
       FlotillaClient client,
+      Duration timeout,
       IntSupplier shardCount,
       LongSupplier epochMillis,
       RandomGenerator random) {
-    this.store = new Store(loop, client, shardCount, epochMillis, random);
+    this.store =
+        new Store(
+            loop, client.withDeadline(timeout), timeout.toNanos(), shardCount, epochMillis, random);
     this.queues = new KeyQueues(store);
   }
 
@@ -38,7 +43,11 @@ public final class DataCommands {
   }
 
   /** The reply to a command that the port does not have. Libraries look for its first words. */
-  public static Reply unknown(Request request) {
+  public static Reply unknown(Request request, boolean isQueuing) {
+    // Redis refuses these two inside MULTI as well, in these words.
+    if (isQueuing && List.of("save", "shutdown").contains(request.keyword(0))) {
+      return Multi.NOT_ALLOWED;
+    }
     return Reply.error(
         "unknown command '"
             + CommandTable.quote(request.word(0))

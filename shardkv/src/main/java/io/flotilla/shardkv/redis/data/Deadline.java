@@ -41,13 +41,11 @@ record Deadline(Expiry expiry, long atMillis, long leftMillis) {
       } catch (ArithmeticException overflow) {
         throw invalid(command);
       }
+      // Programs give the greatest number for "never", and the store's last time serves as well.
+      atMillis = isRelative ? atMillis : Math.min(atMillis, ExpiryLimits.TIME_MILLIS_MAX);
       long leftMillis = Math.max(atMillis, nowMillis) - nowMillis;
-      if (leftMillis > 0) {
-        (isRelative ? ExpiryLimits.problemOfTtl(leftMillis) : ExpiryLimits.problemOfTime(atMillis))
-            .ifPresent(
-                problem -> {
-                  throw new CommandError(invalid(command).getMessage() + ": " + problem);
-                });
+      if (isRelative && leftMillis > ExpiryLimits.TTL_MILLIS_MAX) {
+        throw new CommandError(invalid(command).getMessage() + ": a TTL is at most 10 years");
       }
       Expiry.Builder expiry = Expiry.newBuilder();
       return new Deadline(

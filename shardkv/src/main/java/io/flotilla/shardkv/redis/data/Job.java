@@ -13,10 +13,17 @@ import java.util.function.Consumer;
  * A command, or all commands of one EXEC, on its way to the store.
  *
  * @param keys without repetitions
- * @param deadlineNanos it is not tried again after this time
+ * @param deadlineNanos when it must have its reply
+ * @param mayOverlap whether it is an increment that follows no command of its connection on the
+ *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
  */
 record Job(
-    Rule rule, Request request, List<ByteString> keys, long deadlineNanos, Consumer<Reply> done) {
+    Rule rule,
+    Request request,
+    List<ByteString> keys,
+    long deadlineNanos,
+    boolean mayOverlap,
+    Consumer<Reply> done) {
   String name() {
     return rule.command().name();
   }

@@ -29,22 +29,18 @@ final class KeyQueues {
   /** Executes a job. One without exactly one key starts at once, and may conflict with others. */
   void add(Job job) {
     if (job.keys().size() == 1) {
-      queues.computeIfAbsent(job.keys().get(0), this::open).waiting.add(job);
+      queues.computeIfAbsent(job.keys().get(0), KeyQueue::new).add(job);
     } else {
       new Commit(store, List.of(job), (rest, areRefused) -> {}).start();
     }
   }
 
-  private KeyQueue open(ByteString key) {
-    KeyQueue queue = new KeyQueue(key);
-    // The commands that were received together then commit together.
-    store.loop().execute(queue::next);
-    return queue;
-  }
-
   private final class KeyQueue {
     private final ByteString key;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
+    private int running;
+    private boolean mayOverlap;
+    private boolean isScheduled;
 
     /** How many of the first jobs must be tried one by one. */
     private int loners;
@@ -53,23 +49,49 @@ final class KeyQueues {
       this.key = key;
     }
 
-    void next() {
-      while (!waiting.isEmpty() && store.hasPassed(waiting.element().deadlineNanos())) {
+    void add(Job job) {
+      waiting.add(job);
+      if (running == 0 || (mayOverlap && job.mayOverlap())) {
+        schedule();
+      }
+    }
+
+    /** The delay lets the commands that were received together commit together. */
+    private void schedule() {
+      if (!isScheduled) {
+        isScheduled = true;
+        store.loop().execute(this::next);
+      }
+    }
+
+    private void next() {
+      isScheduled = false;
+      while (!waiting.isEmpty() && store.isTooLateFor(waiting.element().deadlineNanos())) {
         take()
             .fail(
                 new FlotillaException(
                     FlotillaException.Code.BUSY,
                     "earlier commands on the key have taken too long"));
       }
-      if (waiting.isEmpty()) {
-        queues.remove(key);
+      boolean areAllOverlapping = waiting.stream().allMatch(Job::mayOverlap);
+      // SAFETY redis-commits-of-a-key-take-turns: a later commit could overtake an earlier one
+      if (running > 0 && !(mayOverlap && areAllOverlapping)) {
         return;
       }
-      int count = loners > 0 ? 1 : Math.min(waiting.size(), COMMIT_JOBS_MAX);
+      mayOverlap = areAllOverlapping;
+      if (!waiting.isEmpty()) {
+        start(loners > 0 ? 1 : Math.min(waiting.size(), COMMIT_JOBS_MAX));
+      } else if (running == 0) {
+        queues.remove(key, this);
+      }
+    }
+
+    private void start(int count) {
       List<Job> jobs = new ArrayList<>(count);
       while (jobs.size() < count) {
         jobs.add(take());
       }
+      running++;
       new Commit(store, jobs, this::ended).start();
     }
 
@@ -85,7 +107,8 @@ final class KeyQueues {
       if (areRefused) {
         loners = rest.size();
       }
-      store.loop().execute(this::next);
+      running--;
+      schedule();
     }
   }
 }

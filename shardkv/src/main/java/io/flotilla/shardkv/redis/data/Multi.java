@@ -7,6 +7,7 @@ import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
 /** The commands between MULTI and EXEC. Pure, except for the commands that use no data. */
 final class Multi {
   static final Reply QUEUED = new Reply.Status("QUEUED");
+  static final Reply NOT_ALLOWED = Reply.error("Command not allowed inside a transaction");
 
   static final Reply TOO_MANY_KEYS =
       Reply.error(
@@ -31,6 +33,9 @@ final class Multi {
 
   /** The memory of a word, apart from its bytes. */
   private static final int WORD_BYTES = 48;
+
+  /** Stands for the reply of a command without data, such as INFO. */
+  private static final int REPLY_BYTES = 2 << 10;
 
   private static final int STEP_WORK = 500;
 
@@ -55,6 +60,7 @@ final class Multi {
   }
 
   Reply add(Request request, Supplier<Reply> command) {
+    bytes += isSpoiled ? 0 : REPLY_BYTES;
     Reply reply = admit(request, List.of());
     if (!isSpoiled) {
       withoutData.put(steps.size() + withoutData.size(), command);
@@ -77,6 +83,10 @@ final class Multi {
       return Reply.error("the commands of a transaction have at most " + BYTES_MAX + " bytes");
     }
     return QUEUED;
+  }
+
+  long heldBytes() {
+    return bytes;
   }
 
   void spoil() {
@@ -117,10 +127,18 @@ final class Multi {
           if (!watched.areUnchangedIn(rows)) {
             return Reply.NIL_ARRAY;
           }
-          rows.charge((long) STEP_WORK * steps.size());
-          return new Reply.Array(
-              steps.stream().map(step -> step.rule().apply(step.request(), rows)).toList());
+          return rows.together(() -> run(rows));
         });
+  }
+
+  private Reply run(Rows rows) {
+    List<Reply> replies = new ArrayList<>(steps.size());
+    for (Step step : steps) {
+      Reply reply = step.rule().apply(step.request(), rows);
+      rows.charge(STEP_WORK + ReplyWriter.bytesMax(reply));
+      replies.add(reply);
+    }
+    return new Reply.Array(replies);
   }
 
   /** If the rule has committed, runs the commands that use no data and adds their replies. */

@@ -5,16 +5,19 @@ import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Write;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The keys as a series of commands sees them: the rows that were read, under the writes of the
@@ -24,8 +27,11 @@ final class Rows {
   /** The work after which no further command joins a commit. A unit takes about a nanosecond. */
   private static final long SHARED_WORK_MAX = 2_000_000;
 
-  /** The commands run on the loop of the node's groups, so even one transaction has a limit. */
-  private static final long WORK_MAX = 50_000_000;
+  /**
+   * The commands run on the loop of the node's groups, so even one transaction has a limit. A byte
+   * of its replies counts as a unit too.
+   */
+  private static final long WORK_MAX = 32 << 20;
 
   /** What an existing key holds. */
   record Entry(ByteString value, Deadline deadline) {}
@@ -121,10 +127,22 @@ final class Rows {
 
   /** Accounts for work that a command is about to do. */
   void charge(long units) {
-    if (work + units > WORK_MAX) {
-      throw new CommandError("the transaction computes too much; split it");
-    }
     work += units;
+    if (work > WORK_MAX) {
+      throw new CommandError("the transaction computes or returns too much; split it");
+    }
+  }
+
+  /** Runs several commands. If that throws, none of their writes remains. */
+  Reply together(Supplier<Reply> commands) {
+    Map<ByteString, Optional<Entry>> before = new LinkedHashMap<>(written);
+    try {
+      return commands.get();
+    } catch (CommandError error) {
+      written.clear();
+      written.putAll(before);
+      throw error;
+    }
   }
 
   boolean hasWorkedEnough() {

@@ -31,6 +31,9 @@ final class Session implements DataSession {
   private WatchedKeys watched;
   private Optional<Multi> multi = Optional.empty();
 
+  /** The memory of the transactions between their EXEC and its reply. */
+  private long runningBytes;
+
   Session(Store store, KeyQueues queues, Keyspace keyspace) {
     this.store = store;
     this.queues = queues;
@@ -73,7 +76,7 @@ final class Session implements DataSession {
       default -> {
         if (isQueuing()) {
           spoil();
-          done.accept(Reply.error("Command not allowed inside a transaction"));
+          done.accept(Multi.NOT_ALLOWED);
         } else {
           add(Mode.ALONE, List.of(), done, reply -> keyspace.execute(request, access, reply));
         }
@@ -84,7 +87,8 @@ final class Session implements DataSession {
   private void submit(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
     if (keys.size() <= TransactionLimits.KEYS_MAX) {
       Mode mode = keys.size() == 1 ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
-      add(mode, keys, done, reply -> start(rule, request, keys, reply));
+      boolean mayOverlap = Shortcuts.isIncrement(rule) && order.isIdle(keys.get(0));
+      add(mode, keys, done, reply -> start(rule, request, keys, mayOverlap, reply));
     } else if (ManyKeys.serves(rule.command())) {
       add(Mode.ALONE, List.of(), done, reply -> new ManyKeys(store, rule, request, reply).next());
     } else {
@@ -92,8 +96,9 @@ final class Session implements DataSession {
     }
   }
 
-  private void start(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
-    queues.add(new Job(rule, request, keys, store.newDeadlineNanos(), done));
+  private void start(
+      Rule rule, Request request, List<ByteString> keys, boolean mayOverlap, Consumer<Reply> done) {
+    queues.add(new Job(rule, request, keys, store.newDeadlineNanos(), mayOverlap, done));
   }
 
   private void add(
@@ -147,7 +152,13 @@ final class Session implements DataSession {
     }
     Rule rule = commands.rule(guards);
     List<ByteString> keys = commands.keys();
-    Consumer<Reply> completed = reply -> done.accept(commands.complete(reply));
+    long bytes = commands.heldBytes() + guards.heldBytes();
+    runningBytes += bytes;
+    Consumer<Reply> completed =
+        reply -> {
+          runningBytes -= bytes;
+          done.accept(commands.complete(reply));
+        };
     if (guards.keys().isEmpty()) {
       submit(rule, request, keys, completed);
       return;
@@ -161,7 +172,7 @@ final class Session implements DataSession {
                 guards.haveStayedAbsent(),
                 have -> {
                   if (have) {
-                    start(rule, request, keys, reply);
+                    start(rule, request, keys, /* mayOverlap= */ false, reply);
                   } else {
                     reply.accept(Reply.NIL_ARRAY);
                   }
@@ -191,6 +202,11 @@ final class Session implements DataSession {
   @Override
   public Reply queue(Request request, Supplier<Reply> command) {
     return multi.orElseThrow().add(request, command);
+  }
+
+  @Override
+  public long heldBytes() {
+    return runningBytes + watched.heldBytes() + (isQueuing() ? multi.orElseThrow().heldBytes() : 0);
   }
 
   @Override

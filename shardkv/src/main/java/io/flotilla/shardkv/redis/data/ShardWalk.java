@@ -112,7 +112,7 @@ final class ShardWalk {
 
     /** Unlike a scan, a get waits for a move, and teaches the client where the shard is now. */
     private void findOwner() {
-      if (store.hasPassed(deadlineNanos)) {
+      if (store.isTooLateFor(deadlineNanos)) {
         failed.accept(
             new FlotillaException(
                 FlotillaException.Code.UNAVAILABLE, "no group serves shard " + shards.element()));

@@ -29,7 +29,7 @@ final class Shortcuts {
   /** Starts the operation that serves all these jobs, if there is one. */
   static Optional<CompletableFuture<List<Reply>>> start(Store store, List<Job> jobs) {
     try {
-      if (jobs.stream().allMatch(Shortcuts::isIncrement)) {
+      if (jobs.stream().allMatch(job -> isIncrement(job.rule()))) {
         return increments(store, jobs);
       }
       return jobs.size() == 1
@@ -50,8 +50,8 @@ final class Shortcuts {
         : store.client().delete(write.getKey());
   }
 
-  private static boolean isIncrement(Job job) {
-    return switch (job.name()) {
+  static boolean isIncrement(Rule rule) {
+    return switch (rule.command().name()) {
       case "incr", "decr", "incrby", "decrby" -> true;
       default -> false;
     };

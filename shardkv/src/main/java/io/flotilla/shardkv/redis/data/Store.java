@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,23 +18,32 @@ import java.util.random.RandomGenerator;
 /**
  * The node's client, and what else the commands need from their surroundings.
  *
+ * @param timeoutNanos the time for one command, with its waiting and all its calls
  * @param shardCount 0 while the node has no map
  */
 record Store(
     EventLoop loop,
     FlotillaClient client,
+    long timeoutNanos,
     IntSupplier shardCount,
     LongSupplier epochMillis,
     RandomGenerator random) {
-  /** How long a command may wait for others and lose conflicts. */
-  private static final long PATIENCE_NANOS = 10_000_000_000L;
+  /** No call starts in this last part of the timeout, because its outcome might stay unknown. */
+  private static final int LAST_PART = 4;
 
   long newDeadlineNanos() {
-    return loop.nanoTime() + PATIENCE_NANOS;
+    return loop.nanoTime() + timeoutNanos;
   }
 
-  boolean hasPassed(long deadlineNanos) {
-    return loop.nanoTime() - deadlineNanos >= 0;
+  boolean isTooLateFor(long deadlineNanos) {
+    return deadlineNanos - loop.nanoTime() < timeoutNanos / LAST_PART;
+  }
+
+  /** A variant for the calls that start now and must end by the deadline. */
+  Store until(long deadlineNanos) {
+    Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - loop.nanoTime()));
+    return new Store(
+        loop, client.withDeadline(left), timeoutNanos, shardCount, epochMillis, random);
   }
 
   /** Executes one native operation. */

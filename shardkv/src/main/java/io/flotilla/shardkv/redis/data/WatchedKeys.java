@@ -32,6 +32,7 @@ final class WatchedKeys {
   /** A version, or for an absent key the complement of its shard's counter. */
   private final Map<ByteString, Long> marks = new TreeMap<>(KeyOrder.UNSIGNED);
 
+  private long keyBytes;
   private boolean isSpoiled;
 
   WatchedKeys(Store store) {
@@ -42,10 +43,15 @@ final class WatchedKeys {
     return marks.keySet();
   }
 
+  long heldBytes() {
+    return keyBytes;
+  }
+
   /** Adds keys, and returns the new ones. They count as changed until they have been read. */
   List<ByteString> add(List<ByteString> keys) {
     List<ByteString> added = keys.stream().filter(key -> !marks.containsKey(key)).toList();
     added.forEach(key -> marks.put(key, UNKNOWN));
+    added.forEach(key -> keyBytes += key.size());
     return added;
   }
 

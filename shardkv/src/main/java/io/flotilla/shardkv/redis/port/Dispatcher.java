@@ -77,6 +77,11 @@ final class Dispatcher {
     return login.access().isEmpty();
   }
 
+  /** The memory of transactions, which the queue of replies does not see. */
+  long heldBytes() {
+    return session.heldBytes();
+  }
+
   void close() {
     isClosed = true;
     session.reset();
@@ -88,7 +93,7 @@ final class Dispatcher {
   void dispatch(Request request, Place place, boolean hasRoom) {
     Optional<Command> known = face.server().find(request.keyword(0));
     if (known.isEmpty()) {
-      refuse(DataCommands.unknown(request), place);
+      refuse(DataCommands.unknown(request, session.isQueuing()), place);
       return;
     }
     Command command = known.get();

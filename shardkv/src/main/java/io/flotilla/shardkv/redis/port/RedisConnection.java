@@ -139,7 +139,7 @@ final class RedisConnection implements ByteStream.Listener {
       backlog.clear();
       backlogBytes = 0;
     }
-    replies.holdInput(backlogBytes + reader.heldBytes());
+    replies.holdInput(backlogBytes + reader.heldBytes() + dispatcher.heldBytes());
     if (isPaused == backlog.isEmpty()) {
       isPaused = !isPaused;
       stream.pause(isPaused);

@@ -32,6 +32,8 @@ public final class RedisRole implements NodeRole {
   /** Cluster libraries send a command again after two seconds, so it must have ended by then. */
   private static final Duration CLUSTER_DEADLINE = Duration.ofMillis(1_500);
 
+  private static final Duration SINGLE_DEADLINE = Duration.ofSeconds(10);
+
   private static final long DRAIN_NANOS_MAX = 2_000_000_000L;
 
   private static final Reply NOT_STARTED =
@@ -84,9 +86,7 @@ public final class RedisRole implements NodeRole {
                 seams,
                 client,
                 face(seams, operations, client, Optional.empty()),
-                topology.map(
-                    any ->
-                        face(seams, operations, client.withDeadline(CLUSTER_DEADLINE), topology))));
+                topology.map(any -> face(seams, operations, client, topology))));
   }
 
   /** Takes the connections of the face that looks like one Redis. */
@@ -130,6 +130,7 @@ public final class RedisRole implements NodeRole {
         new DataCommands(
             loop,
             client,
+            topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE,
             () -> map.get().map(ShardMap::shardCount).orElse(0),
             clock::millis,
             seams.random()),
