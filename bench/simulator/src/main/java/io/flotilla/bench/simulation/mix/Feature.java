@@ -33,7 +33,8 @@ public enum Feature {
   STANDBY(10),
   TRANSACT_IDS(15),
   INTERRUPTED_COPIES(20),
-  CUTS(35);
+  CUTS(35),
+  REDIS(25);
 
   private final int percent;
 
@@ -73,6 +74,7 @@ public enum Feature {
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);
       case OLD_LEVEL -> new OldLevel(random);
+      case REDIS -> new RedisClients(random);
       case CUTS -> new CutTakers(random);
       case RANGES -> new Ranges(random);
       case LARGE_DELETES -> new LargeDeletes(random);

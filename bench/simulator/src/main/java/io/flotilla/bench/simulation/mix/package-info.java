@@ -10,6 +10,7 @@
  * ├ LargeDeletes                             deletes many keys of its own in several steps
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
  * ├ ListTransactions, TransactIds            transactions on keys of their own
+ * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes

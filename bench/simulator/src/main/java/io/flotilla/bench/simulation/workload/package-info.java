@@ -13,6 +13,8 @@
  * TransactionWorkload                            transactions on lists
  * ├ TransactionClient, ListCalls, ListKeys       one process, its calls and their keys
  * └ LateSteps                                    their delayed and repeated steps
+ * RedisWorkload                                  clients of the Redis port
+ * └ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
  * Mover                                          moves shards and replicas all the time
  * ReadsAtFreeze                                  a frozen shard answers no read
  * </pre>

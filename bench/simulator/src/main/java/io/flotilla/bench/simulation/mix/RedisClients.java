@@ -1,0 +1,44 @@
+package io.flotilla.bench.simulation.mix;
+
+import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.model.ReferenceModel;
+import io.flotilla.bench.simulation.workload.RedisWorkload;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** Every node has a Redis port, on which the {@link RedisWorkload} runs. */
+final class RedisClients implements Activity {
+  private final RandomGenerator random;
+  private Optional<RedisWorkload> load = Optional.empty();
+
+  RedisClients(RandomGenerator random) {
+    this.random = random;
+  }
+
+  @Override
+  public void install(Run run) {
+    run.cluster.nodes().forEach(ClusterNode::serveRedis);
+  }
+
+  @Override
+  public void prepare(Run run) {
+    load = Optional.of(new RedisWorkload(run.cluster, random));
+    run.await(load.get().prepare());
+  }
+
+  @Override
+  public void start(Run run, long nanos) {
+    load.orElseThrow().start(nanos, run.exclusions.clients());
+  }
+
+  @Override
+  public void finish(Run run) {
+    run.cluster.awaitLatestLevel();
+    load.orElseThrow().finish(run.exclusions.clients());
+  }
+
+  @Override
+  public void judge(Run run, ReferenceModel model) {
+    load.orElseThrow().reached().forEach(run::reached);
+  }
+}
