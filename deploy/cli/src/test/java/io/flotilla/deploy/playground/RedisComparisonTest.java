@@ -1,0 +1,205 @@
+package io.flotilla.deploy.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyReader;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Sends the same random pipelines to {@code redis-server} 7.0 and to a cluster, and compares the
+ * replies. {@code -Dflotilla.firstSeed} and {@code -Dflotilla.commands} choose another run.
+ */
+@Tag("process")
+class RedisComparisonTest {
+  private static final long SEED = Long.getLong("flotilla.firstSeed", 1);
+  private static final int COMMANDS = Integer.getInteger("flotilla.commands", 3_000);
+  private static final int PIPELINE_MAX = 24;
+  private static final int TIMEOUT_MILLIS = 60_000;
+
+  /** The two servers execute a command at different moments. */
+  private static final long TIME_ERROR_MILLIS = TIMEOUT_MILLIS;
+
+  private static final List<String> CLOCKED = List.of("ttl", "pttl", "expiretime", "pexpiretime");
+
+  @TempDir static Path directory;
+  private static Optional<Process> redis = Optional.empty();
+  private static Optional<Playground> playground = Optional.empty();
+  private static int redisPort;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assumeTrue(versionOfRedis().contains(" v=7.0."), "needs redis-server 7.0 on the PATH");
+    Layout layout =
+        new Layout(3, 3, 3, 16, directory.resolve("cluster"), Ports.base(3)).withRedis();
+    playground =
+        Optional.of(new Playground(layout, new InProcessServers(layout, Shell.real()), false));
+    playground.get().start(line -> {});
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      redisPort = free.getLocalPort();
+    }
+    redis =
+        Optional.of(
+            new ProcessBuilder(
+                    "redis-server", "--bind", "127.0.0.1", "--port", "" + redisPort, "--save", "")
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start());
+    assertThat(redis.get().inputReader().lines().anyMatch(line -> line.contains("Ready to accept")))
+        .as("redis-server has started")
+        .isTrue();
+  }
+
+  private static String versionOfRedis() {
+    try {
+      Process version = new ProcessBuilder("redis-server", "--version").start();
+      return new String(version.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException missing) {
+      return "";
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    redis.ifPresent(Process::destroyForcibly);
+    playground.ifPresent(Playground::close);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void repliesAreThoseOfRedis(int protocol) throws IOException {
+    RandomGenerator random = new SplittableRandom(2 * SEED + protocol);
+    RandomRedisCommands commands = new RandomRedisCommands(random);
+    int port = HostPort.parse(playground.orElseThrow().layout().redis().get(protocol - 1)).port();
+    try (Connection theirs = new Connection(redisPort, protocol);
+        Connection ours = new Connection(port, protocol)) {
+      List<Request> sent = new ArrayList<>();
+      boolean isClockQueued = false;
+      while (sent.size() < COMMANDS) {
+        int size = random.nextBoolean() ? 1 : random.nextInt(1, PIPELINE_MAX);
+        List<Request> pipeline = Stream.generate(commands::next).limit(size).toList();
+        List<Reply> expected = theirs.ask(pipeline);
+        List<Reply> actual = ours.ask(pipeline);
+        for (int i = 0; i < size; i++) {
+          sent.add(pipeline.get(i));
+          String name = pipeline.get(i).keyword(0);
+          boolean isClocked = CLOCKED.contains(name) || (name.equals("exec") && isClockQueued);
+          isClockQueued =
+              expected.get(i).equals(new Reply.Status("QUEUED"))
+                  ? isClockQueued || isClocked
+                  : isClockQueued && expected.get(i) instanceof Reply.Failure;
+          if (!agree(sorted(name, expected.get(i)), sorted(name, actual.get(i)), isClocked)) {
+            throw new AssertionError(difference(sent, expected.get(i), actual.get(i)));
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean agree(Reply expected, Reply actual, boolean isClocked) {
+    if (expected instanceof Reply.Array left && actual instanceof Reply.Array right) {
+      return left.items().size() == right.items().size()
+          && IntStream.range(0, left.items().size())
+              .allMatch(i -> agree(left.items().get(i), right.items().get(i), isClocked));
+    }
+    if (isClocked && expected instanceof Reply.Int left && actual instanceof Reply.Int right) {
+      return left.value() < RandomRedisCommands.TTL_SECONDS_MIN / 2
+          ? left.equals(right)
+          : Math.abs(left.value() - right.value()) < TIME_ERROR_MILLIS;
+    }
+    return expected.equals(actual);
+  }
+
+  /** Neither server promises an order of keys. */
+  private static Reply sorted(String command, Reply reply) {
+    if (!(reply instanceof Reply.Array array) || !List.of("keys", "scan").contains(command)) {
+      return reply;
+    }
+    return new Reply.Array(
+        array.items().stream()
+            .map(item -> sorted(command, item))
+            .sorted(Comparator.comparing(item -> text(ReplyWriter.encode(item, 2))))
+            .toList());
+  }
+
+  private static String difference(List<Request> sent, Reply expected, Reply actual) {
+    return sent.subList(Math.max(0, sent.size() - 2 * PIPELINE_MAX), sent.size()).stream()
+            .map(request -> request.words().stream().map(word -> '"' + text(word) + '"'))
+            .map(words -> words.collect(Collectors.joining(" ")))
+            .collect(Collectors.joining("\n", "seed " + SEED + ", after\n", "\nRedis answers "))
+        + text(ReplyWriter.encode(expected, 2))
+        + ", and Flotilla "
+        + text(ReplyWriter.encode(actual, 2));
+  }
+
+  private static String text(ByteString bytes) {
+    return TextFormat.escapeBytes(bytes);
+  }
+
+  private static final class Connection implements AutoCloseable {
+    private final Socket socket;
+    private final ReplyReader reader = new ReplyReader();
+    private final int protocol;
+
+    Connection(int port, int protocol) throws IOException {
+      this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
+      this.protocol = protocol;
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      assertThat(ask(List.of(Request.of("HELLO", "" + protocol), Request.of("FLUSHALL"))))
+          .endsWith(Reply.OK);
+    }
+
+    /** The replies must have one encoding, so that equal replies mean equal bytes. */
+    List<Reply> ask(List<Request> requests) throws IOException {
+      ByteString.copyFrom(requests.stream().map(ReplyWriter::encode).toList())
+          .writeTo(socket.getOutputStream());
+      List<Reply> replies = new ArrayList<>();
+      ByteString.Output received = ByteString.newOutput();
+      byte[] buffer = new byte[8_192];
+      while (replies.size() < requests.size()) {
+        int count = socket.getInputStream().read(buffer);
+        assertThat(count).as("the connection stays open").isPositive();
+        received.write(buffer, 0, count);
+        replies.addAll(reader.read(ByteBuffer.wrap(buffer, 0, count)));
+      }
+      assertThat(received.toByteString())
+          .isEqualTo(
+              ByteString.copyFrom(
+                  replies.stream().map(reply -> ReplyWriter.encode(reply, protocol)).toList()));
+      return replies;
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+}
