@@ -1,5 +1,6 @@
 package io.flotilla.bench.measure;
 
+import io.flotilla.bench.load.Workload;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.blocking.BlockingStore;
 import java.util.ArrayList;
@@ -29,6 +30,10 @@ final class BlockingPart {
   private BlockingPart() {}
 
   static void measure(Lab lab, Section section) throws Exception {
+    // While the servers still compile, they limit futures and threads alike.
+    lab.driver.warm(
+        lab.cluster().store,
+        List.of(Load.of(Workload.PUT, CALLERS), Load.of(Workload.GET, CALLERS)));
     FlotillaClient client = lab.cluster().client;
     BlockingStore<String, String> store = client.blocking();
     ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
