@@ -16,6 +16,9 @@ final class BlockRecords implements Records {
   /** The keys of a page's blocks lie within this many bytes of its start, unless they are long. */
   private static final int INDEX_BYTES = 4 << 10;
 
+  /** A start walks a few rows of every shard. Such walks read no more than they need. */
+  private static final int SHORT_WALK_BLOCKS = 8;
+
   private enum State {
     ON_DISK,
     LOADING,
@@ -87,7 +90,7 @@ final class BlockRecords implements Records {
 
   @Override
   public Optional<TableRecord> find(byte[] key) throws StoreDamage {
-    Block block = blockOf(key, true, true);
+    Block block = blockOf(key, true, 0);
     int index = block.ceiling(key);
     return index < block.size() && block.compare(index, key) == 0
         ? Optional.of(block.record(index))
@@ -113,8 +116,11 @@ final class BlockRecords implements Records {
   /**
    * The block of {@code key}, or else of the keys just below it. The first block starts with the
    * empty key, so there always is one.
+   *
+   * @param walked how many blocks the same walk has read before
    */
-  private Block blockOf(byte[] key, boolean isInclusive, boolean isLookup) throws StoreDamage {
+  private Block blockOf(byte[] key, boolean isInclusive, int walked) throws StoreDamage {
+    boolean isLookup = walked < SHORT_WALK_BLOCKS;
     announce(isLookup, fencesAt, filterAt - fencesAt);
     int page = file.guarded(() -> search.floorPage(key, isInclusive));
     announce(isLookup, page * TableFile.PAGE_BYTES, INDEX_BYTES);
@@ -126,13 +132,13 @@ final class BlockRecords implements Records {
     if (!block.covers(key, isInclusive)) {
       throw file.damage("the index leads to a wrong block");
     }
-    if (cached.isEmpty() && isLookup) {
+    if (cached.isEmpty() && walked == 0) {
       cache.offer(place, block);
     }
     return block;
   }
 
-  /** A walk that goes on to the next block gains from what the system reads ahead. */
+  /** Only a long walk gains from what the system reads ahead. */
   private void announce(boolean isLookup, int offset, int length) throws StoreDamage {
     if (isLookup) {
       cache.cold.before(file, offset, length);
@@ -157,10 +163,11 @@ final class BlockRecords implements Records {
     private final byte[] to;
     private Block block;
     private int next;
+    private int walked;
 
     Forward(byte[] from, byte[] to) throws StoreDamage {
       this.to = to;
-      this.block = blockOf(from, true, true);
+      this.block = blockOf(from, true, 0);
       this.next = block.ceiling(from);
     }
 
@@ -170,7 +177,7 @@ final class BlockRecords implements Records {
         if (block.end.length == 0 || Arrays.compareUnsigned(block.end, to) >= 0) {
           return Optional.empty();
         }
-        block = blockOf(block.end, true, false);
+        block = blockOf(block.end, true, ++walked);
         next = 0;
       }
       return block.compare(next, to) >= 0
@@ -183,10 +190,11 @@ final class BlockRecords implements Records {
     private final byte[] from;
     private Block block;
     private int next;
+    private int walked;
 
     Backward(byte[] from, byte[] to) throws StoreDamage {
       this.from = from;
-      this.block = blockOf(to, false, true);
+      this.block = blockOf(to, false, 0);
       this.next = block.ceiling(to) - 1;
     }
 
@@ -196,7 +204,7 @@ final class BlockRecords implements Records {
         if (Arrays.compareUnsigned(block.start, from) <= 0) {
           return Optional.empty();
         }
-        block = blockOf(block.start, false, false);
+        block = blockOf(block.start, false, ++walked);
         next = block.size() - 1;
       }
       return block.compare(next, from) < 0
