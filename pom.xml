@@ -645,6 +645,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>deploy/matrix/**/*.java</include>
+              <include>deploy/redis-clients/java/*.java</include>
             </includes>
             <googleJavaFormat>
               <version>${google-java-format.version}</version>

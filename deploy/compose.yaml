@@ -28,6 +28,8 @@ x-settings: &settings
   FLOTILLA_LISTEN_CLIENT: 0.0.0.0:7101
   FLOTILLA_LISTEN_PEER: 0.0.0.0:7301
   FLOTILLA_LISTEN_ADMIN: 0.0.0.0:7201
+  FLOTILLA_LISTEN_REDIS: 0.0.0.0:7401
+  FLOTILLA_LISTEN_REDIS_CLUSTER: 0.0.0.0:7501 # It names the containers, so it is not published.
   FLOTILLA_CONTROLLERS: &controllers 1=node1:7101,2=node2:7101,3=node3:7101
 
 services:
@@ -39,7 +41,7 @@ services:
       FLOTILLA_NODE_ID: "1"
       FLOTILLA_ADVERTISE_CLIENT: node1:7101
       FLOTILLA_ADVERTISE_PEER: node1:7301
-    ports: ["127.0.0.1:7101:7101", "127.0.0.1:7201:7201"]
+    ports: ["127.0.0.1:7101:7101", "127.0.0.1:7201:7201", "127.0.0.1:7401:7401"]
     volumes: ["node1:/var/lib/flotilla"]
 
   node2:
@@ -50,7 +52,7 @@ services:
       FLOTILLA_NODE_ID: "2"
       FLOTILLA_ADVERTISE_CLIENT: node2:7101
       FLOTILLA_ADVERTISE_PEER: node2:7301
-    ports: ["127.0.0.1:7102:7101", "127.0.0.1:7202:7201"]
+    ports: ["127.0.0.1:7102:7101", "127.0.0.1:7202:7201", "127.0.0.1:7402:7401"]
     volumes: ["node2:/var/lib/flotilla"]
 
   node3:
@@ -61,7 +63,7 @@ services:
       FLOTILLA_NODE_ID: "3"
       FLOTILLA_ADVERTISE_CLIENT: node3:7101
       FLOTILLA_ADVERTISE_PEER: node3:7301
-    ports: ["127.0.0.1:7103:7101", "127.0.0.1:7203:7201"]
+    ports: ["127.0.0.1:7103:7101", "127.0.0.1:7203:7201", "127.0.0.1:7403:7401"]
     volumes: ["node3:/var/lib/flotilla"]
 
   init:

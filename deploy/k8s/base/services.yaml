@@ -13,6 +13,8 @@ spec:
     - {name: client, port: 7101, targetPort: client}
     - {name: admin, port: 7201, targetPort: admin}
     - {name: peer, port: 7301, targetPort: peer}
+    - {name: redis, port: 7401, targetPort: redis}
+    - {name: redis-cluster, port: 7501, targetPort: redis-cluster}
 ---
 # The endpoint for clients. They learn the pods' names from it, then connect to the pods.
 apiVersion: v1
@@ -25,3 +27,5 @@ spec:
   ports:
     - {name: client, port: 7101, targetPort: client}
     - {name: admin, port: 7201, targetPort: admin}
+    - {name: redis, port: 7401, targetPort: redis}
+    - {name: redis-cluster, port: 7501, targetPort: redis-cluster}

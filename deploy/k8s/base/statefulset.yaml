@@ -85,6 +85,8 @@ spec:
             - {name: client, containerPort: 7101}
             - {name: admin, containerPort: 7201}
             - {name: peer, containerPort: 7301}
+            - {name: redis, containerPort: 7401}
+            - {name: redis-cluster, containerPort: 7501}
           # The ports open after log recovery. /livez needs neither `init` nor other pods.
           startupProbe:
             httpGet: {path: /livez, port: admin}

@@ -21,6 +21,8 @@ feed:
 #  client: 0.0.0.0:7101
 #  peer: 0.0.0.0:7301
 #  admin: 0.0.0.0:7201 # Status page, metrics and probes.
+#  redis: 0.0.0.0:7401 # Only for Redis clients; see docs/use/redis.md.
+#  redis-cluster: 0.0.0.0:7501
 #advertise: # How clients and other nodes reach this host.
 #  client: db1:7101
 #  peer: db1:7301

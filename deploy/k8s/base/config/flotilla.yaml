@@ -6,5 +6,7 @@ listen:
   client: 0.0.0.0:7101
   peer: 0.0.0.0:7301
   admin: 0.0.0.0:7201
+  redis: 0.0.0.0:7401
+  redis-cluster: 0.0.0.0:7501
 feed:
   history-size: 1GiB # Recent changes on disk, from which `flotilla archive` resumes.

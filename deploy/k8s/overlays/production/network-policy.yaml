@@ -19,6 +19,8 @@ spec:
               flotilla-client: "true"
       ports:
         - port: 7101
+        - port: 7401
+        - port: 7501
     - from:
         - namespaceSelector:
             matchLabels:

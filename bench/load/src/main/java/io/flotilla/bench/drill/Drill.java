@@ -21,6 +21,7 @@ public enum Drill {
   TRANSFERS("money is transferred during kills, moves and partitions", true),
   BACKUP("backups are taken during transfers, kills and moves, and then restored", true),
   STANDBY("the primary is lost, and its standby is promoted", true),
+  REDIS("Redis clients join in, while shards move and servers are killed", true),
   FULL_DISK("the disks fill up, and deleting or a new node makes room", true);
 
   private final String about;
@@ -71,6 +72,11 @@ public enum Drill {
     return this == BACKUP;
   }
 
+  /** Whether the nodes need the Redis port. */
+  public boolean needsRedis() {
+    return this == REDIS;
+  }
+
   /** Whether it needs a node more than a group has replicas. */
   public boolean needsSpareNode() {
     return this == WIPE_NODE || this == REPLACE_NODE;
@@ -99,6 +105,7 @@ public enum Drill {
       case TRANSFERS -> Transfers.play(stage);
       case BACKUP -> Backups.play(stage);
       case STANDBY -> StandbyDrill.play(stage);
+      case REDIS -> RedisDrill.play(stage);
       case FULL_DISK -> FullDisk.play(stage);
     }
   }

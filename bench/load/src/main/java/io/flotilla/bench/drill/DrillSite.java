@@ -10,6 +10,11 @@ public interface DrillSite {
   /** Client addresses. */
   List<String> endpoints();
 
+  /** The addresses of one face of the Redis port; empty if the nodes have none. */
+  default List<String> redis(boolean isCluster) {
+    return List.of();
+  }
+
   /** How clients secure their connections. */
   default Tls tls() {
     return Tls.NONE;

@@ -88,10 +88,15 @@ final class RecordedClient {
   /** The contended keys. */
   static List<String> hotKeys(String hot) {
     List<String> keys = new ArrayList<>(List.of(hot + CROWDED_KEY));
-    IntStream.range(0, HOT_PUT_KEYS).forEach(i -> keys.add(hot + PUT_KEY + i));
+    keys.addAll(putKeys(hot));
     IntStream.range(0, HOT_APPEND_KEYS).forEach(i -> keys.add(hot + APPEND_KEY + i));
     IntStream.range(0, CAS_KEYS).forEach(i -> keys.add(hot + CAS_KEY + i));
     return keys;
+  }
+
+  /** The contended keys that are only put, deleted and read. */
+  static List<String> putKeys(String hot) {
+    return IntStream.range(0, HOT_PUT_KEYS).mapToObj(i -> hot + PUT_KEY + i).toList();
   }
 
   /** Starts the next operation. */

@@ -207,6 +207,21 @@ public final class RecordedLoad implements AutoCloseable {
         });
   }
 
+  /** The keys that a script's own clients may put and read too. Any thread. */
+  List<String> putKeys() {
+    return RecordedClient.putKeys(habits.hot());
+  }
+
+  /** A name for such a client. Any thread but the loop. */
+  String newName() {
+    return onLoop(book::newName);
+  }
+
+  /** Adds an operation of such a client to the history. Any thread. */
+  void record(Operation operation) {
+    loop.execute(() -> history.write(operation));
+  }
+
   /** Judges everything that was seen. Call after {@link #finish}. */
   public Judgement judge() throws IOException {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();

@@ -58,6 +58,10 @@ final class Stage {
     return admin;
   }
 
+  RecordedLoad load() {
+    return load;
+  }
+
   RandomGenerator random() {
     return random;
   }

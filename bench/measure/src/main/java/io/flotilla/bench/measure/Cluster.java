@@ -3,6 +3,8 @@ package io.flotilla.bench.measure;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.Resources;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.load.Crowd;
 import io.flotilla.bench.load.Protocol;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** A playground of three nodes and four groups, whose leaders are spread over the nodes. */
 final class Cluster {
@@ -56,7 +59,7 @@ final class Cluster {
       throws Exception {
     this.site = site;
     directory = site.directory(name);
-    base = Site.freeBase(1, 2, 3, 101, 102, 103, 201, 202, 203);
+    base = Site.freeBase(1, 2, 3, 101, 102, 103, 201, 202, 203, 301, 302, 303, 401, 402, 403);
     ProcessBuilder playground = new ProcessBuilder(release.command().toString(), "playground");
     playground.command().addAll(List.of("--dir=" + directory, "--base-port=" + base));
     playground.command().add("--groups=" + GROUPS);
@@ -117,11 +120,12 @@ final class Cluster {
         () -> {
           List<GroupStatusMessage> misplaced =
               client.admin().status().join().getGroupsList().stream()
-                  .filter(group -> group.getGid() > 0 && group.getLeader() != leaderOf(group))
+                  .filter(
+                      group -> group.getGid() > 0 && group.getLeader() != leaderOf(group.getGid()))
                   .toList();
           // A group may be between two leaders. The next look shows which transfers worked.
           misplaced.stream()
-              .map(group -> client.admin().transferLeader(group.getGid(), leaderOf(group)))
+              .map(group -> client.admin().transferLeader(group.getGid(), leaderOf(group.getGid())))
               .toList()
               .forEach(transfer -> transfer.handle((done, failure) -> true).join());
           return misplaced.isEmpty();
@@ -150,8 +154,19 @@ final class Cluster {
     return values;
   }
 
-  private static int leaderOf(GroupStatusMessage group) {
-    return NODES.get((group.getGid() - 1) % NODES.size());
+  /** The address of one face of a node's Redis port. */
+  HostPort redis(int node, boolean isCluster) {
+    return new HostPort(Site.HOST, base + (isCluster ? 400 : 300) + node);
+  }
+
+  /** The node that leads a key's group while the leaders are spread. */
+  Function<String, Integer> leaders() {
+    ShardMap map = map();
+    return key -> leaderOf(map.shard(map.shardOf(ByteString.copyFromUtf8(key))).owner());
+  }
+
+  private static int leaderOf(int gid) {
+    return NODES.get((gid - 1) % NODES.size());
   }
 
   private ShardMap map() {

@@ -19,6 +19,7 @@ enum Part {
   BLOCKING,
   GROUPS,
   CLIENTS,
+  REDIS,
   MOVES,
   EXPIRY,
   SCANS,
@@ -46,6 +47,7 @@ enum Part {
       case BLOCKING -> BlockingPart.measure(lab, section);
       case GROUPS -> SizeParts.groups(lab, section);
       case CLIENTS -> ClientsPart.measure(lab, section);
+      case REDIS -> RedisPart.measure(lab, section);
       case MOVES -> EventParts.moves(lab, section);
       case EXPIRY -> EventParts.expiry(lab, section);
       case SCANS -> EventParts.scans(lab, section);
@@ -66,6 +68,7 @@ enum Part {
     return switch (this) {
       case PEERS -> List.of(Peers.ETCD, Peers.REDIS);
       case TRANSACTIONS, CLIENTS -> List.of(Peers.ETCD);
+      case REDIS -> List.of(Peers.REDIS, RedisPart.BENCHMARK);
       default -> List.of();
     };
   }

@@ -34,7 +34,7 @@ final class Peers {
       throw new IllegalArgumentException(
           Text.line(
               "%s is not on the PATH; install it with `apt install %s`, or from conda-forge",
-              program, program.equals(ETCD) ? "etcd-server" : program));
+              program, program.equals(ETCD) ? "etcd-server" : REDIS));
     }
   }
 
@@ -68,9 +68,18 @@ final class Peers {
 
   static Store redis(Lab lab, List<Path> classPath) throws Exception {
     Site site = lab.site();
+    List<ProcessHandle> servers = new ArrayList<>();
+    String primary = redisServers(lab, servers);
+    Target client =
+        site.own(new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", primary));
+    return ready(site, new Store("Redis", servers, List.of(client)));
+  }
+
+  /** Starts Redis with two replicas, adds them to {@code servers}, and returns its address. */
+  static String redisServers(Lab lab, List<ProcessHandle> servers) throws Exception {
+    Site site = lab.site();
     lab.uses("Redis " + version(site.output(REDIS, "--version")));
     int base = Site.freeBase(0, 1, 2);
-    List<ProcessHandle> servers = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
       Path home = site.directory("redis" + i);
       Path config = home.resolve("redis.conf");
@@ -89,10 +98,7 @@ final class Peers {
       int port = base + i;
       site.await("Redis listens", () -> Site.isListening(port));
     }
-    Target client =
-        site.own(
-            new IsolatedClient(classPath, "io.flotilla.peers.RedisCalls", addresses(base).get(0)));
-    return ready(site, new Store("Redis", servers, List.of(client)));
+    return addresses(base).get(0);
   }
 
   static Store rheaKv(Lab lab, List<Path> classPath) throws Exception {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Reconfigure a cluster and inject faults under client load, then check the"
             + " history: join-leave, move-storm, kill-leaders, move-and-kill, kill-any, pause,"
-            + " partition, rolling-restart, wipe-node, replace-node, transfers, backup, standby, full-disk, or all of them;"
+            + " partition, rolling-restart, wipe-node, replace-node, transfers, backup, standby, redis, full-disk, or all of them;"
             + " upgrade --from DIR; large --gigabytes N; manual, for your own steps on the cluster at --endpoints."
             + " Exit code 0 if it was linearizable, exactly once, nothing lost and every shard owned"
             + " once; 1 if not; 5 if undecided.")
@@ -267,6 +267,9 @@ public final class DrillCommand extends TlsCommand {
       return DrillGround.withSmallDisks(
           emptyDirectory(plan), freeBasePort(), progress(drill.word()));
     }
+    if (drill.needsRedis()) {
+      return DrillGround.withRedis(emptyDirectory(plan), freeBasePort(), progress(drill.word()));
+    }
     return drill.needsHistory()
         ? DrillGround.withHistory(emptyDirectory(plan), freeBasePort(), progress(drill.word()))
         : ground(drill.word(), plan, drill.needsCuts(), drill.needsSpareNode());
@@ -359,7 +362,7 @@ public final class DrillCommand extends TlsCommand {
       return basePort.get();
     }
     for (int i = 0; i < PORTS_TRIED_MAX; i++) {
-      int base = 20_000 + 300 * ThreadLocalRandom.current().nextInt(40);
+      int base = 20_000 + 500 * ThreadLocalRandom.current().nextInt(24);
       if (DrillGround.isFree(base)) {
         return base;
       }

@@ -98,9 +98,14 @@ public final class DrillGround implements DrillSite, AutoCloseable {
         progress);
   }
 
+  /** The same for three nodes with the Redis port. */
+  public static DrillGround withRedis(Path dir, int basePort, Consumer<String> progress) {
+    return new DrillGround(layout(dir, basePort, false).withRedis(), Optional.empty(), progress);
+  }
+
   /** Whether all ports needed for {@code basePort} are free now. */
   public static boolean isFree(int basePort) {
-    return Playground.portInUse(layout(Path.of("/"), basePort, true)).isEmpty();
+    return Playground.portInUse(layout(Path.of("/"), basePort, true).withRedis()).isEmpty();
   }
 
   private static Layout layout(Path dir, int basePort, boolean withSpare) {
@@ -158,6 +163,11 @@ public final class DrillGround implements DrillSite, AutoCloseable {
   @Override
   public List<String> endpoints() {
     return layout.endpoints();
+  }
+
+  @Override
+  public List<String> redis(boolean isCluster) {
+    return isCluster ? layout.redisCluster() : layout.redis();
   }
 
   /** Admin addresses in node order. */

@@ -1,0 +1,131 @@
+package io.flotilla.bench.measure;
+
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyReader;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * Connections that each send one request at a time, from one thread. It works like redis-benchmark,
+ * which cannot follow a write with WAIT.
+ */
+final class RedisLoad implements AutoCloseable {
+  private static final long SILENCE_MILLIS_MAX = 30_000;
+
+  /**
+   * A server, and what is sent to it.
+   *
+   * @param requests one is drawn for each call
+   * @param replies how many replies each request gets
+   */
+  record Server(HostPort address, List<byte[]> requests, int replies) {}
+
+  /** A leader has changed, so the load no longer went straight to the leaders. */
+  static final class Moved extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Moved(String message) {
+      super(message);
+    }
+  }
+
+  private final Selector selector = Selector.open();
+  private final List<Connection> connections = new ArrayList<>();
+  private final ByteBuffer input = ByteBuffer.allocateDirect(64 << 10);
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private RedisLoad() throws IOException {}
+
+  /** The calls a second of {@code count} connections, which are dealt to the servers in turn. */
+  static double rate(List<Server> servers, int count, Duration time) throws IOException {
+    try (RedisLoad load = new RedisLoad()) {
+      for (int i = 0; i < count; i++) {
+        load.connections.add(load.new Connection(servers.get(i % servers.size())));
+      }
+      // One call each shows that the servers have accepted all connections.
+      load.run(Duration.ZERO);
+      return load.run(time);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Connection connection : connections) {
+      connection.channel.close();
+    }
+    selector.close();
+  }
+
+  private double run(Duration time) throws IOException {
+    long start = System.nanoTime();
+    long calls = 0;
+    for (Connection connection : connections) {
+      connection.send();
+    }
+    for (int open = connections.size(); open > 0; ) {
+      if (selector.select(SILENCE_MILLIS_MAX) == 0) {
+        throw new IOException("a Redis port does not answer");
+      }
+      boolean goesOn = System.nanoTime() - start < time.toNanos();
+      for (SelectionKey ready : selector.selectedKeys()) {
+        Connection connection = (Connection) ready.attachment();
+        if (connection.receive()) {
+          calls++;
+          if (goesOn) {
+            connection.send();
+          } else {
+            open--;
+          }
+        }
+      }
+      selector.selectedKeys().clear();
+    }
+    return calls * 1e9 / (System.nanoTime() - start);
+  }
+
+  private final class Connection {
+    private final Server server;
+    private final SocketChannel channel;
+    private final ReplyReader reader = new ReplyReader();
+    private int awaited;
+
+    Connection(Server server) throws IOException {
+      this.server = server;
+      this.channel =
+          SocketChannel.open(new InetSocketAddress(server.address.host(), server.address.port()));
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, this);
+    }
+
+    /** A request is small, so the empty buffer of a socket takes all of it. */
+    void send() throws IOException {
+      awaited = server.replies;
+      channel.write(ByteBuffer.wrap(server.requests.get(random.nextInt(server.requests.size()))));
+    }
+
+    /** Returns whether the call is complete. */
+    boolean receive() throws IOException {
+      if (channel.read(input.clear()) < 0) {
+        throw new IOException(server.address + " has closed a connection");
+      }
+      for (Reply reply : reader.read(input.flip())) {
+        if (reply instanceof Reply.Failure failure) {
+          String message = server.address + " answered " + failure.line();
+          throw failure.line().startsWith("MOVED") ? new Moved(message) : new IOException(message);
+        }
+        awaited--;
+      }
+      return awaited == 0;
+    }
+  }
+}
