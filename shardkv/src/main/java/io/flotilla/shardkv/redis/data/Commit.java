@@ -125,7 +125,14 @@ final class Commit {
       run(stored, untilCreated);
       return;
     }
-    commit(rows.compares(), rows.writes(), replies);
+    List<Compare> compares = rows.compares();
+    List<Write> writes = rows.writes();
+    // SAFETY redis-only-one-get-needs-no-commit: several gets are answered at different moments
+    if (!writes.isEmpty() || compares.size() > 1) {
+      commit(compares, writes, replies);
+      return;
+    }
+    answer(replies);
   }
 
   private boolean mustWait(Job job, Rows rows) {
@@ -135,11 +142,7 @@ final class Commit {
 
   private void commit(List<Compare> compares, List<Write> writes, List<Reply> replies) {
     Consumer<FlotillaException> failed = failure -> fail(replies.size(), failure);
-    // SAFETY redis-several-reads-are-confirmed: the gets were answered at different moments
-    boolean isOneGet = writes.isEmpty() && compares.size() <= 1;
-    if (isOneGet) {
-      answer(replies);
-    } else if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
+    if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
       fail(1, new FlotillaException(Code.BUSY, "reading the keys has taken too long"));
     } else if (compares.isEmpty() && writes.size() == 1) {
       priorities.end();

@@ -39,8 +39,10 @@ final class KeyQueues {
     private final ByteString key;
     private final ArrayDeque<Job> waiting = new ArrayDeque<>(1);
     private int running;
-    private boolean mayOverlap;
     private boolean isScheduled;
+
+    /** Whether all running and waiting jobs {@linkplain Job#mayOverlap may overlap}. */
+    private boolean mayOverlap;
 
     /** How many of the first jobs must be tried one by one. */
     private int loners;
@@ -51,9 +53,7 @@ final class KeyQueues {
 
     void add(Job job) {
       waiting.add(job);
-      if (running == 0 || (mayOverlap && job.mayOverlap())) {
-        schedule();
-      }
+      schedule();
     }
 
     /** The delay lets the commands that were received together commit together. */
@@ -73,12 +73,11 @@ final class KeyQueues {
                     FlotillaException.Code.BUSY,
                     "earlier commands on the key have taken too long"));
       }
-      boolean areAllOverlapping = waiting.stream().allMatch(Job::mayOverlap);
+      mayOverlap = (running == 0 || mayOverlap) && waiting.stream().allMatch(Job::mayOverlap);
       // SAFETY redis-commits-of-a-key-take-turns: a later commit could overtake an earlier one
-      if (running > 0 && !(mayOverlap && areAllOverlapping)) {
+      if (running > 0 && !mayOverlap) {
         return;
       }
-      mayOverlap = areAllOverlapping;
       if (!waiting.isEmpty()) {
         start(loners > 0 ? 1 : Math.min(waiting.size(), COMMIT_JOBS_MAX));
       } else if (running == 0) {

@@ -44,6 +44,10 @@ final class ShardWalk {
     this.failed = failed;
   }
 
+  private static boolean isUsable(ScanResponse page) {
+    return page.getCoveredCount() > 0 && (page.getRowsCount() > 0 || !page.getMore());
+  }
+
   static ByteString lastKey(ScanResponse page) {
     return page.getRows(page.getRowsCount() - 1).getKey();
   }
@@ -89,7 +93,7 @@ final class ShardWalk {
       for (Outcome outcome : pages) {
         ScanResponse page = outcome.getScan();
         // SAFETY redis-pages-cover-their-shard: the group that a shard has left finds no keys
-        if (page.getCoveredCount() == 0 || (page.getMore() && page.getRowsCount() == 0)) {
+        if (!isUsable(page)) {
           findOwner();
           return;
         }

@@ -2,21 +2,27 @@ package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
+import io.flotilla.raft.host.DiskQuota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Many connections use one key, in virtual time. */
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RedisContentionTest {
   private static final int CONNECTIONS = 16;
   private static final int ROUNDS = 10;
   private static final int COMMANDS = CONNECTIONS * ROUNDS;
+
+  private static final long MARGIN_BYTES = 256 << 10;
 
   private final RedisScene redis = new RedisScene();
 
@@ -58,6 +64,61 @@ class RedisContentionTest {
         .doesNotHaveDuplicates()
         .contains("[160 160]")
         .allMatch(reply -> reply.matches("\\[(\\d+) \\1]"));
+  }
+
+  @Test
+  void readersOfSeveralKeysSeeOneMoment() {
+    redis.scene.moveTo(KeySlot.shard(RedisScene.bytes("one"), redis.scene.shards()), 1);
+    redis.scene.moveTo(KeySlot.shard(RedisScene.bytes("two"), redis.scene.shards()), 2);
+    redis.simulation.network().jitterCalls(8 * RedisScene.MILLI);
+
+    Cost mixed =
+        run(
+            4,
+            number ->
+                number < 4 ? "MULTI; INCR one; INCR two; EXEC" : "MULTI; GET one; GET two; EXEC");
+
+    redis.simulation.network().jitterCalls(0);
+    assertThat(mixed.replies()).allMatch(reply -> reply.matches("\\[(\\w+) \\1]"));
+  }
+
+  @Test
+  void commandThatArrivesDuringACommitOfItsKeyWaitsForIt() {
+    RedisLink link = redis.connect(1);
+    for (int count = 1; count <= ROUNDS; count++) {
+      var unused = redis.send(link, "INCRBYFLOAT awaited 1");
+      redis.scene.pass(count * RedisScene.MILLI / ROUNDS);
+
+      assertThat(redis.ask(link, "GET awaited")).isEqualTo(Integer.toString(count));
+    }
+  }
+
+  @Test
+  void fullDiskRefusesOnlyTheWritesAmongTheCommandsOfAKey() {
+    DiskQuota quota = new DiskQuota("/data", MARGIN_BYTES);
+    RedisScene full = new RedisScene(node -> node.configureMore(config -> config.withQuota(quota)));
+    RedisLink link = full.connect(1);
+    full.ask(link, "SET k v");
+    full.scene.nodes(1, 4).forEach(node -> node.disk().capacity(node.disk().used() + MARGIN_BYTES));
+    full.scene.pass(3_000 * RedisScene.MILLI);
+
+    assertThat(full.ask(link, "GET k; APPEND k x; GET k")).matches("v; OOM [^\\n]*; v");
+    assertThat(full.ask(link, "GETDEL k; EXISTS k")).isEqualTo("v; 0");
+  }
+
+  @Test
+  void commandsThatWaitBehindALostGroupEndWithinTheirOwnTimeout() {
+    RedisScene lost = new RedisScene();
+    RedisLink link = lost.connect(1);
+    lost.ask(link, "SET k v");
+    lost.scene.nodes(2, 4).forEach(node -> node.crash(false));
+    var unused = lost.send(link, "SET k w");
+    lost.scene.pass(1_000 * RedisScene.MILLI);
+
+    List<String> replies =
+        lost.scene.await(10_100 * RedisScene.MILLI, lost.send(link, "APPEND k x"));
+
+    assertThat(replies.get(0)).startsWith("TRYAGAIN");
   }
 
   @Test
