@@ -138,7 +138,7 @@ final class Dispatcher {
     if (access instanceof Access.Unrestricted) {
       return Optional.empty();
     }
-    // SAFETY redis-checks-the-caller: the port reaches the store with the rights of its node
+    // This is the only check, because the port reaches the store with the rights of its node.
     Optional<RpcFailure> refusal = command.check(request, access);
     if (refusal.isEmpty() && usesData) {
       refusal = access.charge(Math.max(1, command.keys(request).size()));
