@@ -26,9 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connections of the Redis port, on three nodes with two groups. */
+@Tag("slow")
 final class RedisPortTest {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
