@@ -30,7 +30,8 @@ def count(name, client):
 one = redis.Redis("127.0.0.1", single)
 assert one.pipeline().set("python/a", b"\0\xff").incr("python/b").execute() == [True, 1]
 assert sorted(one.scan_iter("python/*")) == [b"python/a", b"python/b"]
-many = redis.RedisCluster("127.0.0.1", cluster)
+# Otherwise redis-py 4.3 cannot refresh its topology once the first node that it lists has died.
+many = redis.RedisCluster("127.0.0.1", cluster, dynamic_startup_nodes=False)
 assert many.mget_nonatomic("python/a", "python/b") == [b"\0\xff", b"1"]
 
 with ThreadPoolExecutor() as threads:
