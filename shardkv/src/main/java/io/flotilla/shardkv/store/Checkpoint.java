@@ -35,6 +35,7 @@ final class Checkpoint {
   private final Manifest manifest;
   private final List<Layer> layers;
   private final List<FileEntry> files;
+  private final long wastedValueBytes;
 
   /** The namespaces in any layer. Lookups for a newly imported shard skip the layers. */
   private final Set<Namespace> namespaces = new LinkedHashSet<>();
@@ -44,6 +45,7 @@ final class Checkpoint {
     this.manifest = new Manifest(header, meta, layers.stream().map(Layer::entry).toList());
     this.layers = List.copyOf(layers);
     this.files = manifest.files();
+    this.wastedValueBytes = ValueRules.wastedBytes(manifest.tables());
     for (Layer layer : layers) {
       layer.entry().namespaces().forEach(entry -> namespaces.add(entry.namespace()));
     }
@@ -61,6 +63,11 @@ final class Checkpoint {
   /** The {@link Manifest#files}. */
   List<FileEntry> files() {
     return files;
+  }
+
+  /** See {@link ValueRules#wastedBytes}. */
+  long wastedValueBytes() {
+    return wastedValueBytes;
   }
 
   List<TableFile> tables() {

@@ -80,9 +80,7 @@ final class Upkeep {
 
   /** What is in the files and is neither live data nor known overhead counts as dead. */
   boolean wastesSpace(Thrift thrift, LiveRows live) {
-    long filedBytes =
-        MergeRules.size(
-            removedSessions, ValueRules.wastedBytes(files.newest().manifest().tables()));
+    long filedBytes = MergeRules.size(removedSessions, files.newest().wastedValueBytes());
     TreeSet<Namespace> namespaces = new TreeSet<>();
     for (Layer layer : files.newest().layers()) {
       filedBytes += layer.entry().size() - layer.overheadBytes();
