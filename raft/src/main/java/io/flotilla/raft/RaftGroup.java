@@ -78,6 +78,11 @@ public interface RaftGroup<R> {
   /** Role, term, leader and log positions now. */
   GroupStatus status();
 
+  /** What {@link #status} says of the role, for callers that ask for every operation. */
+  default boolean isLeader() {
+    return status().isLeader();
+  }
+
   /** The number of this replica in the group, see {@link ReplicaNumber}. */
   int replica();
 

@@ -308,6 +308,11 @@ public final class RaftCore {
     return replica.term();
   }
 
+  /** Whether this replica leads; cheaper than {@link #status}. */
+  public boolean isLeader() {
+    return replica.role().kind() == GroupStatus.Role.LEADER;
+  }
+
   /** Role, term, leader and positions now. */
   public GroupStatus status() {
     return new GroupStatus(

@@ -71,6 +71,11 @@ final class GroupHandle<R> implements RaftGroup<R> {
     return core.self();
   }
 
+  @Override
+  public boolean isLeader() {
+    return !isClosed && core.isLeader();
+  }
+
   /** A closed replica reports itself as a follower without a leader. */
   @Override
   public GroupStatus status() {

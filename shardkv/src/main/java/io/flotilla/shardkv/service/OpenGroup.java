@@ -18,6 +18,6 @@ public record OpenGroup(PausableGroup raft, KvMachine machine) {
 
   /** Whether the local replica considers itself the leader. */
   public boolean isLedHere() {
-    return raft.status().isLeader();
+    return raft.isLeader();
   }
 }

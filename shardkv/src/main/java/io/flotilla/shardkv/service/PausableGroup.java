@@ -162,6 +162,11 @@ public final class PausableGroup implements RaftGroup<KvResult> {
   }
 
   @Override
+  public boolean isLeader() {
+    return raft.isLeader();
+  }
+
+  @Override
   public int replica() {
     return raft.replica();
   }
