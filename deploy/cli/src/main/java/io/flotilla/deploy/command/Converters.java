@@ -46,6 +46,14 @@ public final class Converters {
     }
   }
 
+  /** For an option whose name says "gigabytes": a plain number, or any size. It gives bytes. */
+  public static final class Gigabytes implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return new Bytes().convert(text.matches("[0-9.]+") ? text + "GB" : text);
+    }
+  }
+
   /** For an option whose number of bytes must fit an {@code int}. */
   public static final class IntBytes implements ITypeConverter<Integer> {
     @Override

@@ -101,9 +101,10 @@ public final class DrillCommand extends TlsCommand {
 
   @Option(
       names = "--gigabytes",
+      converter = Converters.Gigabytes.class,
       paramLabel = "N",
       description = "For large: the documents that each of its three nodes holds (default 1).")
-  private Optional<Double> gigabytes = Optional.empty();
+  private Optional<Long> largeBytes = Optional.empty();
 
   private final Function<Shell, Commands> commands;
 
@@ -135,10 +136,10 @@ public final class DrillCommand extends TlsCommand {
     if ((from.isPresent() || name.equals(DrillScript.LARGE)) && !endpoints.isEmpty()) {
       throw CommandFailure.usage("drill %s starts its own cluster; leave --endpoints out", name);
     }
-    if (gigabytes.isPresent() && !name.equals(DrillScript.LARGE)) {
+    if (largeBytes.isPresent() && !name.equals(DrillScript.LARGE)) {
       throw CommandFailure.usage("only drill large takes --gigabytes");
     }
-    if (gigabytes.filter(size -> !(size > 0 && size <= GIGABYTES_MAX)).isPresent()) {
+    if (largeBytes.filter(size -> size <= 0 || size / 1e9 > GIGABYTES_MAX).isPresent()) {
       throw CommandFailure.usage("--gigabytes must be above 0, at most 2000");
     }
     if (name.equals(DrillScript.MANUAL) && endpoints.isEmpty()) {
@@ -174,7 +175,7 @@ public final class DrillCommand extends TlsCommand {
   }
 
   private DrillReport large(long drawn) throws IOException {
-    double size = gigabytes.orElse(1.0);
+    double size = largeBytes.map(bytes -> bytes / 1e9).orElse(1.0);
     Path home = openHome();
     double needed = DISK_FACTOR * size + LOG_GIGABYTES;
     double free = Files.getFileStore(home).getUsableSpace() / 1e9;

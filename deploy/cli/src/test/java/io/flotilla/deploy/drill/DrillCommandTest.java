@@ -78,7 +78,8 @@ final class DrillCommandTest {
     String empty = temp.toString();
     CommandResult.run("drill", "upgrade").refused("--from");
     CommandResult.run("drill", "pause", "--gigabytes", "1").refused("only drill large");
-    CommandResult.run("drill", "large", "--gigabytes", "NaN").refused("--gigabytes must be");
+    CommandResult.run("drill", "large", "--gigabytes", "0").refused("--gigabytes must be");
+    CommandResult.run("drill", "large", "--gigabytes", "3TB").refused("--gigabytes must be");
     CommandResult.run("drill", "large", "--endpoints", "127.0.0.1:1").refused("its own cluster");
     CommandResult.run("drill", "pause", "--from", empty).refused("--from");
     CommandResult.run("drill", "upgrade", "--from", empty).refused("bin/flotilla");
