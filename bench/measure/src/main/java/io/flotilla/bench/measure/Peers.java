@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,6 +24,10 @@ final class Peers {
   static final String ETCD = "etcd";
   static final String REDIS = "redis-server";
 
+  /** Debian's packages, where they are not named like their programs. */
+  private static final Map<String, String> PACKAGES =
+      Map.of(ETCD, "etcd-server", RedisPart.BENCHMARK, "redis-tools");
+
   private static final int SERVERS = 3;
   private static final ByteString PROBE = ByteString.copyFromUtf8("ready");
 
@@ -34,7 +39,7 @@ final class Peers {
       throw new IllegalArgumentException(
           Text.line(
               "%s is not on the PATH; install it with `apt install %s`, or from conda-forge",
-              program, program.equals(ETCD) ? "etcd-server" : REDIS));
+              program, PACKAGES.getOrDefault(program, program)));
     }
   }
 
