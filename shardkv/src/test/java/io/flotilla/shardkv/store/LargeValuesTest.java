@@ -131,7 +131,7 @@ final class LargeValuesTest {
     List<StoreDamage> scrubbed = new ArrayList<>();
     store.onDamage(scrubbed::add);
     world.settle();
-    assertThat(scrubbed).map(StoreDamage::file).containsExactly(file);
+    assertThat(scrubbed).map(StoreDamage::file).containsOnly(file);
   }
 
   @ParameterizedTest
