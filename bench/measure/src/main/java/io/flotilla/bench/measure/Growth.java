@@ -60,10 +60,8 @@ final class Growth {
     rest();
     long writtenBytes = Linux.diskWrittenBytes() - writtenAtStart;
     long diskBytes = Linux.bytesIn(store.directory().toFile());
-    Stage stage =
-        new Stage(count, load, diskBytes, writtenBytes, logBytes, startBytes, startSeconds, gets());
-    Text.say("%s", stage);
-    return stage;
+    return new Stage(
+        count, load, diskBytes, writtenBytes, logBytes, startBytes, startSeconds, gets());
   }
 
   /** Loads up to so many documents. */
