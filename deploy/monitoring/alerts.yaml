@@ -167,14 +167,14 @@ groups:
           summary: "Operations fail on {{ $labels.instance }}"
           description: Read /api/health and its slow.log.
       - alert: FlotillaGarbageCollection
-        expr: sum without (gc) (rate(jvm_gc_collection_seconds_sum{gc!~".*(Cycles|Concurrent).*"}[5m])) > 0.2 and flotilla_node_ready
+        expr: sum without (gc) (rate(jvm_gc_collection_seconds_sum{gc!~".*(Cycles|Concurrent).*"}[5m])) > 0.2 and ignoring (node_id) flotilla_node_ready
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} spends more than 20% of its time in garbage collection"
           description: Give it a larger heap.
       - alert: FlotillaFileDescriptors
-        expr: process_open_fds / process_max_fds > 0.8 and flotilla_node_ready
+        expr: process_open_fds / process_max_fds > 0.8 and ignoring (node_id) flotilla_node_ready
         for: 5m
         labels: {severity: warning}
         annotations:

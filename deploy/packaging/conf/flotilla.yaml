@@ -1,9 +1,10 @@
-# One Flotilla node. `flotilla config` explains every key.
+# One Flotilla server. `flotilla config` explains every key.
 # As shipped, the node listens on 127.0.0.1 only.
 
 node:
   id: 1 # Unique in the cluster. The unit flotilla@N overrides it with N.
   dir: /var/lib/flotilla/data
+  # count: 6 # Nodes in this server, up to 3 for every 4 cores; see docs/run/large-machines.md.
   # zone: a # Replicas of a group go to different zones.
 
 feed:

@@ -1,6 +1,7 @@
 # Settings of all pods. The StatefulSet's variables add ids, addresses, hosts and zones.
 node:
   dir: /var/lib/flotilla/data
+  count: 1 # Nodes in each pod, up to 3 for every 4 cores; see docs/run/large-machines.md.
 insecure: true # No TLS and no users. The secure overlay overrides this.
 listen:
   client: 0.0.0.0:7101

@@ -17,10 +17,11 @@ spec:
         - namespaceSelector:
             matchLabels:
               flotilla-client: "true"
+      # The ranges leave room for the highest node.count.
       ports:
-        - port: 7101
-        - port: 7401
-        - port: 7501
+        - {port: 7101, endPort: 7164}
+        - {port: 7401, endPort: 7464}
+        - {port: 7501, endPort: 7564}
     - from:
         - namespaceSelector:
             matchLabels:

@@ -10,14 +10,14 @@ patches:
     patch: |
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: {name: FLOTILLA_TLS_CERT, value: /certs/node$(FLOTILLA_NODE_ID).crt}
+        value: {name: FLOTILLA_TLS_CERT, value: "/certs/node{id}.crt"}
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: {name: FLOTILLA_TLS_KEY, value: /certs/node$(FLOTILLA_NODE_ID).key}
-      # Commands in `kubectl exec` act as the node.
+        value: {name: FLOTILLA_TLS_KEY, value: "/certs/node{id}.key"}
+      # Commands in `kubectl exec` act as the first node.
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: {name: FLOTILLA_CERT, value: $(FLOTILLA_TLS_CERT)}
+        value: {name: FLOTILLA_CERT, value: /certs/node$(FLOTILLA_NODE_ID).crt}
       - op: add
         path: /spec/template/spec/containers/0/env/-
-        value: {name: FLOTILLA_KEY, value: $(FLOTILLA_TLS_KEY)}
+        value: {name: FLOTILLA_KEY, value: /certs/node$(FLOTILLA_NODE_ID).key}

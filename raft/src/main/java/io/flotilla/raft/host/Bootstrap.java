@@ -180,6 +180,7 @@ final class Bootstrap {
                     .setClient(config.clientAddress())
                     .setPeer(config.peerAddress()))
             .setFeatureLevel(config.featureLevel())
+            .setProcess(config.process())
             .build()
             .toByteString();
     call(address, REGISTER, request, this::registered);

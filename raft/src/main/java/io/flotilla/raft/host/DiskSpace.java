@@ -98,6 +98,11 @@ public final class DiskSpace {
     return rules.headroom(usage());
   }
 
+  /** The free space that this node needs to stay below its quota. */
+  public long neededBytes() {
+    return rules.neededBytes(usage());
+  }
+
   /** Files of this size count as free space, because they stay within {@link #spareBytes}. */
   public void lent(long bytes) {
     lentBytes = bytes;

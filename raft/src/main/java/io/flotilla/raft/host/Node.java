@@ -341,6 +341,7 @@ public final class Node {
             .setController(config.isController())
             .setFeatureLevel(config.featureLevel())
             .setClusterName(config.clusterName())
+            .setProcess(config.process())
             .build();
     seams
         .server()

@@ -22,6 +22,7 @@ import java.util.Optional;
  *     simulated node of an older release
  * @param clusterName the only cluster it may join; empty for any
  * @param quota empty if the node may fill its disk
+ * @param process the first node of the process that runs this one; 0 if that is this node
  */
 public record NodeConfig(
     int node,
@@ -35,9 +36,40 @@ public record NodeConfig(
     WalConfig wal,
     int featureLevel,
     String clusterName,
-    Optional<DiskQuota> quota) {
+    Optional<DiskQuota> quota,
+    int process) {
   public NodeConfig {
     controllers = List.copyOf(controllers);
+  }
+
+  /** The first or only node of a process. */
+  public NodeConfig(
+      int node,
+      String clientAddress,
+      String peerAddress,
+      String zone,
+      List<String> controllers,
+      boolean isController,
+      boolean holdsData,
+      RaftConfig raft,
+      WalConfig wal,
+      int featureLevel,
+      String clusterName,
+      Optional<DiskQuota> quota) {
+    this(
+        node,
+        clientAddress,
+        peerAddress,
+        zone,
+        controllers,
+        isController,
+        holdsData,
+        raft,
+        wal,
+        featureLevel,
+        clusterName,
+        quota,
+        0);
   }
 
   /** A node without a quota. */
@@ -107,20 +139,25 @@ public record NodeConfig(
 
   /** The same node with a release that understands levels up to {@code level}. */
   public NodeConfig withFeatureLevel(int level) {
-    return with(level, clusterName, quota);
+    return with(level, clusterName, quota, process);
   }
 
   /** The same node, configured for the cluster {@code name}. */
   public NodeConfig withClusterName(String name) {
-    return with(featureLevel, name, quota);
+    return with(featureLevel, name, quota, process);
   }
 
   /** The same node with a quota. */
   public NodeConfig withQuota(DiskQuota limit) {
-    return with(featureLevel, clusterName, Optional.of(limit));
+    return with(featureLevel, clusterName, Optional.of(limit), process);
   }
 
-  private NodeConfig with(int level, String name, Optional<DiskQuota> limit) {
+  /** The same node in the process whose first node is {@code first}. */
+  public NodeConfig withProcess(int first) {
+    return with(featureLevel, clusterName, quota, first == node ? 0 : first);
+  }
+
+  private NodeConfig with(int level, String name, Optional<DiskQuota> limit, int first) {
     return new NodeConfig(
         node,
         clientAddress,
@@ -133,6 +170,7 @@ public record NodeConfig(
         wal,
         level,
         name,
-        limit);
+        limit,
+        first);
   }
 }

@@ -38,7 +38,11 @@ record QuotaRules(long floorBytes, long marginBytes) {
 
   /** The distance to the quota; negative above it. */
   long headroom(Usage usage) {
-    return usage.freeBytes() - floorBytes - marginBytes - usage.logBytes() - usage.workBytes();
+    return usage.freeBytes() - neededBytes(usage);
+  }
+
+  long neededBytes(Usage usage) {
+    return floorBytes + marginBytes + usage.logBytes() + usage.workBytes();
   }
 
   /** How much log may wait for a checkpoint. It shrinks near the quota, to leave space for data. */

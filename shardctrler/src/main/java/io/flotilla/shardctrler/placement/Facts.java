@@ -1,5 +1,6 @@
 package io.flotilla.shardctrler.placement;
 
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.ProfileResponse;
@@ -101,6 +102,7 @@ final class Facts {
         reports.responds(address) ? reports.profile(id).getFreeBytes() : ProfileService.UNMEASURED;
     return new NodeFacts(
         id,
+        state.processOf(id),
         state.domainOf(address),
         state.holdsData(id),
         state.replacements().drained().contains(id),
@@ -127,7 +129,9 @@ final class Facts {
   /** A node's first registration names no zone, host or role; they follow once it has started. */
   private boolean isRegistered(NodeAddress node) {
     ProfileResponse profile = reports.profile(node.node());
+    int process = profile.getProcess() == 0 ? node.node() : profile.getProcess();
     return state.holdsData(node.node()) != profile.getWithoutData()
+        && (state.processOf(node.node()) == process || state.featureLevel() < FeatureLevel.FOURTH)
         && state
             .domainOf(node)
             .equals(FailureDomain.of(profile.getZone(), profile.getHost(), node.peer()));

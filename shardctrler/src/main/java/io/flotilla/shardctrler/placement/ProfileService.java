@@ -38,6 +38,7 @@ public final class ProfileService {
             .setStore(node.identity().store())
             .setZone(node.config().zone())
             .setHost(config.host())
+            .setProcess(node.config().process())
             .setWithoutData(!node.config().holdsData())
             .setPaused(!config.isAuto())
             .setDiskFailed(node.host().isLatched())

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * The planner's input.
@@ -41,6 +42,11 @@ public record ClusterFacts(
         .toList();
   }
 
+  /** How many processes run these nodes. */
+  long processes(Stream<Integer> ids) {
+    return ids.map(id -> node(id).process()).distinct().count();
+  }
+
   /** The nodes that hold a replica and do not respond. */
   List<NodeFacts> silentHolders() {
     Set<Integer> holders = holders();
@@ -56,9 +62,12 @@ public record ClusterFacts(
     return holders;
   }
 
-  /** With half of the nodes silent, a network fault is likelier than that many dead machines. */
+  /**
+   * With half of the processes silent, a network fault is likelier than that many dead machines.
+   */
   boolean isMassOutage() {
-    return silentHolders().size() >= nodes.values().stream().filter(NodeFacts::responds).count();
+    return processes(silentHolders().stream().map(NodeFacts::id))
+        >= processes(nodes.values().stream().filter(NodeFacts::responds).map(NodeFacts::id));
   }
 
   boolean isHealthy() {

@@ -1,7 +1,6 @@
 package io.flotilla.shardctrler.planner;
 
 import io.flotilla.shardctrler.planner.PlacementStep.Cause;
-import io.flotilla.shardctrler.state.FailureDomain;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -102,26 +101,41 @@ final class Layout {
   /**
    * The available nodes without a replica of the group that have space for one. If none has, the
    * controller uses the space that the quota keeps free: it is small, and every way out needs it.
+   *
+   * @param leaving the node that gives its replica up; 0 if the group grows
    */
-  Stream<Integer> candidates(GroupFacts group) {
+  Stream<Integer> candidates(GroupFacts group, int leaving) {
     boolean usesReserve =
-        group.isController() && others(group).noneMatch(node -> fits(group, node));
-    return others(group).filter(node -> usesReserve || fits(group, node));
+        group.isController() && others(group, leaving).noneMatch(node -> fits(group, node));
+    return others(group, leaving).filter(node -> usesReserve || fits(group, node));
   }
 
-  private Stream<Integer> others(GroupFacts group) {
+  private Stream<Integer> others(GroupFacts group, int leaving) {
+    List<Integer> members = nodesOf(group);
+    // Only replicas whose processes were merged afterwards share one.
+    int siblings = leaving == 0 ? 0 : siblingsIn(members, leaving, leaving);
     return facts.nodes().values().stream()
         .filter(node -> node.isAvailable() && (node.holdsData() || group.isController()))
         .map(NodeFacts::id)
-        .filter(node -> !nodesOf(group).contains(node));
+        .filter(node -> !members.contains(node) && siblingsIn(members, leaving, node) <= siblings);
+  }
+
+  /** How many of {@code others}, apart from {@code leaving}, run in the process of {@code node}. */
+  private int siblingsIn(List<Integer> others, int leaving, int node) {
+    int process = facts.node(node).process();
+    int count = 0;
+    for (int other : others) {
+      count += other != leaving && facts.node(other).process() == process ? 1 : 0;
+    }
+    return count;
   }
 
   /** How much {@code node} has in common with {@code others}, apart from {@code leaving}. */
   int overlap(List<Integer> others, int leaving, int node) {
-    FailureDomain domain = facts.node(node).domain();
+    NodeFacts own = facts.node(node);
     int sum = 0;
     for (int other : others) {
-      sum += other == leaving ? 0 : domain.overlap(facts.node(other).domain());
+      sum += other == leaving ? 0 : own.overlap(facts.node(other));
     }
     return sum;
   }

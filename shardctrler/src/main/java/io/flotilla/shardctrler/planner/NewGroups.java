@@ -22,7 +22,7 @@ final class NewGroups {
             .filter(node -> facts.groupsMade() == 0 || !layout.isAboveQuota(node))
             .toList();
     // Stored data must not move into a group with too few replicas.
-    if (nodes.size() < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
+    if (facts.processes(nodes.stream()) < (facts.groupsMade() == 0 ? 1 : facts.replicas())) {
       return;
     }
     int missing = wanted(facts, nodes.size()) - facts.groupsMade();
@@ -31,7 +31,7 @@ final class NewGroups {
       List<Integer> chosen = new ArrayList<>();
       while (chosen.size() < facts.replicas() && !left.isEmpty()) {
         Integer best = Collections.min(left, layout.preference(chosen, 0));
-        left.remove(best);
+        left.removeIf(node -> facts.node(node).process() == facts.node(best).process());
         chosen.add(best);
       }
       layout.create(facts.nextGid() + i, chosen.stream().sorted().toList());

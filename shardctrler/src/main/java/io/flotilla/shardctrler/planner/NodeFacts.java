@@ -5,17 +5,22 @@ import io.flotilla.shardctrler.state.FailureDomain;
 /**
  * What the planner knows about one node.
  *
+ * @param process the first node of its process
  * @param freeBytes below the quota of its disk; 0 if it is above
  * @param backoff why it gets nothing for now; empty if no step to it has failed recently
  */
 public record NodeFacts(
     int id,
+    int process,
     FailureDomain domain,
     boolean holdsData,
     boolean isDrained,
     Health health,
     long freeBytes,
     String backoff) {
+  /** One shared process outweighs the hosts and zones of all other replicas. */
+  private static final int PROCESS_WEIGHT = 1_000;
+
   /** How the node responds to the controller's leader. */
   public enum Health {
     UP,
@@ -24,6 +29,11 @@ public record NodeFacts(
     SILENT,
     /** It has been silent for {@code placement.replace-after}. */
     LOST
+  }
+
+  /** The cost of two replicas of a group on these nodes; 0 if they fail independently. */
+  int overlap(NodeFacts other) {
+    return (process == other.process ? PROCESS_WEIGHT : 0) + domain.overlap(other.domain);
   }
 
   boolean responds() {

@@ -101,7 +101,8 @@ final class Repairs {
         (group.isController() ? CONTROLLER_REPLICAS : facts.replicas()) - group.nodes().size();
     // A controller of two stops when either node does, so it grows only if it can reach three.
     if (group.isController()
-        && (facts.replicas() < CONTROLLER_REPLICAS || layout.candidates(group).count() < missing)) {
+        && (facts.replicas() < CONTROLLER_REPLICAS
+            || facts.processes(layout.candidates(group, 0)) < missing)) {
       return;
     }
     for (int i = 0; i < missing; i++) {
@@ -112,7 +113,7 @@ final class Repairs {
   private void place(Cause cause, GroupFacts group, int from) {
     if (!layout.isFull()) {
       layout
-          .candidates(group)
+          .candidates(group, from)
           .min(layout.preference(layout.nodesOf(group), from))
           .ifPresent(to -> layout.move(cause, group, from, to));
     }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Spreads replicas over hosts and zones, then away from full disks, then by count. */
+/** Spreads replicas over processes, hosts and zones, then away from full disks, then by count. */
 final class ReplicaBalance {
   private final ClusterFacts facts;
   private final Layout layout;
@@ -32,7 +32,7 @@ final class ReplicaBalance {
       int overlap = layout.overlap(members, from, from);
       if (overlap > 0 && !layout.isFull()) {
         layout
-            .candidates(group)
+            .candidates(group, from)
             .filter(
                 to -> layout.overlap(members, from, to) < overlap && layout.fitsEasily(group, to))
             .min(layout.preference(members, from))

@@ -42,7 +42,7 @@ public record Sizes(long groupBytes, SortedMap<Integer, Long> shardBytes) {
     return (int) Math.min(GROUPS_MAX, -Math.floorDiv(-bytes, size));
   }
 
-  /** At most one line each for the groups and the shards, and one for each node. */
+  /** At most one line each for the groups and the shards, and one for each process. */
   public static List<String> warnings(ClusterFacts facts, boolean isAutomatic) {
     long size = facts.sizes().groupBytes;
     List<String> lines = new ArrayList<>();
@@ -58,9 +58,13 @@ public record Sizes(long groupBytes, SortedMap<Integer, Long> shardBytes) {
                     ? "move shards to smaller groups with 'ctl move'"
                     : "run 'ctl placement enable' or 'ctl join'"))
         .ifPresent(lines::add);
+    // The nodes of a process share its mappings, so its first node stands for all of them.
     TreeMap<Integer, Long> nodeBytes = new TreeMap<>();
     for (GroupFacts group : facts.groups()) {
-      group.nodes().forEach(node -> nodeBytes.merge(node, group.fileBytes(), Long::sum));
+      group
+          .nodes()
+          .forEach(
+              node -> nodeBytes.merge(facts.node(node).process(), group.fileBytes(), Long::sum));
     }
     nodeBytes.entrySet().stream()
         .filter(node -> node.getValue() > NODE_BYTES)
@@ -80,7 +84,7 @@ public record Sizes(long groupBytes, SortedMap<Integer, Long> shardBytes) {
   private static String aboutNode(int node, long bytes) {
     return String.format(
         Locale.ROOT,
-        "node %d holds %.0f GiB, and a node is meant for at most 2,048; add a node",
+        "the process of node %d holds %.0f GiB, and is meant for at most 2,048; add a machine",
         node,
         bytes / GIB);
   }

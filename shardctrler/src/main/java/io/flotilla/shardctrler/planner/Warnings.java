@@ -89,7 +89,7 @@ public final class Warnings {
 
   private boolean isIrreplaceable(int node) {
     return layout.groupsOn(node).stream()
-        .anyMatch(group -> layout.candidates(group).findAny().isEmpty());
+        .anyMatch(group -> layout.candidates(group, node).findAny().isEmpty());
   }
 
   private void checkGroups() {
@@ -110,8 +110,8 @@ public final class Warnings {
                 <= group.nodes().size(),
         "no majority responds; start the silent nodes, or run 'ctl recover'");
     String advice =
-        facts.dataNodes().size() < Math.max(3, facts.replicas())
-            ? "add a node"
+        facts.processes(facts.dataNodes().stream()) < Math.max(3, facts.replicas())
+            ? "add a node" + (hasSiblings() ? " in another process" : "")
             : "see 'ctl placement'";
     warn(
         group -> group.nodes().size() == 2,
@@ -150,6 +150,9 @@ public final class Warnings {
   }
 
   private void checkDomains() {
+    warn(
+        group -> facts.processes(group.nodes().stream()) < group.nodes().size(),
+        "replicas share a process; add a machine, or see 'ctl placement'");
     // A cluster on the loopback address is a trial on one machine.
     warn(
         group -> mostInOne(group, domain -> domain.isLoopback() ? "" : domain.host()) > 1,
@@ -181,6 +184,10 @@ public final class Warnings {
       return "'ctl placement enable' lets the controller move all groups";
     }
     return "if 'ctl placement' plans no step, even out the zones, hosts and disks";
+  }
+
+  private boolean hasSiblings() {
+    return facts.nodes().values().stream().anyMatch(node -> node.process() != node.id());
   }
 
   private long zones() {

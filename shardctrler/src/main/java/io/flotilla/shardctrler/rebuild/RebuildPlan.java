@@ -103,7 +103,10 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
         new GroupMembers(Seats.GID, incarnation, nodes, replicas, replicas));
   }
 
-  /** Prefers a zone without a holder, then a node that held the controller, then a low id. */
+  /**
+   * Takes at most one node of a process. Prefers a zone without a holder, then a node that held the
+   * controller, then a low id.
+   */
   private static List<Inventory.NodeReport> choose(Inventory inventory) {
     List<Inventory.NodeReport> left = new ArrayList<>(inventory.nodes());
     List<Inventory.NodeReport> chosen = new ArrayList<>();
@@ -115,12 +118,17 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
             .thenComparing(node -> node.address().node());
     while (chosen.size() < Seats.REBUILT_SIZE && !left.isEmpty()) {
       Inventory.NodeReport next = Collections.min(left, preference);
-      left.remove(next);
+      left.removeIf(node -> processOf(node) == processOf(next));
       chosen.add(next);
       zones.add(next.seat().getSelf().getZone());
     }
     chosen.sort(Comparator.comparing(node -> node.address().node()));
     return chosen;
+  }
+
+  private static int processOf(Inventory.NodeReport node) {
+    int first = node.seat().getSelf().getProcess();
+    return first == 0 ? node.address().node() : first;
   }
 
   private static List<Inventory.NodeReport> find(Inventory inventory, List<Integer> ids) {
@@ -134,6 +142,9 @@ public record RebuildPlan(RebuiltState state, List<Integer> lostGroups) {
                   () ->
                       RebuildFailure.refused(
                           "node " + id + " does not answer and cannot hold the controller")));
+    }
+    if (found.stream().map(RebuildPlan::processOf).distinct().count() < found.size()) {
+      throw RebuildFailure.refused("two nodes of one process cannot both hold the controller");
     }
     return found;
   }

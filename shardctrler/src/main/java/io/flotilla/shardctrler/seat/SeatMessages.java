@@ -33,6 +33,7 @@ public final class SeatMessages {
         .setNode(Messages.voter(node.self()))
         .setCluster(node.identity().cluster())
         .setZone(node.config().zone())
+        .setProcess(node.config().process())
         .setWithoutData(!node.config().holdsData())
         .setFeatureLevel(node.config().featureLevel())
         .build();

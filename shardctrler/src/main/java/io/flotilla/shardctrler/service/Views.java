@@ -65,10 +65,12 @@ final class Views {
     SortedMap<Integer, Integer> announced = featureLevels(hellos);
     Map<Integer, List<Integer>> groups = groupsByNode(state.map());
     for (NodeAddress node : state.nodes().values()) {
+      int process = state.processOf(node.node());
       response.addNodes(
           NodeStatus.newBuilder()
               .setNode(ShardMaps.encode(node))
               .setZone(state.zoneOf(node.node()))
+              .setProcess(process == node.node() ? 0 : process)
               .setDrained(state.replacements().drained().contains(node.node()))
               .setController(holdsController(node, state))
               .setReachable(hellos.containsKey(node.node()))

@@ -43,6 +43,7 @@ public final class CommandCodec {
           .setNode(Messages.voter(register.node()))
           .setZone(register.zone())
           .setHost(register.host())
+          .setProcess(register.process())
           .setWithoutData(!register.holdsData())
           .setFeatureLevel(register.featureLevel());
     } else if (command instanceof CtrlCommand.Placement placement) {
@@ -105,7 +106,8 @@ public final class CommandCodec {
               entry.getRegister().getZone(),
               !entry.getRegister().getWithoutData(),
               FeatureLevel.of(entry.getRegister().getFeatureLevel()),
-              entry.getRegister().getHost());
+              entry.getRegister().getHost(),
+              entry.getRegister().getProcess());
       case JOIN -> join(entry.getJoin());
       case LEAVE ->
           new Leave(

@@ -100,6 +100,16 @@ public final class ControllerState {
         zoneOf(id), placement.hosts.getOrDefault(id, ""), nodes.getOrDefault(id, node).peer());
   }
 
+  /** The first node of the process that runs {@code node}. Its id names the process. */
+  public int processOf(int node) {
+    return placement.processes.getOrDefault(node, node);
+  }
+
+  /** The node, and the other nodes of its process if it is the first one. */
+  List<Integer> withSiblings(int node) {
+    return nodes.keySet().stream().filter(each -> each == node || processOf(each) == node).toList();
+  }
+
   /** Whether a node has the data role. */
   public boolean holdsData(int node) {
     return !withoutData.contains(node);

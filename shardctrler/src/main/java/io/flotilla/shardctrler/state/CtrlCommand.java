@@ -12,9 +12,17 @@ public sealed interface CtrlCommand {
    *
    * @param zone its failure domain; may be empty
    * @param featureLevel the highest that its release supports
+   * @param process the first node of its process; 0 if that is the node itself
    */
-  record Register(NodeAddress node, String zone, boolean holdsData, int featureLevel, String host)
+  record Register(
+      NodeAddress node, String zone, boolean holdsData, int featureLevel, String host, int process)
       implements CtrlCommand {
+    /** The first or only node of a process. */
+    public Register(
+        NodeAddress node, String zone, boolean holdsData, int featureLevel, String host) {
+      this(node, zone, holdsData, featureLevel, host, 0);
+    }
+
     /** A node without {@code node.host}. */
     public Register(NodeAddress node, String zone, boolean holdsData, int featureLevel) {
       this(node, zone, holdsData, featureLevel, "");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps a drain under manual placement away from nodes that are above their quota. The replicated
@@ -16,7 +17,6 @@ import java.util.Optional;
 public final class DrainPlan {
   private final ControllerState state;
   private final ReplicaTargets targets;
-  private final int node;
   private final Map<Integer, String> shortages;
   private final List<Replace> replacements = new ArrayList<>();
   private final List<String> obstacles = new ArrayList<>();
@@ -28,14 +28,18 @@ public final class DrainPlan {
    */
   public DrainPlan(ControllerState state, int node, Map<Integer, String> shortages) {
     this.state = state;
-    this.targets = new ReplicaTargets(state);
-    this.node = node;
+    List<Integer> nodes = state.withSiblings(node);
+    this.targets = new ReplicaTargets(state, nodes);
     this.shortages = shortages;
-    List<GroupMembers> groups = state.groups().stream().filter(each -> each.isOn(node)).toList();
     // The rules refuse a drain with a stuck group, and then no replica may have begun to move.
-    if (groups.stream().noneMatch(group -> targets.isStuck(group, node))) {
-      groups.forEach(this::plan);
+    if (nodes.stream()
+        .noneMatch(each -> groupsOn(each).anyMatch(group -> targets.isStuck(group, each)))) {
+      nodes.forEach(each -> groupsOn(each).forEach(group -> plan(group, each)));
     }
+  }
+
+  private Stream<GroupMembers> groupsOn(int node) {
+    return state.groups().stream().filter(group -> group.isOn(node));
   }
 
   /** Why the drain must be refused; empty if it may begin. */
@@ -48,7 +52,7 @@ public final class DrainPlan {
     return List.copyOf(replacements);
   }
 
-  private void plan(GroupMembers group) {
+  private void plan(GroupMembers group, int node) {
     Optional<String> shortage =
         targets
             .candidates(group, node)

@@ -106,7 +106,9 @@ public final class Evacuation {
       gid++;
     }
     int voters = lost.values().stream().mapToInt(group -> group.founders().size()).max().orElse(1);
-    List<Integer> nodes = spare.stream().limit(voters).map(NodeAddress::node).toList();
+    TreeMap<Integer, Integer> byProcess = new TreeMap<>();
+    spare.forEach(each -> byProcess.putIfAbsent(state.processOf(each.node()), each.node()));
+    List<Integer> nodes = byProcess.values().stream().limit(voters).toList();
     return List.of(new CtrlCommand.Join(List.of(new CtrlCommand.NewGroup(gid, nodes)), true));
   }
 

@@ -53,6 +53,7 @@ final class GroupRules {
     if (state.featureLevel() >= PlacementState.FEATURE_LEVEL && !register.host().isEmpty()) {
       state.placement().hosts.put(node.node(), register.host());
     }
+    registerProcess(node.node(), register.process());
     state.outdated.remove(node.node());
     if (register.holdsData()) {
       state.withoutData.remove(node.node());
@@ -70,6 +71,17 @@ final class GroupRules {
     }
     replicas.registered(node);
     return shards.changed();
+  }
+
+  /** Replicas of release 0.3.2 ignore the process, so it counts only when none of them is left. */
+  private void registerProcess(int node, int process) {
+    state.placement().processes.remove(node);
+    if (state.featureLevel() >= FeatureLevel.FOURTH && process != 0) {
+      state.placement().processes.put(node, process);
+      if (state.replacements.drained.contains(process)) {
+        state.replacements.drained.add(node);
+      }
+    }
   }
 
   /** A founder may have registered a new address or disk since bootstrap. */
@@ -292,6 +304,10 @@ final class GroupRules {
     }
     if (new TreeSet<>(group.nodes()).size() < group.nodes().size()) {
       return fault("group %d names a node twice", gid);
+    }
+    if (!isMember(group)
+        && group.nodes().stream().map(state::processOf).distinct().count() < group.nodes().size()) {
+      return fault("group %d names two nodes of one process; see 'ctl nodes'", gid);
     }
     for (int node : group.nodes()) {
       if (!state.nodes.containsKey(node)) {

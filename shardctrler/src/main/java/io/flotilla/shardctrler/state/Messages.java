@@ -35,7 +35,8 @@ public final class Messages {
         request.getZone(),
         !request.getWithoutData(),
         FeatureLevel.of(request.getFeatureLevel()),
-        request.getHost());
+        request.getHost(),
+        request.getProcess());
   }
 
   /** Encodes a move's figures. */

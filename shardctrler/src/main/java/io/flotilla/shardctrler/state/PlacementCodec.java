@@ -60,6 +60,8 @@ final class PlacementCodec {
             .addAllManualGroups(state.manualGroups)
             .addAllManualShards(state.manualShards);
     state.hosts.forEach((node, host) -> saved.addHostsBuilder().setNode(node).setHost(host));
+    state.processes.forEach(
+        (node, first) -> saved.addSiblingsBuilder().setNode(node).setProcess(first));
     state.manualLeaders.forEach(
         (gid, node) -> saved.addManualLeadersBuilder().setGid(gid).setNode(node));
     state.successors.forEach((gid, node) -> saved.addSuccessorsBuilder().setGid(gid).setNode(node));
@@ -75,6 +77,7 @@ final class PlacementCodec {
     state.manualGroups.addAll(saved.getManualGroupsList());
     state.manualShards.addAll(saved.getManualShardsList());
     saved.getHostsList().forEach(each -> state.hosts.put(each.getNode(), each.getHost()));
+    saved.getSiblingsList().forEach(each -> state.processes.put(each.getNode(), each.getProcess()));
     saved
         .getManualLeadersList()
         .forEach(each -> state.manualLeaders.put(each.getGid(), each.getNode()));

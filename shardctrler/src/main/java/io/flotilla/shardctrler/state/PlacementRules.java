@@ -130,16 +130,20 @@ public final class PlacementRules {
     if (!state.nodes.containsKey(node)) {
       return new Refused("there is no node " + node + "; 'ctl nodes' lists the nodes");
     }
-    if (state.groups().stream().anyMatch(group -> group.isOn(node))) {
+    List<Integer> gone = state.withSiblings(node);
+    if (state.groups().stream().anyMatch(group -> gone.stream().anyMatch(group::isOn))) {
       return new Refused(
           "node " + node + " still has replicas; run 'ctl drain " + node + " --wait' first");
     }
-    state.nodes.remove(node);
-    state.zones.remove(node);
-    state.withoutData.remove(node);
-    state.outdated.remove(node);
-    state.replacements.drained.remove(node);
-    placement.hosts.remove(node);
+    for (int each : gone) {
+      state.nodes.remove(each);
+      state.zones.remove(each);
+      state.withoutData.remove(each);
+      state.outdated.remove(each);
+      state.replacements.drained.remove(each);
+      placement.hosts.remove(each);
+      placement.processes.remove(each);
+    }
     return shards.changed();
   }
 

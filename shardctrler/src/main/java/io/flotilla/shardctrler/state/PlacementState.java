@@ -14,6 +14,9 @@ public final class PlacementState {
   /** By node, {@code node.host} where it is set. */
   final TreeMap<Integer, String> hosts = new TreeMap<>();
 
+  /** By node, the first node of its process, where that is another one. From level 4 on. */
+  final TreeMap<Integer, Integer> processes = new TreeMap<>();
+
   final TreeSet<Integer> manualGroups = new TreeSet<>();
   final TreeSet<Integer> manualShards = new TreeSet<>();
   final TreeMap<Integer, Integer> manualLeaders = new TreeMap<>();

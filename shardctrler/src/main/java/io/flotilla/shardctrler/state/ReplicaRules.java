@@ -105,12 +105,15 @@ final class ReplicaRules {
     if (!state.nodes.containsKey(node)) {
       return new Refused(neverRegistered(node));
     }
+    // The first node stands for its process, because the process cannot run without it.
+    List<Integer> nodes = state.withSiblings(node);
     if (!drain.drained()) {
-      state.replacements.drained.remove(node);
+      state.replacements.drained.removeAll(nodes);
       return shards.changed();
     }
+    ReplicaTargets outside = new ReplicaTargets(state, nodes);
     for (GroupMembers group : state.groups()) {
-      if (group.isOn(node) && targets.isStuck(group, node)) {
+      if (nodes.stream().anyMatch(each -> group.isOn(each) && outside.isStuck(group, each))) {
         return new Refused(
             String.format(
                 Locale.ROOT,
@@ -119,7 +122,7 @@ final class ReplicaRules {
                 node));
       }
     }
-    state.replacements.drained.add(node);
+    state.replacements.drained.addAll(nodes);
     tend();
     return shards.changed();
   }
@@ -182,6 +185,7 @@ final class ReplicaRules {
     return state.rebuilds() > 0
         && seats.replicas().size() < Seats.REBUILT_SIZE
         && !seats.isOn(node)
+        && !targets.crowds(seats, 0, node)
         && !state.replacements.live.containsKey(Seats.GID)
         && !state.replacements.drained.contains(node)
         && hasNumbersLeft(Seats.GID);
@@ -293,6 +297,10 @@ final class ReplicaRules {
     }
     if (group(gid).isOn(replace.to())) {
       return fault("node %d has a replica of %s already", replace.to(), nameOf(gid));
+    }
+    if (targets.crowds(group(gid), replace.from(), replace.to())) {
+      return fault(
+          "node %d runs in one process with another replica of %s", replace.to(), nameOf(gid));
     }
     if (state.replacements.drained.contains(replace.to())) {
       return fault("node %d is being drained", replace.to());

@@ -3,13 +3,22 @@ package io.flotilla.shardctrler.state;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/** Ranks the nodes that could take a replica. Pure: a view of the state. */
-record ReplicaTargets(ControllerState state) {
+/**
+ * Ranks the nodes that could take a replica. Pure: a view of the state.
+ *
+ * @param draining nodes that count as drained, although the state does not say so yet
+ */
+record ReplicaTargets(ControllerState state, List<Integer> draining) {
+  ReplicaTargets(ControllerState state) {
+    this(state, List.of());
+  }
+
   /** The best node for a replica that leaves {@code from}. */
   Optional<Integer> best(GroupMembers group, int from) {
     return candidates(group, from).min(ranking(group, from, node -> 0));
@@ -18,7 +27,8 @@ record ReplicaTargets(ControllerState state) {
   Stream<Integer> candidates(GroupMembers group, int from) {
     return state.nodes.keySet().stream()
         .filter(node -> node != from && !group.isOn(node))
-        .filter(node -> !state.replacements.drained.contains(node))
+        .filter(node -> !state.replacements.drained.contains(node) && !draining.contains(node))
+        .filter(node -> !crowds(group, from, node))
         .filter(node -> !state.outdated.contains(node) && canHold(group.gid(), node));
   }
 
@@ -46,6 +56,17 @@ record ReplicaTargets(ControllerState state) {
    */
   boolean canHold(int gid, int node) {
     return gid == Seats.GID || !state.withoutData.contains(node);
+  }
+
+  /** Whether {@code to} shares its process with more of the staying members than {@code from}. */
+  boolean crowds(GroupMembers group, int from, int to) {
+    return siblingsIn(group, from, to) > siblingsIn(group, from, from);
+  }
+
+  private long siblingsIn(GroupMembers group, int leaving, int node) {
+    return group.nodeIds().stream()
+        .filter(member -> member != leaving && state.processOf(member) == state.processOf(node))
+        .count();
   }
 
   /** How much {@code node} has in common with the members that stay. */

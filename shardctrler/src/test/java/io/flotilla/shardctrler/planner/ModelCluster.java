@@ -25,6 +25,7 @@ final class ModelCluster {
   long groupBytes = GROUP_BYTES;
 
   static final class Machine {
+    int process;
     FailureDomain domain;
     Health health = Health.UP;
     boolean isDrained;
@@ -58,8 +59,17 @@ final class ModelCluster {
   Machine add(String zone, String host) {
     Machine machine = new Machine();
     machine.domain = new FailureDomain(zone, host);
-    machines.put(machines.size() + 1, machine);
+    machine.process = machines.size() + 1;
+    machines.put(machine.process, machine);
     return machine;
+  }
+
+  /** Adds a node to the process of node {@code first}. */
+  Machine addSibling(int first) {
+    FailureDomain domain = machines.get(first).domain;
+    Machine sibling = add(domain.zone(), domain.host());
+    sibling.process = first;
+    return sibling;
   }
 
   /** Runs until no step can start; returns the steps taken. */
@@ -99,6 +109,7 @@ final class ModelCluster {
                 id,
                 new NodeFacts(
                     id,
+                    each.process,
                     each.domain,
                     true,
                     each.isDrained,

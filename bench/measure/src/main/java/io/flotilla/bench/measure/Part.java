@@ -30,6 +30,7 @@ enum Part {
   SPACE,
   BACKUP,
   LARGE,
+  SIBLINGS,
   JMH,
   FLEET;
 
@@ -58,6 +59,7 @@ enum Part {
       case SPACE -> SpacePart.measure(lab, section);
       case BACKUP -> BackupPart.measure(lab, section);
       case LARGE -> LargePart.measure(lab, section);
+      case SIBLINGS -> SiblingsPart.measure(lab, section);
       case JMH -> JmhPart.measure(lab, section);
       case FLEET -> FleetPart.measure(lab, section);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * A {@link Disk} that is a directory of the machine's file system.
@@ -33,7 +34,15 @@ public final class FileDisk implements Disk {
   /** Present only with a limit. */
   private final Optional<DirectorySize> size;
 
-  private FileDisk(Path root, long reserveBytes, long limitBytes, Optional<DirectorySize> size) {
+  private final LongUnaryOperator share;
+
+  private FileDisk(
+      Path root,
+      long reserveBytes,
+      long limitBytes,
+      Optional<DirectorySize> size,
+      LongUnaryOperator share) {
+    this.share = share;
     this.limitBytes = limitBytes;
     this.size = size;
     this.root = root;
@@ -59,7 +68,7 @@ public final class FileDisk implements Disk {
       if (!Files.isWritable(real)) {
         throw new DiskException.Broken(real + " is not writable");
       }
-      return new FileDisk(real, reserveBytes, 0, Optional.empty());
+      return new FileDisk(real, reserveBytes, 0, Optional.empty(), LongUnaryOperator.identity());
     } catch (DiskException e) {
       throw e;
     } catch (IOException e) {
@@ -73,9 +82,20 @@ public final class FileDisk implements Disk {
    * @param clock in nanoseconds; paces the measurements of the directory
    */
   public FileDisk limitedTo(long bytes, LongSupplier clock) {
+    return limitedTo(bytes, root, clock);
+  }
+
+  /** The same for the files below {@code directory}, which contains this disk and maybe others. */
+  public FileDisk limitedTo(long bytes, Path directory, LongSupplier clock) {
     return bytes == 0
         ? this
-        : new FileDisk(root, reserveBytes, bytes, Optional.of(new DirectorySize(root, clock)));
+        : new FileDisk(
+            root, reserveBytes, bytes, Optional.of(new DirectorySize(directory, clock)), share);
+  }
+
+  /** The same disk beside others. Given the free bytes, {@code part} says how many it may use. */
+  public FileDisk sharing(LongUnaryOperator part) {
+    return new FileDisk(root, reserveBytes, limitBytes, size, part);
   }
 
   /** A power loss could otherwise drop the new directory with everything that was synced in it. */
@@ -176,7 +196,7 @@ public final class FileDisk implements Disk {
   @Override
   public long freeSpace() throws DiskException {
     long belowLimit = size.map(used -> limitBytes - used.bytes()).orElse(Long.MAX_VALUE);
-    return Math.max(0, Math.min(belowLimit, usableBytes() - reserveBytes));
+    return share.applyAsLong(Math.max(0, Math.min(belowLimit, usableBytes() - reserveBytes)));
   }
 
   /** Counts against the limit that {@code file} is about to be written up to {@code end}. */

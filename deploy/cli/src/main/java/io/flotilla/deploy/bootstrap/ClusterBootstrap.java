@@ -91,6 +91,7 @@ public final class ClusterBootstrap {
   /** Carries the plan out; the result is the id of the cluster, for printing. */
   public String carryOut(Plan plan) {
     SortedMap<Integer, HelloResponse> hellos = hellos(plan);
+    requireSeparateProcesses(hellos);
     List<Voter> voters = new ArrayList<>();
     hellos.forEach((id, hello) -> voters.add(voter(plan, id, hello)));
     String digest = digest(voters, plan);
@@ -152,6 +153,19 @@ public final class ClusterBootstrap {
           "node %d has no controller role; give it the role in node.roles and restart it", id);
     }
     return hello;
+  }
+
+  private static void requireSeparateProcesses(SortedMap<Integer, HelloResponse> hellos) {
+    Map<Integer, Integer> byProcess = new TreeMap<>();
+    hellos.forEach(
+        (id, hello) -> {
+          Integer other = byProcess.put(hello.getProcess() == 0 ? id : hello.getProcess(), id);
+          if (other != null) {
+            throw CommandFailure.usage(
+                "nodes %d and %d run in one process; name only one of them as a controller",
+                other, id);
+          }
+        });
   }
 
   private static Voter voter(Plan plan, int id, HelloResponse hello) {

@@ -7,6 +7,7 @@ import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.FlotillaCommand;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.config.ProcessConfig;
 import io.flotilla.deploy.view.Reasons;
 import io.flotilla.raft.ReplicaNumber;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,8 +68,8 @@ public final class CertsCommand extends FlotillaCommand {
       super(shell);
     }
 
-    /** Writes the certificate and returns the name of its files. */
-    abstract String issue() throws IOException;
+    /** Writes the certificates and returns the names of their files. */
+    abstract List<String> issue() throws IOException;
 
     final CertificateDirectory directory(int daysDefault) {
       int lifetime = days.orElse(daysDefault);
@@ -84,10 +86,14 @@ public final class CertsCommand extends FlotillaCommand {
     @Override
     public final Integer call() {
       try {
-        TlsFiles files = CertificateDirectory.files(dir, issue());
-        Instant end = endOf(files.cert());
-        shell().say("wrote %s and %s, valid until %s", files.cert(), files.key(), end);
-        if (!files.cert().equals(files.ca()) && end.equals(endOf(files.ca()))) {
+        boolean isCutShort = false;
+        for (String name : issue()) {
+          TlsFiles files = CertificateDirectory.files(dir, name);
+          Instant end = endOf(files.cert());
+          shell().say("wrote %s and %s, valid until %s", files.cert(), files.key(), end);
+          isCutShort |= !files.cert().equals(files.ca()) && end.equals(endOf(files.ca()));
+        }
+        if (isCutShort) {
           shell()
               .warn(
                   "the CA ends then, so no certificate of it lasts longer; replace the CA before");
@@ -107,12 +113,16 @@ public final class CertsCommand extends FlotillaCommand {
       super(shell);
     }
 
+    final boolean isDue(String name) {
+      return renew || !directory(LEAF_DAYS).has(name);
+    }
+
     final CertificateDirectory directoryFor(String name) {
       CertificateDirectory directory = directory(LEAF_DAYS);
       if (!directory.has(CertificateDirectory.CA)) {
         throw CommandFailure.usage("%s has no CA; run 'flotilla certs ca' first", dir());
       }
-      if (directory.has(name) && !renew) {
+      if (!isDue(name)) {
         throw CommandFailure.usage(
             "%s already has files for %s; --renew replaces them", dir(), name);
       }
@@ -127,13 +137,13 @@ public final class CertsCommand extends FlotillaCommand {
     }
 
     @Override
-    String issue() throws IOException {
+    List<String> issue() throws IOException {
       CertificateDirectory directory = directory(CA_DAYS);
       if (directory.has(CertificateDirectory.CA)) {
         throw CommandFailure.usage("%s already has a CA; choose another --dir", dir());
       }
       directory.createAuthority();
-      return CertificateDirectory.CA;
+      return List.of(CertificateDirectory.CA);
     }
   }
 
@@ -153,21 +163,48 @@ public final class CertsCommand extends FlotillaCommand {
         description = "Every name and IP address at which the node is reached.")
     private List<String> hosts = new ArrayList<>();
 
+    @Option(
+        names = "--count",
+        paramLabel = "N",
+        description = "Also make the missing ones for the nodes that node.count N adds.")
+    private int count = 1;
+
     ForNode(Shell shell) {
       super(shell);
     }
 
     @Override
-    String issue() throws IOException {
+    List<String> issue() throws IOException {
       if (node < 1 || node > ReplicaNumber.NODE_MAX) {
         throw CommandFailure.usage("a node id is 1 to %d, not %d", ReplicaNumber.NODE_MAX, node);
       }
       if (hosts.isEmpty()) {
         throw CommandFailure.usage("a node certificate needs at least one host");
       }
-      String name = CertificateDirectory.nameOf(node);
-      directoryFor(name).issueNode(node, hosts.stream().map(ForNode::host).toList());
-      return name;
+      List<String> checked = hosts.stream().map(ForNode::host).toList();
+      List<String> names = new ArrayList<>();
+      for (int id : ids()) {
+        String name = CertificateDirectory.nameOf(id);
+        directoryFor(name).issueNode(id, checked);
+        names.add(name);
+      }
+      return names;
+    }
+
+    /** A raised count keeps the certificates that exist, unless there is nothing else to do. */
+    private List<Integer> ids() {
+      if (count < 1
+          || count > ProcessConfig.NODES_MAX
+          || (count > 1 && node >= ProcessConfig.ID_STEP)) {
+        throw CommandFailure.usage(
+            "--count takes 1 to %d, with an ID below %d",
+            ProcessConfig.NODES_MAX, ProcessConfig.ID_STEP);
+      }
+      List<Integer> all =
+          IntStream.range(0, count).mapToObj(i -> node + i * ProcessConfig.ID_STEP).toList();
+      List<Integer> due =
+          all.stream().filter(id -> isDue(CertificateDirectory.nameOf(id))).toList();
+      return due.isEmpty() ? all : due;
     }
 
     private static String host(String typed) {
@@ -191,7 +228,7 @@ public final class CertsCommand extends FlotillaCommand {
     }
 
     @Override
-    String issue() throws IOException {
+    List<String> issue() throws IOException {
       // With its prefix, the name must fit the 64 characters of a common name.
       if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,58}")) {
         throw CommandFailure.usage(
@@ -201,7 +238,7 @@ public final class CertsCommand extends FlotillaCommand {
         throw CommandFailure.usage("'%s' is reserved for the files of the CA or a node", name);
       }
       directoryFor(name).issueUser(name);
-      return name;
+      return List.of(name);
     }
   }
 }

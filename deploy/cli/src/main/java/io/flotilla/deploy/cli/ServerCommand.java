@@ -9,7 +9,7 @@ import io.flotilla.deploy.config.ConfigException;
 import io.flotilla.deploy.config.ConfigReader;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.server.Logs;
-import io.flotilla.deploy.server.ServerNode;
+import io.flotilla.deploy.server.ServerProcess;
 import io.flotilla.deploy.server.ServiceNotifier;
 import io.flotilla.deploy.view.Reasons;
 import java.io.IOException;
@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs one node. */
+/** Runs the nodes of one configuration. */
 @Command(
     name = "server",
     description =
-        "Run one node until INT or TERM. Every key of the file can also be given by --set or as a"
-            + " variable: node.id is FLOTILLA_NODE_ID.")
+        "Run a node, or node.count of them, until INT or TERM. Every key of the file can also be"
+            + " given by --set or as a variable: node.id is FLOTILLA_NODE_ID.")
 final class ServerCommand extends FlotillaCommand {
   @Option(
       names = "--config",
@@ -54,30 +54,23 @@ final class ServerCommand extends FlotillaCommand {
 
   @Override
   public Integer call() {
-    ServerConfig config = config();
+    List<ServerConfig> nodes = configs();
+    ServerConfig config = nodes.get(0);
     Logs.to(config.dir().resolve("logs"), config.log(), logToStderr);
     CompletableFuture<String> end = new CompletableFuture<>();
-    try (ServerNode node = new ServerNode(config, end::complete);
-        SignalStop stop = new SignalStop(shell(), node::close)) {
+    try (ServerProcess process = new ServerProcess(nodes, end::complete);
+        SignalStop stop = new SignalStop(shell(), process::close)) {
       stop.armService();
       if (untilEndOfInput) {
         watchInput(end);
       }
-      node.start();
+      process.start();
       if (shell().env().containsKey("NOTIFY_SOCKET")) {
-        ServiceNotifier.start(node);
+        ServiceNotifier.start(process);
       }
       // The log has the addresses too, and a line of text would break a stream of JSON.
       if (!logToStderr || !config.log().isJson()) {
-        shell()
-            .say(
-                "node %d: clients %s, peers %s, admin %s://%s, log in %s",
-                config.node(),
-                config.listen().client(),
-                config.listen().peer(),
-                config.requiresTls() ? "https" : "http",
-                config.listen().admin(),
-                config.dir().resolve("logs"));
+        nodes.forEach(this::announce);
       }
       String reason = end.join();
       if (!reason.isEmpty()) {
@@ -89,9 +82,21 @@ final class ServerCommand extends FlotillaCommand {
     }
   }
 
-  private ServerConfig config() {
+  private void announce(ServerConfig node) {
+    shell()
+        .say(
+            "node %d: clients %s, peers %s, admin %s://%s, log in %s",
+            node.node(),
+            node.listen().client(),
+            node.listen().peer(),
+            node.requiresTls() ? "https" : "http",
+            node.listen().admin(),
+            node.process().first().dir().resolve("logs"));
+  }
+
+  private List<ServerConfig> configs() {
     try {
-      return ConfigReader.read(file, shell().env(), overrides, shell()::warn);
+      return ConfigReader.readNodes(file, shell().env(), overrides, shell()::warn);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", Reasons.of(wrong));
     }

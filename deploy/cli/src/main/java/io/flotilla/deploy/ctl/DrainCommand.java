@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     description =
         "Move every replica from NODE to other nodes, that of the controller too, and give it no"
-            + " new ones.")
+            + " new ones. The first node of a process stands for all its nodes.")
 final class DrainCommand extends WaitingCommand {
   @Option(names = "--undo", description = "Allow replicas on NODE again.")
   private boolean undo;
@@ -41,7 +41,7 @@ final class DrainCommand extends WaitingCommand {
 
   private long left(FlotillaClient client) {
     return await(client.admin().nodes()).getNodesList().stream()
-        .filter(each -> each.getNode().getNode() == node)
+        .filter(each -> each.getNode().getNode() == node || each.getProcess() == node)
         .mapToLong(each -> each.getGroupsCount() + (each.getController() ? 1 : 0))
         .sum();
   }

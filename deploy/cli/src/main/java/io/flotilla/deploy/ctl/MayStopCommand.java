@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "may-stop",
     description =
-        "Exit with 0 if every group keeps a majority of ready, caught-up voters without NODE, and"
-            + " with 1 if not. Changes nothing.")
+        "Exit with 0 if every group keeps a majority of ready, caught-up voters without the process"
+            + " of NODE, and with 1 if not. Changes nothing.")
 final class MayStopCommand extends ClientCommand {
   private static final long PAUSE_MILLIS = 500;
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -81,8 +82,9 @@ public final class DoctorCommand extends TlsCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Optional<ServerConfig> server = server();
-    ports(server);
+    List<ServerConfig> nodes = nodes();
+    Optional<ServerConfig> server = nodes.stream().findFirst();
+    ports(nodes);
     clock();
     files();
     mappings(server);
@@ -93,28 +95,26 @@ public final class DoctorCommand extends TlsCommand {
     return isHealthy ? Exit.DONE : Exit.NO;
   }
 
-  private Optional<ServerConfig> server() {
+  private List<ServerConfig> nodes() {
     if (config.isEmpty()) {
-      return Optional.empty();
+      return List.of();
     }
     try {
-      return Optional.of(ConfigReader.read(config.get(), shell().env(), List.of(), shell()::warn));
+      return ConfigReader.readNodes(config.get(), shell().env(), List.of(), shell()::warn);
     } catch (ConfigException wrong) {
       throw CommandFailure.usage("%s", Reasons.of(wrong));
     }
   }
 
-  private void ports(Optional<ServerConfig> server) {
+  private void ports(List<ServerConfig> nodes) {
     List<HostPort> wanted =
-        server
-            .map(
-                found ->
-                    List.of(found.listen().client(), found.listen().peer(), found.listen().admin()))
-            .orElse(
-                List.of(
-                    new HostPort("127.0.0.1", 7101),
-                    new HostPort("127.0.0.1", 7301),
-                    new HostPort("127.0.0.1", 7201)));
+        nodes.isEmpty()
+            ? Stream.of(7101, 7301, 7201).map(port -> new HostPort("127.0.0.1", port)).toList()
+            : nodes.stream()
+                .map(ServerConfig::listen)
+                .flatMap(own -> Stream.of(own.client(), own.peer(), own.admin()))
+                .distinct()
+                .toList();
     for (HostPort port : wanted) {
       try (ServerSocket probe = new ServerSocket()) {
         probe.setReuseAddress(true);

@@ -60,8 +60,10 @@ final class ExtremeSettingsTest {
         values.put(key.get("key").asText(), key.get(end).asText());
       }
     }
-    // The certificate names the id, the volume bounds the reserve, and level 1 has no placement.
-    List.of("node.id", "limits.disk-reserve", "upgrade.feature-level").forEach(values::remove);
+    // The certificate names the id, the volume bounds the reserve, the heap bounds the count,
+    // and level 1 has no placement.
+    List.of("node.id", "node.count", "limits.disk-reserve", "upgrade.feature-level")
+        .forEach(values::remove);
     values.compute("raft.election", (key, at) -> end.equals("least") ? at + "-4us" : "9999d-" + at);
     List<String> settings = new ArrayList<>();
     values.forEach((key, at) -> settings.add(key + "=" + at));

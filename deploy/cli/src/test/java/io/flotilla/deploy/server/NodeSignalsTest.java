@@ -84,11 +84,11 @@ final class NodeSignalsTest {
     ServerConfig config = config(1);
     Logs.to(dir.resolve("logs"), config.log(), true);
     try (ServerNode first = started(config)) {
-      assertThat(first.awaitsInit()).isTrue();
+      assertThat(first.isEmpty() && first.knowsNoCluster()).isTrue();
       init(config);
       // The wrong name keeps it empty, like a node with a new disk that has not registered yet.
       try (ServerNode empty = started(config(2, "cluster=other"))) {
-        assertThat(empty.awaitsInit()).isFalse();
+        assertThat(empty.knowsNoCluster()).isFalse();
       }
     }
 

@@ -28,6 +28,7 @@ public record Bounds(String least, String greatest, String advice) {
     return Optional.ofNullable(
         switch (key) {
           case NODE_ID -> new Bounds("1", Integer.toString(ReplicaNumber.NODE_MAX));
+          case NODE_COUNT -> new Bounds("1", Integer.toString(ProcessConfig.NODES_MAX));
           case HEARTBEAT -> new Bounds("1us", "1h");
           // A leader waits ten timeouts for a silent member, and that must fit a long.
           case ELECTION -> new Bounds("3us", "10000d");

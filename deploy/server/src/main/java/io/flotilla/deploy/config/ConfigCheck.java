@@ -9,8 +9,6 @@ import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
 import io.flotilla.shardkv.history.HistoryLimits;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,26 +35,55 @@ final class ConfigCheck {
 
   private final Settings settings;
 
-  ConfigCheck(Settings settings) {
+  private final ProcessConfig process;
+
+  /** The node's place in its process, from 0. Its ports are higher by that much. */
+  private final int place;
+
+  /** By port, the setting that has claimed it. All nodes of the process share this. */
+  private final Map<Integer, String> taken;
+
+  private ConfigCheck(
+      Settings settings, ProcessConfig process, int place, Map<Integer, String> taken) {
     this.settings = settings;
+    this.process = process;
+    this.place = place;
+    this.taken = taken;
   }
 
-  ServerConfig config() throws ConfigException {
-    int node = settings.number(Keys.NODE_ID, settings.need(Keys.NODE_ID));
-    Path dir = dir(settings.need(Keys.NODE_DIR));
+  /** The configuration of each node of the process, in its order. */
+  static List<ServerConfig> nodes(Settings settings) throws ConfigException {
+    ProcessConfig process = ProcessConfig.read(settings);
+    Map<Integer, String> taken = new TreeMap<>();
+    List<ServerConfig> nodes = new ArrayList<>();
+    for (int place = 0; place < process.nodes().size(); place++) {
+      nodes.add(new ConfigCheck(settings, process, place, taken).config());
+    }
+    return List.copyOf(nodes);
+  }
+
+  private ServerConfig config() throws ConfigException {
+    int node = process.nodes().get(place).id();
+    Path dir = process.nodes().get(place).dir();
     Map<Integer, HostPort> controllers = controllers();
-    List<Role> roles = roles(controllers.isEmpty() || controllers.containsKey(node));
-    requireMatch(node, roles, controllers);
-    Optional<TlsConfig> tls = TlsConfig.read(settings);
+    List<Role> roles =
+        place == 0
+            ? roles(controllers.isEmpty() || controllers.containsKey(node))
+            : usualRoles(controllers.containsKey(node));
+    Optional<TlsConfig> tls = TlsConfig.read(settings, node, process.nodes().size());
     boolean mayBePublic =
         settings.flag(Keys.INSECURE) || tls.filter(TlsConfig::isRequired).isPresent();
-    Map<Integer, Keys> taken = new TreeMap<>();
-    Listen listen = listen(taken, mayBePublic);
+    Listen listen = listen(mayBePublic);
     Advertised advertised =
         new Advertised(
             advertised(Keys.ADVERTISE_CLIENT, listen.client()),
             advertised(Keys.ADVERTISE_PEER, listen.peer()),
             adminHosts());
+    if (place == 0) {
+      requireMatch(node, roles, controllers);
+    } else {
+      adaptToSibling(controllers, node, HostPort.parse(advertised.client()));
+    }
     if (tls.isPresent()) {
       tls.get().check(node, advertised.hosts());
     }
@@ -64,13 +91,14 @@ final class ConfigCheck {
         settings.name(Keys.CLUSTER),
         node,
         dir,
+        process,
         zone(),
         roles,
         settings.find(Keys.COMPRESSION).isEmpty() || settings.flag(Keys.COMPRESSION),
         listen,
         tls,
         advertised,
-        redis(advertised, roles, taken, mayBePublic),
+        redis(advertised, roles, mayBePublic),
         controllers,
         placement(),
         users(),
@@ -86,10 +114,12 @@ final class ConfigCheck {
 
   private HistoryLimits feedHistory() throws ConfigException {
     long bytes = settings.bytes(Keys.FEED_HISTORY_SIZE, 0);
-    if (bytes > 0 && bytes < FEED_HISTORY_BYTES_MIN) {
+    if (bytes > 0 && bytes / process.nodes().size() < FEED_HISTORY_BYTES_MIN) {
       throw settings
           .need(Keys.FEED_HISTORY_SIZE)
-          .wrong("'feed.history-size' must be at least 16MiB, or 0B to turn it off");
+          .wrong(
+              "'feed.history-size' must be at least %dMiB, or 0B to turn it off",
+              least(FEED_HISTORY_BYTES_MIN));
     }
     return new HistoryLimits(
         bytes, Duration.ofNanos(settings.nanos(Keys.FEED_HISTORY_AGE, FEED_HISTORY_NANOS_DEFAULT)));
@@ -97,12 +127,19 @@ final class ConfigCheck {
 
   private long diskBytes() throws ConfigException {
     long bytes = settings.bytes(Keys.DISK, 0);
-    if (bytes != 0 && bytes < DISK_BYTES_MIN) {
+    if (bytes != 0 && bytes / process.nodes().size() < DISK_BYTES_MIN) {
       throw settings
           .need(Keys.DISK)
-          .wrong("'limits.disk' must be at least 256MiB, or 0B for the whole volume");
+          .wrong(
+              "'limits.disk' must be at least %dMiB, or 0B for the whole volume",
+              least(DISK_BYTES_MIN));
     }
     return bytes;
+  }
+
+  /** What the process needs in MiB if each of its nodes needs {@code bytes}. */
+  private long least(long bytes) {
+    return (bytes >> 20) * process.nodes().size();
   }
 
   private UsersConfig users() throws ConfigException {
@@ -125,7 +162,7 @@ final class ConfigCheck {
   private long diskReserve(Path dir) throws ConfigException {
     long reserve = settings.bytes(Keys.DISK_RESERVE, DISK_RESERVE_DEFAULT);
     Optional<Setting> found = settings.find(Keys.DISK_RESERVE);
-    long volume = existing(dir).toFile().getTotalSpace();
+    long volume = DataDirectory.existing(dir).toFile().getTotalSpace();
     if (found.isPresent() && volume > 0 && reserve >= volume) {
       throw found
           .get()
@@ -149,52 +186,14 @@ final class ConfigCheck {
     return new PlacementConfig(isAuto, replaceAfter, host, groupBytes);
   }
 
-  private static Path dir(Setting found) throws ConfigException {
-    if (found.text().isBlank()) {
-      throw found.wrong("'node.dir' is empty");
-    }
-    Path dir = path(found);
-    if (!dir.isAbsolute()) {
-      throw found.wrong("'node.dir' must be an absolute path, not '%s'", dir);
-    }
-    if (Files.isSymbolicLink(dir)) {
-      throw found.wrong("'node.dir' %s is a symbolic link; name the directory itself", dir);
-    }
-    if (Files.exists(dir) && !Files.isDirectory(dir)) {
-      throw found.wrong("'node.dir' %s is not a directory", dir);
-    }
-    if (!Files.isWritable(existing(dir))) {
-      throw found.wrong("'node.dir' %s is not writable", dir);
-    }
-    return dir;
-  }
-
-  /** The directory, or its nearest parent that exists. */
-  private static Path existing(Path dir) {
-    Path existing = dir;
-    while (!Files.exists(existing)) {
-      existing = Optional.ofNullable(existing.getParent()).orElse(Path.of("/"));
-    }
-    return existing;
-  }
-
-  private static Path path(Setting found) throws ConfigException {
-    try {
-      Path path = Path.of(found.text());
-      // The JVM replaces bytes of a variable that it cannot decode: that is another directory.
-      if (found.text().contains("\ufffd") && !Files.exists(path)) {
-        throw found.wrong("'node.dir' has bytes that are not UTF-8");
-      }
-      return path;
-    } catch (InvalidPathException invalid) {
-      throw found.wrong("'node.dir' must be a path in UTF-8: %s", invalid.getReason());
-    }
+  private static List<Role> usualRoles(boolean isListed) {
+    return isListed ? List.of(Role.CONTROLLER, Role.DATA) : List.of(Role.DATA);
   }
 
   private List<Role> roles(boolean isListed) throws ConfigException {
     Optional<Setting> found = settings.find(Keys.NODE_ROLES);
     if (found.isEmpty()) {
-      return isListed ? List.of(Role.CONTROLLER, Role.DATA) : List.of(Role.DATA);
+      return usualRoles(isListed);
     }
     List<Role> roles = new ArrayList<>();
     for (String name : settings.list(Keys.NODE_ROLES)) {
@@ -215,30 +214,31 @@ final class ConfigCheck {
     return roles;
   }
 
-  private Listen listen(Map<Integer, Keys> taken, boolean mayBePublic) throws ConfigException {
+  private Listen listen(boolean mayBePublic) throws ConfigException {
     Listen listen =
         new Listen(
-            settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT),
-            settings.address(Keys.LISTEN_PEER, PEER_DEFAULT),
-            settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT),
+            settings.address(Keys.LISTEN_CLIENT, CLIENT_DEFAULT, place),
+            settings.address(Keys.LISTEN_PEER, PEER_DEFAULT, place),
+            settings.address(Keys.LISTEN_ADMIN, ADMIN_DEFAULT, 0),
             loginLimits(),
             settings.find(Keys.REFLECTION).isEmpty() || settings.flag(Keys.REFLECTION));
-    claim(taken, Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
-    claim(taken, Keys.LISTEN_PEER, listen.peer(), mayBePublic);
-    claim(taken, Keys.LISTEN_ADMIN, listen.admin(), mayBePublic);
+    claim(Keys.LISTEN_CLIENT, listen.client(), mayBePublic);
+    claim(Keys.LISTEN_PEER, listen.peer(), mayBePublic);
+    if (place == 0) {
+      claim(Keys.LISTEN_ADMIN, listen.admin(), mayBePublic);
+    }
     return listen;
   }
 
-  private RedisConfig redis(
-      Advertised advertised, List<Role> roles, Map<Integer, Keys> taken, boolean mayBePublic)
+  private RedisConfig redis(Advertised advertised, List<Role> roles, boolean mayBePublic)
       throws ConfigException {
     String host = HostPort.parse(advertised.client()).host();
-    RedisConfig redis = RedisConfig.read(settings, host, roles.contains(Role.DATA));
+    RedisConfig redis = RedisConfig.read(settings, host, roles.contains(Role.DATA), place);
     if (redis.single().isPresent()) {
-      claim(taken, Keys.LISTEN_REDIS, redis.single().get(), mayBePublic);
+      claim(Keys.LISTEN_REDIS, redis.single().get(), mayBePublic);
     }
     if (redis.cluster().isPresent()) {
-      claim(taken, Keys.LISTEN_REDIS_CLUSTER, redis.cluster().get(), mayBePublic);
+      claim(Keys.LISTEN_REDIS_CLUSTER, redis.cluster().get(), mayBePublic);
     }
     return redis;
   }
@@ -251,13 +251,14 @@ final class ConfigCheck {
         settings.nanos(Keys.LOGIN_TIMEOUT, usual.timeoutNanos()));
   }
 
-  private void claim(Map<Integer, Keys> taken, Keys key, HostPort address, boolean mayBePublic)
-      throws ConfigException {
+  private void claim(Keys key, HostPort address, boolean mayBePublic) throws ConfigException {
     String where = settings.find(key).map(Setting::where).orElse("default");
-    Keys other = taken.putIfAbsent(address.port(), key);
+    String name =
+        "'" + key.path() + "'" + (place == 0 ? "" : " of node " + process.nodes().get(place).id());
+    String other = taken.putIfAbsent(address.port(), name);
     if (other != null) {
       throw new ConfigException(
-          where + ": '" + key.path() + "' and '" + other.path() + "' share port " + address.port());
+          where + ": " + name + " and " + other + " share port " + address.port());
     }
     if (!address.isLoopback() && !mayBePublic) {
       throw new ConfigException(
@@ -284,7 +285,8 @@ final class ConfigCheck {
   }
 
   private String advertised(Keys key, HostPort listen) throws ConfigException {
-    HostPort address = settings.address(key, listen);
+    HostPort address =
+        settings.find(key).isPresent() ? settings.address(key, listen, place) : listen;
     if (address.isEveryAddress()) {
       throw new ConfigException(
           settings.find(key).map(Setting::where).orElse("default")
@@ -316,6 +318,22 @@ final class ConfigCheck {
       }
     }
     return controllers;
+  }
+
+  /** A sibling finds its cluster through the first node if no controller is listed. */
+  private void adaptToSibling(Map<Integer, HostPort> controllers, int node, HostPort own)
+      throws ConfigException {
+    if (controllers.isEmpty()) {
+      controllers.put(process.first().id(), new HostPort(own.host(), own.port() - place));
+    }
+    int listed = controllers.getOrDefault(node, own).port();
+    if (listed != own.port()) {
+      throw settings
+          .need(Keys.CONTROLLERS)
+          .wrong(
+              "node %d has port %d in this process, not %d; correct 'controllers' on every machine",
+              node, own.port(), listed);
+    }
   }
 
   private void requireMatch(int node, List<Role> roles, Map<Integer, HostPort> controllers)

@@ -15,21 +15,28 @@ import java.util.function.Consumer;
 public final class ConfigReader {
   private ConfigReader() {}
 
-  /** The configuration in {@code file}, without warnings. */
+  /** The configuration of the first node in {@code file}, without warnings. */
   public static ServerConfig read(Path file, Map<String, String> env, List<String> overrides)
       throws ConfigException {
     return read(file, env, overrides, warning -> {});
   }
 
+  /** The first of {@link #readNodes}. */
+  public static ServerConfig read(
+      Path file, Map<String, String> env, List<String> overrides, Consumer<String> warnings)
+      throws ConfigException {
+    return readNodes(file, env, overrides, warnings).get(0);
+  }
+
   /**
-   * The configuration in {@code file}.
+   * The configuration of each node of the process that {@code file} describes.
    *
    * @param env the environment
    * @param overrides {@code key=value}, later ones win
    * @param warnings receives a line for each variable that is ignored, and for unwise timing
    * @throws ConfigException with one line for the operator
    */
-  public static ServerConfig read(
+  public static List<ServerConfig> readNodes(
       Path file, Map<String, String> env, List<String> overrides, Consumer<String> warnings)
       throws ConfigException {
     Map<Keys, Setting> settings = new EnumMap<>(Keys.class);
@@ -38,9 +45,9 @@ public final class ConfigReader {
     for (String override : overrides) {
       override(settings, override);
     }
-    ServerConfig config = new ConfigCheck(new Settings(file.toString(), settings)).config();
-    RaftSettings.doubt(config.raft()).ifPresent(warnings);
-    return config;
+    List<ServerConfig> nodes = ConfigCheck.nodes(new Settings(file.toString(), settings));
+    RaftSettings.doubt(nodes.get(0).raft()).ifPresent(warnings);
+    return nodes;
   }
 
   private static void override(Map<Keys, Setting> settings, String override)

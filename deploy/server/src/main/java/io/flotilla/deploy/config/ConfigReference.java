@@ -44,6 +44,9 @@ public final class ConfigReference {
       case CLUSTER -> config.cluster();
       case NODE_ID -> config.node();
       case NODE_DIR -> config.dir();
+      case NODE_COUNT -> config.process().nodes().size();
+      case NODE_SIBLINGS ->
+          config.process().nodes().stream().filter(each -> each.id() != config.node()).toList();
       case NODE_ZONE -> config.zone();
       case NODE_HOST -> config.placement().host();
       case NODE_ROLES -> config.roles().toString().toLowerCase(Locale.ROOT);

@@ -24,6 +24,17 @@ public enum Keys {
       Kind.TEXT,
       "(required)",
       "The absolute path of the data directory. Logs go to `logs` in it."),
+  NODE_COUNT(
+      "node.count",
+      Kind.NUMBER,
+      "(1 and node.siblings)",
+      "How many nodes this process runs. Further nodes get `node.id` plus 1000, 2000 and so on,"
+          + " and the next ports."),
+  NODE_SIBLINGS(
+      "node.siblings",
+      Kind.LIST,
+      "[]",
+      "Further nodes of this process that have ids of their own, each as `id` or `id=directory`."),
   NODE_ZONE("node.zone", Kind.TEXT, "(none)", "The rack or availability zone of the node."),
   NODE_HOST(
       "node.host",
@@ -162,7 +173,7 @@ public enum Keys {
       "feed.history-size",
       Kind.SIZE,
       "0B",
-      "The changes that a node keeps on disk, so that feeds and watches resume after long pauses"
+      "The changes that a process keeps on disk, so that feeds and watches resume after long pauses"
           + " and restarts. `0B` turns that off and deletes them."),
   FEED_HISTORY_AGE(
       "feed.history-age", Kind.DURATION, "24h", "How long a node keeps a change on disk."),
@@ -203,8 +214,8 @@ public enum Keys {
       "tls.cert",
       Kind.TEXT,
       "(none)",
-      "The absolute path of the node's certificate. The three files turn TLS on, and are reloaded"
-          + " when they change."),
+      "The absolute path of the node's certificate, in which `{id}` stands for its id. The three"
+          + " files turn TLS on, and are reloaded when they change."),
   TLS_KEY("tls.key", Kind.TEXT, "(none)", "The path of its private key."),
   TLS_CA("tls.ca", Kind.TEXT, "(none)", "The path of the trusted CA certificates."),
   TLS_MODE(

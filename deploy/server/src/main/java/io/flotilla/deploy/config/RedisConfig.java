@@ -17,13 +17,15 @@ public record RedisConfig(
   /**
    * @param clientHost the advertised host of the client port
    * @param holdsData if false, the port stays off, so that all nodes can share one file
+   * @param place of the node in its process
    */
-  static RedisConfig read(Settings settings, String clientHost, boolean holdsData)
+  static RedisConfig read(Settings settings, String clientHost, boolean holdsData, int place)
       throws ConfigException {
-    Optional<HostPort> single = address(settings, Keys.LISTEN_REDIS).filter(any -> holdsData);
+    Optional<HostPort> single =
+        address(settings, Keys.LISTEN_REDIS, place).filter(any -> holdsData);
     Optional<HostPort> cluster =
-        address(settings, Keys.LISTEN_REDIS_CLUSTER).filter(any -> holdsData);
-    Optional<HostPort> advertised = address(settings, Keys.ADVERTISE_REDIS_CLUSTER);
+        address(settings, Keys.LISTEN_REDIS_CLUSTER, place).filter(any -> holdsData);
+    Optional<HostPort> advertised = address(settings, Keys.ADVERTISE_REDIS_CLUSTER, place);
     if (advertised.filter(HostPort::isEveryAddress).isPresent()) {
       throw settings
           .need(Keys.ADVERTISE_REDIS_CLUSTER)
@@ -43,12 +45,12 @@ public record RedisConfig(
     return Stream.concat(single.stream(), cluster.stream());
   }
 
-  private static Optional<HostPort> address(Settings settings, Keys key) throws ConfigException {
+  private static Optional<HostPort> address(Settings settings, Keys key, int place)
+      throws ConfigException {
     // The word lets a variable switch off what a package's file has switched on.
     if (settings.text(key, "off").equals("off")) {
       return Optional.empty();
     }
-    Setting found = settings.need(key);
-    return Optional.of(Settings.address(found, found.text()));
+    return Optional.of(settings.address(key, place));
   }
 }

@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A server's configuration, as validated by {@link ConfigReader}.
+ * A node's configuration, as validated by {@link ConfigReader}.
  *
  * @param cluster name of its cluster; empty if any will do
  * @param node its id, at least 1
  * @param dir its data directory, absolute
+ * @param process the nodes that run in one process with it, including itself
  * @param zone its rack or availability zone; may be empty
  * @param roles controller, data or both
  * @param compresses whether it compresses new tables
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes memory for the recent changes that watches read
- * @param feedHistory the bounds of the changes that it keeps on disk
+ * @param feedHistory the bounds of the changes that its process keeps on disk
  * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
@@ -41,6 +42,7 @@ public record ServerConfig(
     String cluster,
     int node,
     Path dir,
+    ProcessConfig process,
     String zone,
     List<Role> roles,
     boolean compresses,

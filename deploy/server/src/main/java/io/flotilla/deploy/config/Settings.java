@@ -88,9 +88,17 @@ final class Settings {
     return inner.isEmpty() ? List.of() : List.of(inner.split("\\s*,\\s*", -1));
   }
 
-  HostPort address(Keys key, HostPort fallback) throws ConfigException {
-    Optional<Setting> found = find(key);
-    return found.isPresent() ? address(found.get(), found.get().text()) : fallback;
+  /** The address of the node at this place in its process. */
+  HostPort address(Keys key, HostPort fallback, int place) throws ConfigException {
+    return find(key).isPresent()
+        ? address(key, place)
+        : new HostPort(fallback.host(), fallback.port() + place);
+  }
+
+  HostPort address(Keys key, int place) throws ConfigException {
+    Setting found = need(key);
+    HostPort first = address(found, found.text());
+    return address(found, first.host() + ":" + (first.port() + place));
   }
 
   static HostPort address(Setting found, String text) throws ConfigException {

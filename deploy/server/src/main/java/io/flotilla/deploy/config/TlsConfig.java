@@ -17,10 +17,15 @@ import java.util.Optional;
 public record TlsConfig(TlsFiles files, boolean isRequired) {
   private static final String REQUIRED = "required";
   private static final String BOTH = "both";
+  private static final String ID = "{id}";
   private static final List<Keys> FILES = List.of(Keys.TLS_CA, Keys.TLS_CERT, Keys.TLS_KEY);
 
-  /** Empty if no key of the section is set. */
-  static Optional<TlsConfig> read(Settings settings) throws ConfigException {
+  /**
+   * Empty if no key of the section is set.
+   *
+   * @param nodes how many the process runs
+   */
+  static Optional<TlsConfig> read(Settings settings, int node, int nodes) throws ConfigException {
     Optional<Setting> any =
         FILES.stream()
             .flatMap(key -> settings.find(key).stream())
@@ -41,11 +46,17 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
             .wrong("TLS needs tls.ca, tls.cert and tls.key; '%s' is missing", key.path());
       }
     }
+    if (nodes > 1 && !settings.text(Keys.TLS_CERT, "").contains(ID)) {
+      throw settings
+          .need(Keys.TLS_CERT)
+          .wrong(
+              "each node has its own certificate; write {id} in 'tls.cert' and 'tls.key', as in /etc/flotilla/node{id}.crt");
+    }
     TlsFiles files =
         new TlsFiles(
-            path(settings, Keys.TLS_CA),
-            path(settings, Keys.TLS_CERT),
-            path(settings, Keys.TLS_KEY));
+            path(settings, Keys.TLS_CA, node),
+            path(settings, Keys.TLS_CERT, node),
+            path(settings, Keys.TLS_KEY, node));
     return Optional.of(new TlsConfig(files, mode.equals(REQUIRED)));
   }
 
@@ -63,13 +74,13 @@ public record TlsConfig(TlsFiles files, boolean isRequired) {
   }
 
   /** The messages do not quote the value, which may be a pasted key. */
-  private static Path path(Settings settings, Keys key) throws ConfigException {
+  private static Path path(Settings settings, Keys key, int node) throws ConfigException {
     Setting found = settings.need(key);
     if (!found.text().startsWith("/")) {
       throw found.wrong("'%s' must be the absolute path of a file", key.path());
     }
     try {
-      return Path.of(found.text());
+      return Path.of(found.text().replace(ID, Integer.toString(node)));
     } catch (InvalidPathException invalid) {
       throw found.wrong("'%s' must be a path in UTF-8: %s", key.path(), invalid.getReason());
     }

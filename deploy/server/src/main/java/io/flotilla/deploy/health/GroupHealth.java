@@ -78,14 +78,16 @@ final class GroupHealth {
   }
 
   /**
-   * Whether {@code node} votes, and no other voter could lead a majority without it at once.
+   * Whether one of the {@code stopping} nodes votes, and no other voter could lead a majority
+   * without them at once.
    *
    * @param commit the index that a voter must hold to count
    */
-  boolean needs(int node, long commit) {
-    Predicate<Integer> stays = voter -> ReplicaNumber.node(voter) != node && isFit(voter, commit);
+  boolean needs(Set<Integer> stopping, long commit) {
+    Predicate<Integer> stays =
+        voter -> !stopping.contains(ReplicaNumber.node(voter)) && isFit(voter, commit);
     Membership members = members();
-    return nodesOf(voter -> true).contains(node)
+    return nodesOf(voter -> true).stream().anyMatch(stopping::contains)
         && members.electorate().stream()
             .filter(stays)
             .noneMatch(

@@ -38,6 +38,18 @@ public record NodeReports(Map<String, NodeHealth> byAddress, Set<String> outdate
     return addresses;
   }
 
+  /** The node, and those that have reported to run in the same process. */
+  public Set<Integer> processOf(int node) {
+    Map<Integer, Integer> firsts = new TreeMap<>();
+    for (NodeHealth report : byAddress.values()) {
+      firsts.put(
+          report.getNode(), report.getProcess() == 0 ? report.getNode() : report.getProcess());
+    }
+    int first = firsts.computeIfAbsent(node, silent -> silent);
+    firsts.values().removeIf(each -> each != first);
+    return firsts.keySet();
+  }
+
   /** The reports by node id. */
   public SortedMap<Integer, NodeHealth> byNode() {
     SortedMap<Integer, NodeHealth> reports = new TreeMap<>();

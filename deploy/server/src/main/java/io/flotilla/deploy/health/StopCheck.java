@@ -5,12 +5,13 @@ import io.flotilla.internal.v1.NodeHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides whether every group keeps a majority if one node stops now. Pure.
+ * Decides whether every group keeps a majority if the process of a node stops now. Pure.
  *
  * <p>It takes two rounds of reports, because the nodes answer at different moments. A replica has
  * caught up if it holds in the second round what was committed in the first.
@@ -24,11 +25,12 @@ public final class StopCheck {
     new ClusterHealth(earlier)
         .groups()
         .forEach(group -> committed.put(group.gid(), group.commit()));
+    Set<Integer> stopping = now.processOf(node);
     List<GroupHealth> needing = new ArrayList<>();
     SortedSet<Integer> absent = new TreeSet<>();
     for (GroupHealth group : new ClusterHealth(now).groups()) {
       long commit = committed.getOrDefault(group.gid(), group.commit());
-      if (group.needs(node, commit)) {
+      if (group.needs(stopping, commit)) {
         needing.add(group);
         absent.addAll(group.unfit(commit));
       }
@@ -36,7 +38,7 @@ public final class StopCheck {
     if (needing.isEmpty()) {
       return now.topology().getGroupsCount() == 0 ? "no node that answers is initialized" : "";
     }
-    absent.remove(node);
+    absent.removeAll(stopping);
     List<String> parts = new ArrayList<>();
     parts.add(names(needing) + " would have no majority");
     absent.forEach(other -> parts.add("node " + other + " " + faultOf(other, now)));

@@ -11,9 +11,11 @@ import java.lang.management.ManagementFactory;
 final class ClientBudget {
   private ClientBudget() {}
 
-  static PortBudget start(EventLoop loop, PrometheusRegistry registry) {
+  /** The {@code nodes} of the process get equal parts of its heap and its open files. */
+  static PortBudget start(EventLoop loop, PrometheusRegistry registry, int nodes) {
     PortBudget budget =
-        new PortBudget(PortLimits.of(Runtime.getRuntime().maxMemory(), openFilesMax()));
+        new PortBudget(
+            PortLimits.of(Runtime.getRuntime().maxMemory() / nodes, openFilesMax() / nodes));
     SystemMetrics.gauge(
         registry,
         "flotilla_port_client_connections",

@@ -17,8 +17,12 @@ final class EventCopies implements Consumer<String>, AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 1;
 
   /** A slow disk or reader must not stall the node's loop. */
-  private final ThreadPoolExecutor writer =
-      Workers.bounded("flotilla-events", 1, WAITING_LINES_MAX);
+  private final ThreadPoolExecutor writer;
+
+  /** The name of the thread says in each line which node speaks. */
+  EventCopies(int node) {
+    this.writer = Workers.bounded("flotilla-" + node + "-events", 1, WAITING_LINES_MAX);
+  }
 
   @Override
   public void accept(String line) {

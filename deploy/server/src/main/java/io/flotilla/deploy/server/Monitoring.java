@@ -38,7 +38,7 @@ final class Monitoring implements AutoCloseable {
   private final Path logs;
   private final LineLog eventFile;
   private final LineLog slowFile;
-  private final EventCopies copies = new EventCopies();
+  private final EventCopies copies;
   private final RunMark mark;
   private final ProcessFacts process;
   private final EventLog events;
@@ -51,6 +51,7 @@ final class Monitoring implements AutoCloseable {
   Monitoring(ServerConfig config, PrometheusMeter meter, Tls tls) {
     this.config = config;
     this.logs = config.dir().resolve("logs");
+    this.copies = new EventCopies(config.node());
     this.eventFile = new LineLog(logs, "events");
     this.slowFile = new LineLog(logs, "slow");
     this.events = new EventLog(InstantSource.system(), history(logs), copies.andThen(eventFile));
@@ -143,10 +144,12 @@ final class Monitoring implements AutoCloseable {
   }
 
   private NodeHealth report(long knownMapVersion) {
+    int first = config.process().first().id();
     return monitor
         .map(running -> running.report(knownMapVersion))
         .orElseGet(this::reportWithoutRoles)
         .setNode(config.node())
+        .setProcess(first == config.node() ? 0 : first)
         .setNotReady(notReady())
         .build();
   }

@@ -66,6 +66,7 @@ public final class ServerNode implements AutoCloseable {
 
   private final ServerConfig config;
   private final Tls tls;
+  private final SharedDisks disks;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final MethodRouter router;
@@ -89,12 +90,17 @@ public final class ServerNode implements AutoCloseable {
   private volatile String defect = "";
 
   /**
-   * Creates a node without starting it.
+   * Creates the only node of a process without starting it.
    *
    * @param onDeath receives the reason if the running node fails; it then needs a restart
    */
   public ServerNode(ServerConfig config, Consumer<String> onDeath) {
+    this(config, new SharedDisks(), onDeath);
+  }
+
+  ServerNode(ServerConfig config, SharedDisks disks, Consumer<String> onDeath) {
     this.config = config;
+    this.disks = disks;
     this.tls =
         config
             .tls()
@@ -151,6 +157,11 @@ public final class ServerNode implements AutoCloseable {
    * @throws IOException with one line for the operator; nothing is left open
    */
   public void start() throws IOException {
+    startWithoutAdmin();
+    openAdmin(registry, new AdminPort.Health(this::defect, this::notReady));
+  }
+
+  void startWithoutAdmin() throws IOException {
     try {
       begin();
       String problem = accepted.get();
@@ -169,6 +180,22 @@ public final class ServerNode implements AutoCloseable {
       Thread.currentThread().interrupt();
       close();
       throw new IOException("interrupted", stop);
+    }
+  }
+
+  /** Opens the admin port of the process. It closes with this node, which closes if this fails. */
+  synchronized void openAdmin(PrometheusRegistry metrics, AdminPort.Health health)
+      throws IOException {
+    AdminLogin login = new AdminLogin(tls, logins, this::areUsersCurrent);
+    AdminPort.Protection protection =
+        new AdminPort.Protection(tls, security.guard("admin"), login, config.adminHosts());
+    try {
+      open(
+          AdminPort.open(
+              config.listen().admin(), metrics, health, config.advertised().client(), protection));
+    } catch (IOException taken) {
+      close();
+      throw taken;
     }
   }
 
@@ -220,14 +247,26 @@ public final class ServerNode implements AutoCloseable {
     return monitoring.notReady();
   }
 
-  /**
-   * Whether this node is empty and no configured controller has a cluster that could refill it. It
-   * asks them and waits. Any thread.
-   */
-  boolean awaitsInit() {
-    if (!isNew || isServing) {
-      return false;
-    }
+  int id() {
+    return config.node();
+  }
+
+  PrometheusRegistry metrics() {
+    return registry;
+  }
+
+  /** The answer of {@code /livez}: why the node has failed; empty if it has not. Any thread. */
+  String defect() {
+    return defect;
+  }
+
+  /** Whether the node belongs to no cluster yet. Any thread. */
+  boolean isEmpty() {
+    return isNew && !isServing;
+  }
+
+  /** Whether no configured controller has a cluster. It asks them and waits. Any thread. */
+  boolean knowsNoCluster() {
     try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, tls)) {
       NodeReports reports =
           new MonitorClient(rpc, ASK_CONTROLLERS).reports(config.controllerAddresses()).join();
@@ -237,9 +276,7 @@ public final class ServerNode implements AutoCloseable {
   }
 
   private void begin() throws DiskException {
-    FileDisk disk =
-        FileDisk.open(config.dir(), config.diskReserveBytes())
-            .limitedTo(config.diskBytes(), loop::nanoTime);
+    FileDisk disk = disks.open(config, loop::nanoTime);
     Seams seams =
         new Seams(
             loop,
@@ -264,6 +301,7 @@ public final class ServerNode implements AutoCloseable {
                 config.holdsData(),
                 config.raft(),
                 WalConfig.DEFAULT)
+            .withProcess(config.process().first().id())
             .withClusterName(config.cluster())
             .withFeatureLevel(config.featureLevel())
             .withQuota(
@@ -278,7 +316,7 @@ public final class ServerNode implements AutoCloseable {
     security.start(loop, registry, isNew);
     wire.open(tls, security.guard("peer"));
     clientPort.limit(security.guard("client"));
-    PortBudget budget = ClientBudget.start(loop, registry);
+    PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
     clientPort.limit(budget);
     clientPort.requireLogin(logins);
     clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
@@ -288,17 +326,6 @@ public final class ServerNode implements AutoCloseable {
     }
     clientPort.open();
     redis.open(loop, tls, security, budget);
-    opened.add(
-        AdminPort.open(
-            config.listen().admin(),
-            registry,
-            new AdminPort.Health(() -> defect, monitoring::notReady),
-            config.advertised().client(),
-            new AdminPort.Protection(
-                tls,
-                security.guard("admin"),
-                new AdminLogin(tls, logins, this::areUsersCurrent),
-                config.adminHosts())));
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),
@@ -383,6 +410,11 @@ public final class ServerNode implements AutoCloseable {
       isServing = true;
       accepted.complete("");
       loop.schedule(TimeUnit.MINUTES.toNanos(1), this::warnWithoutUsers);
+      if (config.process().nodes().size() > 1) {
+        running
+            .flatMap(Node::host)
+            .ifPresent(host -> disks.follow(config.node(), host.space()::neededBytes, loop));
+      }
     }
 
     /** Runs late, because {@code init} adds the first user only after the start. */

@@ -9,6 +9,7 @@ import io.flotilla.shardctrler.service.ControllerRole;
 import io.flotilla.shardctrler.users.LocalUsers;
 import io.flotilla.shardkv.DataRole;
 import io.flotilla.shardkv.history.DiskHistory;
+import io.flotilla.shardkv.history.HistoryLimits;
 import io.flotilla.shardkv.rules.MoveSizes;
 import io.flotilla.shardkv.store.StoreSizes;
 import java.nio.file.Path;
@@ -53,14 +54,16 @@ final class ServerRoles {
   }
 
   private static DataRole dataRole(ServerConfig config) {
-    long heap = Runtime.getRuntime().maxMemory();
+    int nodes = config.process().nodes().size();
+    long heap = Runtime.getRuntime().maxMemory() / nodes;
     DataRole role =
         new DataRole(
             MoveSizes.DEFAULT,
             StoreSizes.of(heap / TABLE_SHARE).compressing(config.compresses()),
             Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
             new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
-    role.keepHistory(config.feedHistory());
+    role.keepHistory(
+        new HistoryLimits(config.feedHistory().bytes() / nodes, config.feedHistory().age()));
     return role;
   }
 }

@@ -34,10 +34,10 @@ public final class ServiceNotifier {
     this.sender = sender;
   }
 
-  /** Reports on a started {@code node} until the process ends. */
-  public static void start(ServerNode node) {
+  /** Reports on a started {@code process} until it ends. */
+  public static void start(ServerProcess process) {
     ServiceNotifier notifier =
-        new ServiceNotifier(node::notReady, node::awaitsInit, ServiceNotifier::runTool);
+        new ServiceNotifier(process::notReady, process::awaitsInit, ServiceNotifier::runTool);
     Thread thread = new Thread(notifier::run, "flotilla-systemd");
     thread.setDaemon(true);
     thread.start();

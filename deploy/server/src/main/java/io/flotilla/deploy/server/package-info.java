@@ -1,5 +1,8 @@
 /**
- * The server process: the node on real seams, its ports, metrics and shutdown.
+ * The server process: its nodes on real seams, their ports, metrics and shutdown.
+ *
+ * <p>{@code ServerProcess} runs one or more {@code ServerNode}s. They meet only in {@code
+ * SharedDisks}, {@code MergedMetrics} and the admin port.
  *
  * <p>{@code Monitoring} connects {@code deploy.monitor} to the log files and ports. A new metric
  * needs a line in the resource {@code metrics.txt}.

@@ -5,35 +5,50 @@ import io.flotilla.v1.MovesResponse;
 import io.flotilla.v1.NodeStatus;
 import io.flotilla.v1.NodesResponse;
 import io.flotilla.v1.ReplacementMessage;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Formats the controller's lists as tables. */
 public final class ClusterTables {
   private ClusterTables() {}
 
-  /** The nodes that have registered. */
+  /** The nodes that have registered. Their processes appear if one runs several nodes. */
   public static Table nodes(NodesResponse nodes) {
-    Table table =
-        new Table(
-            "node",
-            "client",
-            "peer",
-            "zone",
-            "controller",
-            "reachable",
-            "drained",
-            "groups",
-            "links_down");
+    List<String> columns =
+        new ArrayList<>(
+            List.of(
+                "node",
+                "client",
+                "peer",
+                "zone",
+                "controller",
+                "reachable",
+                "drained",
+                "groups",
+                "links_down"));
+    boolean hasSiblings = nodes.getNodesList().stream().anyMatch(node -> node.getProcess() != 0);
+    if (hasSiblings) {
+      columns.add(1, "process");
+    }
+    Table table = new Table(columns.toArray(String[]::new));
     for (NodeStatus node : nodes.getNodesList()) {
-      table.row(
-          node.getNode().getNode(),
-          node.getNode().getClient(),
-          node.getNode().getPeer(),
-          node.getZone(),
-          node.getController(),
-          node.getReachable(),
-          node.getDrained(),
-          node.getGroupsList(),
-          node.getLinksDownList());
+      int id = node.getNode().getNode();
+      List<Object> cells =
+          new ArrayList<>(
+              List.of(
+                  id,
+                  node.getNode().getClient(),
+                  node.getNode().getPeer(),
+                  node.getZone(),
+                  node.getController(),
+                  node.getReachable(),
+                  node.getDrained(),
+                  node.getGroupsList(),
+                  node.getLinksDownList()));
+      if (hasSiblings) {
+        cells.add(1, node.getProcess() == 0 ? id : node.getProcess());
+      }
+      table.row(cells.toArray());
     }
     return table;
   }

@@ -45,6 +45,15 @@ final class StopCheckTest {
   }
 
   @Test
+  void theNodesOfAProcessStopTogether() {
+    group(3);
+    nodes.get(3).setProcess(2);
+    nodes.put(9, NodeHealth.newBuilder().setNode(9).setProcess(2));
+
+    assertThat(mayStop()).containsExactly(1);
+  }
+
+  @Test
   void theNewReplicaOfALostDiskDoesNotCountBeforeItVotes() {
     group(3);
     replica(3).setReplica(ReplicaNumber.of(3, 1));

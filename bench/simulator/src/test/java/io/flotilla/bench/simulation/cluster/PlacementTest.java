@@ -50,6 +50,31 @@ final class PlacementTest {
     scene.end();
   }
 
+  @Test
+  void noGroupEverHasTwoVotersInOneProcess() {
+    PlacedCluster cluster = PlacedCluster.initialized(1);
+    Scene scene = cluster.scene;
+    for (int node = 4; node <= 6; node++) {
+      int first = node - 3;
+      scene.cluster().nodes().get(node - 1).configure(config -> config.withProcess(first));
+      cluster.start(node);
+    }
+    assertThat(cluster.awaitBalance()).hasSize(6).allMatch(node -> node.getReplicas() == 3);
+
+    scene.node(3).crash(true);
+    scene.node(6).crash(true);
+    scene.await(scene.operator().put(ByteString.copyFromUtf8("key"), Noise.of(10, 0)));
+    cluster.requireNoMoveFor(REPLACE_AFTER + 10 * SECOND);
+
+    scene.restart(3);
+    scene.restart(6);
+    cluster.awaitBalance();
+    scene.await(cluster.admin.drain(6));
+    cluster.awaitBalance();
+    assertThat(cluster.state().map().groups().values()).allMatch(group -> group.isOn(3));
+    scene.end();
+  }
+
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("flotilla.placement.seeds", 3));
   }
