@@ -133,16 +133,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- Maven would empty a value that is only the placeholder. -->
-            <flotilla.fork>+${surefire.forkNumber}</flotilla.fork>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${packages}/lib</outputDirectory>

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,8 +55,7 @@ final class ProcessTest {
   @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = ThreadMode.SEPARATE_THREAD)
   void acknowledgedWritesSurviveKillsAndAddressChanges() throws Exception {
     Path dir = temp.resolve("cluster");
-    int base = Ports.base(3);
-    Process playground = start(dir, base);
+    Process playground = start(dir, Ports.base(3));
     JsonNode cluster = served(playground, dir);
     List<ByteString> acknowledged = new ArrayList<>();
     String[] endpoints = texts(cluster.get("endpoints"));
@@ -77,13 +75,7 @@ final class ProcessTest {
     }
 
     // Restart on other ports: a node's identity is in its directory, not its address.
-    Process again =
-        start(
-            dir,
-            IntStream.generate(() -> Ports.base(3))
-                .filter(other -> other != base)
-                .findFirst()
-                .orElseThrow());
+    Process again = start(dir, Ports.base(3));
     JsonNode revived = served(again, dir);
     assertThat(texts(revived.get("endpoints"))).doesNotContain(endpoints);
     try (FlotillaClient client = connect(texts(revived.get("endpoints")))) {
