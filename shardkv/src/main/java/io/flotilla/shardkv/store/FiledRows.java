@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.store;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.raft.SnapshotHeader;
@@ -19,11 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** The on-disk part of a store: the newest checkpoint and the reads of it. On the group's loop. */
 final class FiledRows {
+  private static final long PAUSED_BYTES_A_SECOND = 2 << 20;
+
+  /** A store is small while its files are within this part of a full table. */
+  private static final int SMALL_SHARE = 4;
+
+  /** A larger store caches one of so many rows. */
+  private static final int CACHED_OF = 7;
+
   private final StoreSeams seams;
   private final CheckpointDirectory directory;
   private final FileReads reads;
@@ -38,6 +48,7 @@ final class FiledRows {
   /** The heads that the last {@link #read} of heads found in {@link #newest}. */
   private Map<RowKey, Optional<RowHead>> heads = Collections.emptyMap();
 
+  private long rowsRead;
   private boolean isClosed;
 
   /** Blocks: on the file loop. */
@@ -59,13 +70,17 @@ final class FiledRows {
   /** Starts the scrubber and the parities, and sets the listener for all damage found. */
   void onDamage(Consumer<StoreDamage> listener) {
     onDamage = listener;
-    new Scrubber(seams, directory, this::damaged).start();
-    parities = Optional.of(new Parities(seams, directory, this::damaged));
-    updateParities();
+    long pauseNanos = startPauseNanos();
+    new Scrubber(seams, directory, this::damaged).start(pauseNanos);
+    Parities kept = new Parities(seams, directory, this::damaged);
+    parities = Optional.of(kept);
+    seams.fileLoop().execute(() -> kept.updateAfter(pauseNanos));
   }
 
-  private void updateParities() {
-    parities.ifPresent(kept -> seams.fileLoop().execute(kept::update));
+  /** Both read whole files, so a large store first leaves the disk to the replay of its log. */
+  private long startPauseNanos() {
+    long seconds = newest.manifest().fileBytes() / PAUSED_BYTES_A_SECOND;
+    return TimeUnit.SECONDS.toNanos(Longs.constrainToRange(seconds, 2, 60));
   }
 
   SnapshotHeader header() {
@@ -94,6 +109,15 @@ final class FiledRows {
   /** Whether the files may have the key, according to their filters. */
   boolean mayContain(RowKey row) {
     return newest.mayContain(row.namespace(), row.kind(), row.key());
+  }
+
+  /**
+   * Whether to keep the row that a get has just read. Random gets of a large store would spend a
+   * tenth of their time on rows that are dropped before their next use. So such a store keeps only
+   * some, and a row that is read often is soon among them.
+   */
+  boolean isWorthCaching() {
+    return diskBytes() <= seams.sizes().fileBytes() / SMALL_SHARE || ++rowsRead % CACHED_OF == 0;
   }
 
   /** Receives rows. */
@@ -292,7 +316,7 @@ final class FiledRows {
     newest = checkpoint;
     heads = Collections.emptyMap();
     release(before);
-    updateParities();
+    parities.ifPresent(kept -> seams.fileLoop().execute(kept::update));
   }
 
   /** Releases a checkpoint once the earlier reads of it have finished. */

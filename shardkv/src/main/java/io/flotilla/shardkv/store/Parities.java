@@ -85,10 +85,15 @@ public final class Parities {
 
   /** The store has other files now. */
   void update() {
+    updateAfter(PAUSE_NANOS);
+  }
+
+  /** Begins a pass after so long, unless one is under way or planned. */
+  void updateAfter(long pauseNanos) {
     isOutdated = true;
     if (!isRunning) {
       isRunning = true;
-      seams.fileLoop().schedule(PAUSE_NANOS, this::beginPass);
+      seams.fileLoop().schedule(pauseNanos, this::beginPass);
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
  */
 final class Scrubber {
   private static final long SECOND_NANOS = 1_000_000_000L;
-  private static final long FIRST_PAUSE_NANOS = 2 * SECOND_NANOS;
   private static final long PAUSE_NANOS = 600 * SECOND_NANOS;
 
   /** A pass takes at most this long, however large the store is. */
@@ -40,9 +39,9 @@ final class Scrubber {
     this.onDamage = onDamage;
   }
 
-  /** Makes passes until the store is damaged or closed. Any loop. */
-  void start() {
-    seams.fileLoop().schedule(FIRST_PAUSE_NANOS, this::beginPass);
+  /** Makes passes, after a pause, until the store is damaged or closed. Any loop. */
+  void start(long pauseNanos) {
+    seams.fileLoop().schedule(pauseNanos, this::beginPass);
   }
 
   private void beginPass() {

@@ -166,7 +166,7 @@ public final class SortedFileStore implements KvStore {
               reader.busy();
               return;
             }
-            if (areNewest) {
+            if (areNewest && files.isWorthCaching()) {
               recent.remember(namespace, kind, key, found.get(0));
             }
             reader.found(found.get(0));

@@ -10,6 +10,9 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.sim.IoKind;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,18 @@ final class LargeStoreTest {
     }
 
     assertThat(SortedFileStore.open(seams, "s").recovered()).isEqualTo(StoreWorld.header(1));
+  }
+
+  @Test
+  void rowsThatAreReadOftenAreCachedAndMostOthersAreNot() throws Exception {
+    store = SortedFileStore.open(seams, "s");
+    List<RowKey> keys = List.copyOf(model.keySet());
+
+    keys.subList(0, 700).forEach(this::read);
+    Collections.nCopies(10, keys.get(700)).forEach(this::read);
+
+    assertThat(keys.subList(0, 700)).filteredOn(this::isCached).hasSize(100);
+    assertThat(isCached(keys.get(700))).isTrue();
   }
 
   @Test
@@ -131,6 +146,29 @@ final class LargeStoreTest {
     world.settle();
 
     assertThat(seams.cache().filterBytes()).isZero();
+  }
+
+  private void read(RowKey key) {
+    store.read(
+        key.namespace(),
+        DATA,
+        key.key(),
+        new KvStore.RowReader() {
+          @Override
+          public void found(Optional<Row> row) {
+            assertThat(row).contains(model.get(key));
+          }
+
+          @Override
+          public void lost() {
+            throw new AssertionError("lost " + key);
+          }
+        });
+    world.settle();
+  }
+
+  private boolean isCached(RowKey key) {
+    return !store.fetch(List.of(key), () -> {});
   }
 
   /** Writes every so-manyth row anew, and removes the others. */

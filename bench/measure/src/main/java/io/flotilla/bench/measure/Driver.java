@@ -64,6 +64,11 @@ final class Driver {
     void run() throws Exception;
   }
 
+  /** A load that runs for so long. */
+  interface Step {
+    void run(double seconds) throws Exception;
+  }
+
   /** One load on one store. */
   record Trial(Store store, Load load) {}
 
@@ -102,22 +107,43 @@ final class Driver {
   void warm(Store store, List<Load> loads) throws Exception {
     double limit = loaded.containsAll(store.servers()) ? WARM_SECONDS_MAX : FIRST_WARM_SECONDS_MAX;
     preload(store, loads.get(0));
-    List<ProcessHandle> processes = new ArrayList<>(store.servers());
+    warm(
+        store.name(),
+        store.servers(),
+        limit,
+        seconds -> {
+          for (Load load : loads) {
+            run(store, load, 0, seconds / loads.size());
+          }
+        });
+  }
+
+  /** Repeats a step until the compilers of a new server and of the client are quiet. */
+  void warm(String name, long pid, Step step) throws Exception {
+    warm(
+        name,
+        ProcessHandle.of(pid).filter(each -> !each.equals(ProcessHandle.current())).stream()
+            .toList(),
+        FIRST_WARM_SECONDS_MAX,
+        seconds -> step.run(seconds * scale));
+  }
+
+  private void warm(String name, List<ProcessHandle> servers, double limit, Step step)
+      throws Exception {
+    List<ProcessHandle> processes = new ArrayList<>(servers);
     processes.add(ProcessHandle.current());
     long start = System.nanoTime();
     double cores;
     do {
       long stepStart = System.nanoTime();
       double before = Linux.compilerSeconds(processes);
-      for (Load load : loads) {
-        run(store, load, 0, WARM_STEP_SECONDS / loads.size());
-      }
+      step.run(WARM_STEP_SECONDS);
       cores = (Linux.compilerSeconds(processes) - before) / secondsSince(stepStart);
     } while (cores > QUIET_CORES && secondsSince(start) < (limit - 1) * scale);
     String outcome =
         Text.line(
             "The warm-up of \"%s\" ended after %.0f s, while compilers used %.2f of a core.",
-            store.name(), secondsSince(start), cores);
+            name, secondsSince(start), cores);
     Text.say("%s", outcome);
     if (cores > QUIET_CORES) {
       remarks.add(outcome);

@@ -85,7 +85,8 @@ final class Growth {
   /** Random gets with all files in the page cache, after a warm-up. */
   Timing gets() throws Exception {
     Linux.cache(store.directory().toFile());
-    getsAmong(documents, OUTSTANDING, 2 * GET_SECONDS);
+    lab.driver.warm(
+        "random gets", store.pid(), seconds -> getsAmong(documents, OUTSTANDING, seconds));
     return getsAmong(documents, OUTSTANDING, GET_SECONDS);
   }
 

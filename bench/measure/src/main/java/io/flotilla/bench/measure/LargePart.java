@@ -135,12 +135,16 @@ final class LargePart {
     section.add(table);
   }
 
-  /** Fills a new node with values that do not compress, after a tenth as many to warm it up. */
+  /** Fills a new node with values that do not compress, after a few keys have warmed it up. */
   static Timing largePuts(Lab lab, Release release, long count) throws Exception {
     Text.say("putting %,d large values", count);
     SoloNode node = new SoloNode(lab.site(), "values", release);
     node.start();
-    Timing.ofCalls(count / 10, LARGE_OUTSTANDING, i -> putLarge(node, ~i));
+    lab.driver.warm(
+        "large puts",
+        node.pid(),
+        seconds ->
+            Timing.ofSeconds(seconds, LARGE_OUTSTANDING, i -> putLarge(node, ~(i % HOT_KEYS))));
     Timing puts = Timing.ofCalls(count, LARGE_OUTSTANDING, i -> putLarge(node, i));
     lab.site().clear();
     return puts;

@@ -125,7 +125,7 @@ final class BlockRecords implements Records {
     int page = file.guarded(() -> search.floorPage(key, isInclusive));
     announce(isLookup, page * TableFile.PAGE_BYTES, INDEX_BYTES);
     TableSearch.Node node = file.guarded(() -> search.floor(page, key, isInclusive));
-    long place = id + node.valueAt();
+    long place = id + node.valuesAt();
     Optional<Block> cached = cache.get(place);
     Block block = cached.isPresent() ? cached.get() : read(node, isLookup);
     // SAFETY block-covers-its-key: a damaged index may lead to a block that lacks the row
@@ -146,9 +146,9 @@ final class BlockRecords implements Records {
   }
 
   private Block read(TableSearch.Node node, boolean isLookup) throws StoreDamage {
-    announce(isLookup, node.valueAt(), node.valueBytes());
+    announce(isLookup, node.valuesAt(), node.valuesBytes());
     return Block.decode(
-            file.copy(node.keyAt(), node.keyBytes()), file.copy(node.valueAt(), node.valueBytes()))
+            file.copy(node.keyAt(), node.keyBytes()), file.guarded(() -> search.firstValue(node)))
         .orElseThrow(() -> file.damage("checksum of a block"));
   }
 

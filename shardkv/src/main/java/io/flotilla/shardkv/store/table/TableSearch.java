@@ -27,8 +27,8 @@ final class TableSearch {
   /** Takes the touched bytes, so that the compiler keeps their loads. Races are harmless. */
   private final byte[] touched = new byte[1];
 
-  /** Where the first pair of a node is. */
-  record Node(int keyAt, int keyBytes, int valueAt, int valueBytes) {}
+  /** Where the first key of a node is, and where its values are with their lengths. */
+  record Node(int keyAt, int keyBytes, int valuesAt, int valuesBytes) {}
 
   TableSearch(ByteBuffer table, ByteBuffer fences) {
     this.table = table;
@@ -62,15 +62,24 @@ final class TableSearch {
     return pageOf(ByteBuffer.wrap(key), isInclusive ? 1 : 0);
   }
 
-  /** The page's last node whose first key is below {@code key}, or equal if that is allowed. */
+  /**
+   * The page's last node whose first key is below {@code key}, or equal if that is allowed. It
+   * touches none of the values, which may not be in memory.
+   */
   Node floor(int page, byte[] key, boolean isInclusive) {
     ByteBuffer wanted = ByteBuffer.wrap(key);
     int bound = isInclusive ? 1 : 0;
     int nodes = table.getInt(head(page));
     int node = nodeOf(wanted, bound, page, nodes);
     int keyAt = firstKey(page, node);
-    int valueAt = part(page, nodes + node);
-    return new Node(content(keyAt), length(keyAt), content(valueAt), length(valueAt));
+    int valuesAt = part(page, nodes + node);
+    return new Node(
+        content(keyAt), length(keyAt), valuesAt, part(page, nodes + node + 1) - valuesAt);
+  }
+
+  /** A copy of the node's first value. */
+  byte[] firstValue(Node node) {
+    return copy(node.valuesAt());
   }
 
   /** The record of a key. */
@@ -88,9 +97,7 @@ final class TableSearch {
     keyAt = content(keyAt);
     for (int i = 0; i < pairs; i++) {
       if (compare(keyAt, wanted) == 0) {
-        byte[] record = new byte[length(recordAt)];
-        table.get(content(recordAt), record);
-        return Optional.of(record);
+        return Optional.of(copy(recordAt));
       }
       keyAt = content(keyAt) + length(keyAt);
       recordAt = content(recordAt) + length(recordAt);
@@ -168,6 +175,12 @@ final class TableSearch {
       }
     }
     return length - key.capacity();
+  }
+
+  private byte[] copy(int at) {
+    byte[] array = new byte[length(at)];
+    table.get(content(at), array);
+    return array;
   }
 
   private int firstKey(int page, int node) {

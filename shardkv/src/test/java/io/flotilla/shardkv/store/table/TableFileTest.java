@@ -64,6 +64,19 @@ final class TableFileTest {
     }
   }
 
+  /** A page fault in a block that was not announced would read its neighbours from the disk. */
+  @Test
+  void aSearchInTheIndexTouchesNoBlock() throws Exception {
+    fill(100, 0, 300);
+    ByteBuffer page = bytes(write(TableFormat.COMPRESSED), true);
+    TableSearch search = TableSearch.readingFences(page, 1);
+    int blocksAt = search.floor(0, new byte[0], true).valuesAt();
+
+    page.limit(blocksAt);
+
+    assertThat(search.floor(0, rows.lastKey(), true).valuesAt()).isGreaterThan(blocksAt);
+  }
+
   @Test
   void mapDbReadsATableOfBlocks() throws Exception {
     fill(2_000, 0, 300);
