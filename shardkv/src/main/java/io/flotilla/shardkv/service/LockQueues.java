@@ -15,6 +15,7 @@ import io.flotilla.shardkv.rules.txn.LockIndex;
 import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.service.ParkedCalls.Place;
+import io.flotilla.shardkv.service.WaitingLines.Waiter;
 import io.flotilla.shardkv.service.message.Refusals;
 import io.flotilla.shardkv.service.message.TransactionAnswers;
 import io.flotilla.shardkv.service.message.TransactionIntake;
@@ -25,18 +26,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Holds writes that a lock would refuse, in one queue for each shard. When the shard's locks
- * change, its calls are admitted again in order. A prepare also yields to the calls ahead of it, so
- * that new locks cannot starve them. Calls also wait here for the {@link Priorities} of others, and
- * for their own.
+ * change, the first calls of its {@link WaitingLines} are admitted again in order. A prepare also
+ * yields to the calls ahead of it, so that new locks cannot starve them. Calls also wait here for
+ * the {@link Priorities} of others, and for their own.
  *
  * <p>This only orders proposals. The rules check the locks again. Owned by the loop.
  */
 public final class LockQueues {
-  /** Queues are also looked at on a timer, for leaders that step down and shards that leave. */
-  private static final long REVIEW_NANOS = 100_000_000;
+  /** A timer finds the calls whose deadline has passed, or whose leader or shard has gone. */
+  private static final long REVIEW_NANOS = 50_000_000;
+
+  private static final int CALLS_MAX = 65_536;
+  private static final long BYTES_MAX = 64L << 20;
 
   /** A decide over several shards aborts after so many queues, or locks could alternate forever. */
   private static final int QUEUES_MAX = 3;
@@ -45,9 +50,8 @@ public final class LockQueues {
   private final Meter meter;
   private final Writes.Admission admission;
   private final ExpiryGate expiry;
-  private final ParkedCalls parked;
   private final Priorities priorities;
-  private final TreeMap<Place, KeyUses> queued = new TreeMap<>();
+  private final TreeMap<Place, WaitingLines> queued = new TreeMap<>();
   private final TreeSet<Place> changed = new TreeSet<>();
 
   /** The keys of prepares that are proposed but not applied. */
@@ -58,6 +62,9 @@ public final class LockQueues {
    */
   private final TreeSet<Lock.Id> resolving = new TreeSet<>();
 
+  private long turns;
+  private int waitingCalls;
+  private long waitingBytes;
   private boolean isReviewing;
 
   LockQueues(EventLoop loop, Meter meter, Writes.Admission admission, ExpiryGate expiry) {
@@ -65,7 +72,6 @@ public final class LockQueues {
     this.loop = loop;
     this.meter = meter;
     this.admission = admission;
-    this.parked = new ParkedCalls(loop);
     this.priorities = new Priorities(loop);
   }
 
@@ -87,7 +93,9 @@ public final class LockQueues {
               freed.forEach(resolving::remove);
               then.onResult(result);
             });
-    freed.stream().map(lock -> place(group, lock.shard())).distinct().forEach(this::release);
+    if (!queued.isEmpty()) {
+      freed.stream().map(lock -> place(group, lock.shard())).distinct().forEach(this::release);
+    }
   }
 
   /** Whether a transaction's call may wait for a lock. */
@@ -106,15 +114,19 @@ public final class LockQueues {
     if (operation.request().hasLease()) {
       return !operation.request().getLease().hasRevoke() || passRevoke(group, operation);
     }
-    boolean isPrepare = command instanceof KvCommand.Prepare;
     List<Part.Claim> claims = AwaitedKeys.of(command, locks);
-    Optional<Place> obstacle = obstacle(group, operation, claims);
-    if (obstacle.isPresent() && isPrepare && !mayWait(operation)) {
-      operation.complete(TransactionAnswers.LOCKED);
-    } else {
-      obstacle.ifPresent(place -> enqueue(place, operation, claims));
+    Optional<Part.Claim> awaited = awaited(group, operation, claims);
+    if (awaited.isEmpty()) {
+      return true;
     }
-    return obstacle.isEmpty();
+    if (!(command instanceof KvCommand.Prepare prepare)) {
+      enqueue(group, operation, awaited.get(), claims, Optional.empty());
+    } else if (mayWait(operation)) {
+      enqueue(group, operation, awaited.get(), claims, Optional.of(prepare.lock()));
+    } else {
+      operation.complete(TransactionAnswers.LOCKED);
+    }
+    return false;
   }
 
   /** Whether a decide has to abort, because it would have to wait for the priority of another. */
@@ -141,9 +153,8 @@ public final class LockQueues {
       return true;
     }
     List<Part.Claim> claims = List.of(AwaitedKeys.ofPriority(request));
-    Optional<Place> obstacle = obstacle(group, operation, claims);
-    if (obstacle.isPresent()) {
-      enqueue(obstacle.get(), operation, claims);
+    if (awaited(group, operation, claims).isPresent()) {
+      enqueue(group, operation, claims.get(0), claims, Optional.empty());
       return false;
     }
     long millis = Integer.toUnsignedLong(request.getPriorityMillis());
@@ -183,29 +194,28 @@ public final class LockQueues {
     try {
       List<Part.Claim> claims = AwaitedKeys.ofRevoke(group, shard, lease);
       if (group.machine().transactions().index().putsUnder(shard, lease) == 0
-          && obstacle(group, operation, claims).isEmpty()) {
+          && awaited(group, operation, claims).isEmpty()) {
         return true;
       }
-      enqueue(place(group, shard), operation, claims);
+      enqueue(group, operation, claims.get(0), claims, Optional.empty());
     } catch (StoreDamage damage) {
       operation.complete(Refusals.notLeader(0));
     }
     return false;
   }
 
-  /** The queue that a call must join. A prepare also yields to the calls ahead of it. */
-  private Optional<Place> obstacle(
+  /** The first use for which a call must wait. A prepare also yields to the calls ahead of it. */
+  private Optional<Part.Claim> awaited(
       OpenGroup group, PendingOperation operation, List<Part.Claim> claims) {
     // The calls ahead of one with priority may be waiting for that priority.
     boolean yields = operation.request().hasPrepare() && operation.request().getPriority() == 0;
     LockIndex locks = group.machine().transactions().index();
     for (Part.Claim claim : claims) {
-      Place place = place(group, claim.key().shard());
       boolean isBehind =
           priorities.delays(claim, operation.request().getPriority())
-              || (yields && isAwaited(place, claim));
+              || (yields && isAwaited(group, operation, claim));
       if (isBehind || priorities.isKept(claim) || isLocked(locks, claim)) {
-        return Optional.of(place);
+        return Optional.of(claim);
       }
     }
     return Optional.empty();
@@ -214,10 +224,14 @@ public final class LockQueues {
   /** Treats the keys of a prepare as locked until the result is run. */
   Runnable reserve(OpenGroup group, KvCommand.Prepare prepare) {
     List<Part.Claim> claims = AwaitedKeys.ofPrepare(prepare);
-    claims.forEach(locking::add);
+    long turn = ++turns;
+    locking.add(claims, turn);
     return () -> {
-      claims.forEach(locking::remove);
-      changed(group, prepare.shard());
+      locking.remove(claims, turn);
+      if (queued.containsKey(place(group, prepare.shard()))) {
+        loop.execute(() -> releaseRepeats(place(group, prepare.shard()), prepare.lock()));
+        changed(group, prepare.shard());
+      }
     };
   }
 
@@ -239,25 +253,40 @@ public final class LockQueues {
         return true;
       }
     }
-    return locking.conflicts(claim);
+    return locking.conflicts(claim, KeyUses.LAST_TURN);
   }
 
-  private boolean isAwaited(Place place, Part.Claim claim) {
-    KeyUses ahead = queued.get(place);
-    return ahead != null && ahead.conflicts(claim);
+  private boolean isAwaited(OpenGroup group, PendingOperation operation, Part.Claim claim) {
+    int shard = claim.key().shard();
+    WaitingLines lines = queued.get(place(group, shard));
+    return lines != null && lines.isAwaited(claim, operation.turnAt(shard));
   }
 
-  private void enqueue(Place place, PendingOperation operation, List<Part.Claim> claims) {
-    if (!parked.park(place.gid(), place.shard(), operation)) {
+  private void enqueue(
+      OpenGroup group,
+      PendingOperation operation,
+      Part.Claim awaited,
+      List<Part.Claim> claims,
+      Optional<Lock.Id> lock) {
+    if (waitingCalls >= CALLS_MAX || waitingBytes + operation.sizeBytes() > BYTES_MAX) {
       operation.complete(Refusals.busy());
       return;
     }
+    waitingCalls++;
+    waitingBytes += operation.sizeBytes();
     if (operation.lockQueues() == 0) {
       meter.count("flotilla_txn_lock_waits_total", 1);
     }
-    operation.queuedAt(place.shard());
-    claims.forEach(queued.computeIfAbsent(place, any -> new KeyUses())::add);
-    if (!isReviewing) {
+    int shard = awaited.key().shard();
+    operation.queuedAt(shard, ++turns);
+    queued
+        .computeIfAbsent(place(group, shard), any -> new WaitingLines())
+        .add(new Waiter(operation, operation.turnAt(shard), awaited, claims, lock));
+    reviewLater();
+  }
+
+  private void reviewLater() {
+    if (!isReviewing && !queued.isEmpty()) {
       isReviewing = true;
       loop.schedule(REVIEW_NANOS, this::review);
     }
@@ -265,12 +294,48 @@ public final class LockQueues {
 
   private void review() {
     isReviewing = false;
-    List.copyOf(queued.keySet()).forEach(this::release);
+    for (Place place : List.copyOf(queued.keySet())) {
+      take(place, lines -> lines.late(loop.nanoTime()))
+          .forEach(waiter -> waiter.operation().complete(Refusals.outOfTime()));
+      release(place);
+    }
+    reviewLater();
   }
 
+  /** A call that must still wait is the first of its line again, which ends that line's release. */
   private void release(Place place) {
-    queued.remove(place);
-    parked.take(place.gid(), place.shard()).forEach(operation -> admission.admit(operation, false));
+    for (List<Waiter> next = takeFirstAfter(place, 0);
+        !next.isEmpty();
+        next = takeFirstAfter(place, next.get(0).turn())) {
+      admission.admit(next.get(0).operation(), false);
+    }
+  }
+
+  private List<Waiter> takeFirstAfter(Place place, long turn) {
+    return take(place, lines -> lines.firstAfter(turn).map(List::of).orElse(List.of()));
+  }
+
+  /** Later, a repeated prepare would take the lock again, and keep it until its time is up. */
+  private void releaseRepeats(Place place, Lock.Id lock) {
+    take(place, lines -> lines.askingFor(lock))
+        .forEach(waiter -> admission.admit(waiter.operation(), false));
+  }
+
+  private List<Waiter> take(Place place, Function<WaitingLines, List<Waiter>> choice) {
+    WaitingLines lines = queued.get(place);
+    if (lines == null) {
+      return List.of();
+    }
+    List<Waiter> chosen = choice.apply(lines);
+    for (Waiter waiter : chosen) {
+      lines.remove(waiter);
+      waitingCalls--;
+      waitingBytes -= waiter.operation().sizeBytes();
+    }
+    if (lines.isEmpty()) {
+      queued.remove(place);
+    }
+    return chosen;
   }
 
   private static Place place(OpenGroup group, int shard) {

@@ -17,6 +17,7 @@ public final class PendingOperation {
   private boolean hasHadPriority;
   private short lockQueues;
   private short lockShard = -1;
+  private long lockTurn;
   private long admittedNanos = RoundTiming.NEVER;
   private Optional<? extends RoundTiming> round = Optional.empty();
   private Refusal.Code refusal = Refusal.Code.CODE_UNSPECIFIED;
@@ -77,12 +78,18 @@ public final class PendingOperation {
     round = next;
   }
 
-  /** The call waits for a lock in {@code shard}. */
-  void queuedAt(int shard) {
+  /** The call waits for a lock in {@code shard}. It keeps its turn if it last waited there too. */
+  void queuedAt(int shard, long turn) {
     if (shard != lockShard) {
       lockShard = (short) shard;
+      lockTurn = turn;
       lockQueues++;
     }
+  }
+
+  /** Its place in the queue of {@code shard}; the last one unless it has waited there. */
+  long turnAt(int shard) {
+    return shard == lockShard ? lockTurn : KeyUses.LAST_TURN;
   }
 
   /** In how many queues the call has waited for a lock. */

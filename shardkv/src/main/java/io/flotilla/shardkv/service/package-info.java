@@ -12,6 +12,7 @@
  * ├ Writes, WriteBrake         propose; slow writes during an export
  * ├ SpaceGate, Shortages       refuse new data above a disk's quota
  * ├ LockQueues, KeyUses        hold writes that meet a lock
+ * │ ├ WaitingLines             the calls that wait in one shard
  * │ └ AwaitedKeys, Priorities  what a call waits for; keys kept for a caller that lost
  * ├ LockedReads                holds reads that meet a lock
  * ├ ExpiryGate, ExpiryWaits    remove due keys first; hold calls meanwhile

@@ -71,6 +71,63 @@ class LockQueuesTest {
   }
 
   @Test
+  void aCommitAdmitsOnlyTheFirstCallsOfALongQueue() {
+    for (int seq = 1; seq <= 1_000; seq++) {
+      send(prepare(seq, always().then(append(bytes("own" + seq), KEY), append(KEY, bytes("x")))));
+    }
+    group.leaderChecks = 0;
+    for (int seq = 1; seq <= 10; seq++) {
+      commit();
+      resolve();
+    }
+    assertThat(outcomes).hasSize(10);
+    assertThat(group.leaderChecks).isBetween(10, 100);
+  }
+
+  @Test
+  void aRepeatedPrepareAtTheEndOfTheQueueGetsTheVoteOfTheFirstAndNoLockOfItsOwn() {
+    for (int seq : List.of(1, 2, 3, 2)) {
+      send(prepare(seq, WRITE));
+    }
+    commit();
+    resolve();
+    commit();
+    commit();
+    assertThat(outcomes).extracting(Outcome::getCall).containsExactly(1L, 2L, 4L);
+    assertThat(outcomes.get(2).getPrepare()).isEqualTo(outcomes.get(1).getPrepare());
+  }
+
+  @Test
+  void aPrepareDoesNotTakeAFreeKeyFromAnEarlierOneThatWaitsForAnother() {
+    Transaction other = always().then(append(bytes("other"), bytes("x")));
+    send(prepare(1, WRITE));
+    send(prepare(2, WRITE.then(append(bytes("other"), bytes("x")))));
+    send(prepare(3, other));
+    commit();
+    simulation.runFor(SECOND / 5);
+    commit();
+    assertThat(outcomes).hasSize(1);
+    for (int i = 0; i < 2; i++) {
+      resolve();
+      commit();
+    }
+    assertThat(outcomes).extracting(Outcome::getCall).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void aCallInTheMiddleOfAQueueIsRefusedAtItsOwnDeadline() {
+    send(prepare(1, WRITE));
+    commit();
+    send(put());
+    operations.execute(
+        put().setCall(9).setGroup(1).setShardCount(1).setRemainingNanos(1).build(),
+        loop.nanoTime() + SECOND / 10,
+        outcomes::add);
+    simulation.runFor(SECOND / 5);
+    assertThat(outcomes).extracting(Outcome::getCall).containsExactly(1L, 9L);
+  }
+
+  @Test
   void readersShareAKeyButDoNotOvertakeAWaitingWriter() {
     send(prepare(1, always().read(KEY)));
     send(prepare(2, always().read(KEY)));

@@ -39,6 +39,10 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   public boolean isLeader = true;
   public boolean isBusy;
   public int proposals;
+
+  /** Each admission of a call asks once whether this replica leads. */
+  public int leaderChecks;
+
   public long term = 1;
 
   /** The results of the next lease checks; after them there is no lease. */
@@ -146,6 +150,12 @@ public final class SoloGroup implements RaftGroup<KvResult> {
   @Override
   public void checkpoint(Runnable then) {
     then.run();
+  }
+
+  @Override
+  public boolean isLeader() {
+    leaderChecks++;
+    return isLeader;
   }
 
   @Override
