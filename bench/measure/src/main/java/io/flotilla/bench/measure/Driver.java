@@ -8,6 +8,7 @@ import io.flotilla.bench.load.LoadReport;
 import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Target;
+import io.flotilla.bench.load.Workload;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class Driver {
 
   private static final double WARM_STEP_SECONDS = 3;
   private static final double WARM_SECONDS_MAX = 21;
-  private static final double FIRST_WARM_SECONDS_MAX = 84;
+  private static final double FIRST_WARM_SECONDS_MAX = 135;
 
   /** Code counts as warm when all compilers together use less than this share of one core. */
   private static final double QUIET_CORES = 0.15;
@@ -56,7 +57,7 @@ final class Driver {
 
   private final int rounds;
   private final double scale;
-  private final Set<ProcessHandle> loaded = new LinkedHashSet<>();
+  private final Set<Served> served = new LinkedHashSet<>();
   private final List<String> remarks = new ArrayList<>();
 
   /** Something that happens beside a load. */
@@ -71,6 +72,13 @@ final class Driver {
 
   /** One load on one store. */
   record Trial(Store store, Load load) {}
+
+  /** Servers that have run a workload. A new one needs other code, which is not compiled yet. */
+  private record Served(List<ProcessHandle> servers, Workload workload) {
+    Served(Store store, Load load) {
+      this(List.copyOf(store.servers()), load.workload());
+    }
+  }
 
   /**
    * @param scale multiplies all durations; below 1, loads also have fewer keys
@@ -105,7 +113,8 @@ final class Driver {
 
   /** Writes the keys, and runs the loads until the compilers of servers and client are quiet. */
   void warm(Store store, List<Load> loads) throws Exception {
-    double limit = loaded.containsAll(store.servers()) ? WARM_SECONDS_MAX : FIRST_WARM_SECONDS_MAX;
+    boolean isKnown = loads.stream().allMatch(load -> served.contains(new Served(store, load)));
+    double limit = isKnown ? WARM_SECONDS_MAX : FIRST_WARM_SECONDS_MAX;
     preload(store, loads.get(0));
     warm(
         store.name(),
@@ -262,7 +271,7 @@ final class Driver {
             Optional.empty(),
             LoadConfig.TIMEOUT_DEFAULT,
             store.servers());
-    loaded.addAll(store.servers());
+    served.add(new Served(store, load));
     List<LoadReport> reports =
         LoadRun.runOn(store.clients(), List.of(config), false, Progress.NONE);
     Optional<String> problem = LoadReport.problem(reports);
