@@ -6,6 +6,7 @@ import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupProbe;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.LogPosition;
+import io.flotilla.raft.Notes;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReplicaNumber;
@@ -24,6 +25,7 @@ import io.flotilla.raft.replica.StallGuard;
 import io.flotilla.raft.replica.WriteDelay;
 import io.flotilla.raft.snapshot.SnapshotLoops;
 import io.flotilla.raft.transport.PeerLinks;
+import io.flotilla.raft.transport.PeerNotes;
 import io.flotilla.raft.transport.Received;
 import io.flotilla.raft.wal.RecoveredGroup;
 import io.flotilla.raft.wal.Wal;
@@ -48,6 +50,7 @@ public final class RaftHost {
   private final SnapshotLoops snapshotLoops;
   private final Wal wal;
   private final PeerLinks links;
+  private final PeerNotes notes;
   private final Promises promises;
   private final LoopTurn turn;
   private final TurnQueue turns;
@@ -87,6 +90,7 @@ public final class RaftHost {
     this.snapshotLoops = new SnapshotLoops(seams.loop(), seams.fileLoop());
     this.wal = wal;
     this.links = links;
+    this.notes = links.carryNotes(seams.loop());
     this.closed = new ClosedReplicas(recovered);
     this.turns = new TurnQueue(seams.loop(), this::run);
     this.promises = new Promises(wal, seams.loop(), links, turns, delay);
@@ -314,7 +318,7 @@ public final class RaftHost {
   }
 
   /** The other nodes that share a group with this one. */
-  SortedSet<Integer> peers() {
+  public SortedSet<Integer> peers() {
     if (peers.isEmpty()) {
       TreeSet<Integer> nodes = new TreeSet<>();
       for (GroupRunner<?> runner : runners.values()) {
@@ -324,6 +328,11 @@ public final class RaftHost {
       peers = Optional.of(Collections.unmodifiableSortedSet(nodes));
     }
     return peers.get();
+  }
+
+  /** Carries the notes of this node's roles to its {@link #peers}. */
+  public Notes notes() {
+    return notes;
   }
 
   /** Replicas that may still lack entries they have acknowledged. */
@@ -397,6 +406,7 @@ public final class RaftHost {
   }
 
   private void closeAll() {
+    notes.close();
     List<GroupRunner<?>> open = new ArrayList<>(runners.values());
     runners.clear();
     byId.clear();

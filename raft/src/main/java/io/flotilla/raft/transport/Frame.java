@@ -16,8 +16,10 @@ import java.util.Optional;
  * @param items the messages, in order
  * @param stamps the history of both data directories
  * @param disk how full the sender's disk is
+ * @param notes see {@link PeerNotes}
  */
-public record Frame(FrameHeader header, List<Item> items, Stamps stamps, DiskReport disk) {
+public record Frame(
+    FrameHeader header, List<Item> items, Stamps stamps, DiskReport disk, List<ByteString> notes) {
   /** First bytes of every frame: a name and the format's version. */
   static final int MAGIC = 0x464c5435; // "FLT5"
 
@@ -25,7 +27,7 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps, DiskRep
 
   /** A frame without stamps. */
   public Frame(FrameHeader header, List<Item> items) {
-    this(header, items, Stamps.NONE, DiskReport.ROOM);
+    this(header, items, Stamps.NONE, DiskReport.ROOM, List.of());
   }
 
   /**
@@ -78,17 +80,19 @@ public record Frame(FrameHeader header, List<Item> items, Stamps stamps, DiskRep
       List<Item> items = new ArrayList<>();
       Stamps stamps = Stamps.NONE;
       DiskReport disk = DiskReport.ROOM;
+      List<ByteString> notes = new ArrayList<>(0);
       while (!in.isAtEnd()) {
         GroupId group = new GroupId(in.readInt32(), in.readInt64());
         Item item = new Item(group, in.readInt32(), in.readInt32(), MessageCodec.read(in));
         if (item.from() == Stamps.NO_REPLICA) {
           stamps = stamps.with(item);
           disk = DiskReport.of(item).orElse(disk);
+          PeerNotes.of(item).ifPresent(notes::add);
         } else {
           items.add(item);
         }
       }
-      return Optional.of(new Frame(header, items, stamps, disk));
+      return Optional.of(new Frame(header, items, stamps, disk, notes));
     } catch (IOException malformed) {
       return Optional.empty();
     }

@@ -46,6 +46,7 @@ public final class PeerLinks {
   private final TreeMap<Integer, DiskReport> shortDisks = new TreeMap<>();
 
   private FrameGate gate = FrameGate.OPEN;
+  private Optional<PeerNotes> notes = Optional.empty();
 
   /** The highest life number received from a peer's store. */
   private record Life(long store, long number) {}
@@ -100,6 +101,12 @@ public final class PeerLinks {
             loop.execute(() -> directory.nodesAt(address).forEach(observer::onUnreachable));
           }
         });
+  }
+
+  /** Begins to carry notes. Called once. */
+  public PeerNotes carryNotes(EventLoop loop) {
+    notes = Optional.of(new PeerNotes(loop, this));
+    return notes.get();
   }
 
   /** Sets the observer of link events. */
@@ -205,6 +212,7 @@ public final class PeerLinks {
       due.forEach(probe -> probe.addTo(frame));
     }
     disk.addTo(frame);
+    notes.ifPresent(waiting -> waiting.addTo(to, frame));
     Optional<NodeAddress> peer = directory.find(to);
     // Stamped last: the stamp must cover everything that the messages promise.
     // The directory may name another store by now, whose echo would make the receiver stop.
@@ -242,6 +250,9 @@ public final class PeerLinks {
       } else {
         LinkProbe.of(item).ifPresent(probe -> observer.onProbe(header.from(), probe));
       }
+    }
+    for (ByteString note : frame.orElseThrow().notes()) {
+      notes.ifPresent(carrier -> carrier.received(header.from(), note));
     }
   }
 

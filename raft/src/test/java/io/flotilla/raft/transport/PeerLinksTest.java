@@ -1,6 +1,7 @@
 package io.flotilla.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Wire;
@@ -21,6 +22,8 @@ class PeerLinksTest {
   private static final GroupId GROUP = new GroupId(1, 1);
   private static final Message.Heartbeat HEARTBEAT = new Message.Heartbeat(5, 0, 0);
 
+  private static final ByteString NOTE = ByteString.copyFromUtf8("note");
+  private static final long MILLI = 1_000_000;
   private static final long PROMISE = 400_000_000L;
 
   private final Simulation simulation = new Simulation(1);
@@ -29,7 +32,9 @@ class PeerLinksTest {
   private final List<Boolean> news = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
   private final PeerDirectory directory = new PeerDirectory();
+  private final EventLoop loop = simulation.node("node1").loop("main");
   private final PeerLinks links = links();
+  private final PeerNotes notes = links.carryNotes(loop);
 
   @Test
   void messagesOfATurnShareOneFramePerPeer() {
@@ -42,6 +47,38 @@ class PeerLinksTest {
     links.flush();
     assertThat(wire.sent).hasSize(2);
     assertThat(Frame.parse(wire.sent.get(0)).orElseThrow().items()).hasSize(9);
+  }
+
+  @Test
+  void aNoteWaitsForAFrameToItsNodeButNotBeyondItsTime() {
+    notes.send(2, NOTE, 5 * MILLI);
+    notes.send(3, NOTE, 5 * MILLI);
+    simulation.runFor(MILLI);
+    links.send(GROUP, 1, 2, HEARTBEAT);
+    links.flush();
+    assertThat(wire.sent).hasSize(1);
+    simulation.runFor(10 * MILLI);
+    assertThat(wire.sent)
+        .map(bytes -> Frame.parse(bytes).orElseThrow())
+        .extracting(frame -> frame.header().to(), frame -> frame.items().size(), Frame::notes)
+        .containsExactly(tuple(2, 1, List.of(NOTE)), tuple(3, 0, List.of(NOTE)));
+  }
+
+  @Test
+  void notesDoNotMakeAFrameOutgrowTheWire() {
+    for (int i = 0; i < 100; i++) {
+      notes.send(2, ByteString.copyFrom(new byte[64 << 10]), MILLI);
+    }
+    assertThat(wire.sent).allMatch(frame -> frame.size() < 1 << 20).isNotEmpty();
+  }
+
+  @Test
+  void aNodeThatHasStoppedSendsNoNote() {
+    notes.send(2, NOTE, MILLI);
+    notes.close();
+    notes.send(3, NOTE, 0);
+    simulation.runFor(10 * MILLI);
+    assertThat(wire.sent).isEmpty();
   }
 
   @Test
@@ -170,7 +207,6 @@ class PeerLinksTest {
       directory.put(new NodeAddress(node, 10L * node, "client" + node, "peer" + node));
     }
     NodeAddress self = directory.find(1).orElseThrow();
-    EventLoop loop = simulation.node("node1").loop("main");
     RefusalLog refusals = new RefusalLog(loop, lines::add);
     PeerLinks made =
         new PeerLinks("cluster", self, 1, PROMISE, wire, directory, simulation.meter(), refusals);

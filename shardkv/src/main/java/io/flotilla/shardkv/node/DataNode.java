@@ -91,8 +91,7 @@ public final class DataNode {
             controllers,
             node.level(),
             watch::refresh);
-    this.settler =
-        new Settler(seams.loop(), seams.rpc(), operations, seams.meter(), watch::refresh);
+    this.settler = new Settler(node, operations, watch::refresh);
     this.pins = new ViewPins(node, clock);
     this.views = new PlainViews(node, clientSeams, watch, operations);
     this.cuts = new CutService(node, operations, clock, pins, settler::hurry);

@@ -39,6 +39,7 @@ public final class Operations {
   private final LockedReads lockedReads;
   private final TreeMap<Integer, OpenGroup> groups = new TreeMap<>();
   private Optional<ShardMap> map = Optional.empty();
+  private Runnable beforeWrite = () -> {};
 
   /** Reports no metrics. */
   public Operations(EventLoop loop) {
@@ -89,6 +90,11 @@ public final class Operations {
             });
     expiry.opened(group);
     group.machine().listen((shard, before, after) -> loop.execute(() -> release(gid, shard)));
+  }
+
+  /** Sets the only listener that runs before a new write is admitted. */
+  public void beforeWrite(Runnable listener) {
+    beforeWrite = listener;
   }
 
   /** A replica was removed from here. */
@@ -201,6 +207,9 @@ public final class Operations {
     } else {
       if (!request.hasScan()) { // A scan loads all shards of a group equally.
         traffic.count(request.getShard());
+      }
+      if (!Intake.isRead(request)) {
+        beforeWrite.run();
       }
       admit(operation);
     }

@@ -4,60 +4,140 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.TransactionReader;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.service.PausableGroup.Pause;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Proposes steps to the groups that this node leads. Owned by the loop. */
+/**
+ * Proposes steps to the groups that this node leads. Steps that may wait are proposed together with
+ * the next write of a client, so they share its frames and fsyncs. The steps of all senders share
+ * one log entry in each group. Owned by the loop.
+ */
 final class SettleService {
   static final String METHOD = "flotilla.internal.v1.Transactions/Settle";
 
-  private final Operations operations;
+  /** The most steps in one request, and in one log entry. */
+  static final int STEPS_MAX = 256;
 
-  SettleService(Operations operations) {
+  /** The longest time for which steps wait for a frame, and then for a write. */
+  static final long WAIT_NANOS = 1_000_000;
+
+  private record Request(int steps, Consumer<SettleResponse> then) {}
+
+  /** The steps of the requests for one group, in their order. */
+  private record Batch(List<Step> steps, List<Request> requests) {}
+
+  private final EventLoop loop;
+  private final Operations operations;
+  private final TreeMap<Integer, Batch> batches = new TreeMap<>();
+  private Optional<Timeout> alarm = Optional.empty();
+
+  SettleService(EventLoop loop, Operations operations) {
+    this.loop = loop;
     this.operations = operations;
+    operations.beforeWrite(this::flush);
   }
 
   void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
-    SettleRequest request = SettleRequest.parseFrom(call.request());
+    serve(
+        SettleRequest.parseFrom(call.request()), response -> reply.answer(response.toByteString()));
+  }
+
+  void serve(SettleRequest request, Consumer<SettleResponse> then)
+      throws InvalidProtocolBufferException {
     KvCommand.Settle settle =
         TransactionReader.settle(request.getSteps())
             .orElseThrow(() -> new InvalidProtocolBufferException("malformed steps"));
-    propose(request.getGid(), settle, response -> reply.answer(response.toByteString()));
+    propose(request.getGid(), settle.steps(), request.getMayWait(), then);
   }
 
-  void propose(int gid, KvCommand.Settle settle, Consumer<SettleResponse> then) {
+  void propose(int gid, List<Step> steps, boolean mayWait, Consumer<SettleResponse> then) {
+    Batch earlier = batches.get(gid);
+    if (earlier != null && earlier.steps().size() + steps.size() > STEPS_MAX) {
+      flush();
+    }
+    Batch batch =
+        batches.computeIfAbsent(gid, any -> new Batch(new ArrayList<>(), new ArrayList<>()));
+    batch.steps().addAll(steps);
+    batch.requests().add(new Request(steps.size(), then));
+    if (!mayWait || isDraining(gid)) {
+      flush();
+    } else if (alarm.isEmpty()) {
+      alarm = Optional.of(loop.schedule(WAIT_NANOS, this::flush));
+    }
+  }
+
+  /** Whether a cut waits for the decisions of all groups, as far as this one can tell. */
+  boolean isDraining(int gid) {
+    return operations.group(gid).filter(group -> group.raft().pauses(Pause.DECIDES)).isPresent();
+  }
+
+  /** Proposes all steps that wait. */
+  void flush() {
+    if (alarm.isPresent()) {
+      alarm.get().cancel();
+      alarm = Optional.empty();
+    }
+    while (!batches.isEmpty()) {
+      Map.Entry<Integer, Batch> next = batches.pollFirstEntry();
+      propose(next.getKey(), next.getValue());
+    }
+  }
+
+  private void propose(int gid, Batch batch) {
     Optional<OpenGroup> group = operations.group(gid);
     if (group.isEmpty() || operations.level() < FeatureLevel.THIRD) {
-      then.accept(SettleResponse.getDefaultInstance());
+      answer(batch, 0, List.of());
     } else {
       operations
           .locks()
-          .settle(group.get(), settle, result -> then.accept(response(group.get(), result)));
+          .settle(
+              group.get(),
+              new KvCommand.Settle(batch.steps()),
+              result -> answer(batch, group.get().raft().status().leader(), replies(result)));
     }
   }
 
-  private static SettleResponse response(OpenGroup group, ProposeResult<KvResult> result) {
-    SettleResponse.Builder response =
-        SettleResponse.newBuilder().setLeader(group.raft().status().leader());
-    if (result instanceof ProposeResult.Applied<KvResult> applied
-        && applied.result() instanceof KvResult.Settled settled) {
-      for (Optional<Verdict> verdict : settled.replies()) {
-        SettleResponse.Reply.Builder reply = SettleResponse.Reply.newBuilder();
-        verdict.ifPresent(
-            given ->
-                reply.setServed(true).setBranch(given.branch().code()).setTicket(given.ticket()));
-        response.addReplies(reply);
+  /** One for each step; none if the entry may not have been applied. */
+  private static List<Optional<Verdict>> replies(ProposeResult<KvResult> result) {
+    return result instanceof ProposeResult.Applied<KvResult> applied
+            && applied.result() instanceof KvResult.Settled settled
+        ? settled.replies()
+        : List.of();
+  }
+
+  private static void answer(Batch batch, int leader, List<Optional<Verdict>> replies) {
+    Iterator<Optional<Verdict>> rest = replies.iterator();
+    for (Request request : batch.requests()) {
+      SettleResponse.Builder response = SettleResponse.newBuilder().setLeader(leader);
+      for (int i = 0; i < request.steps() && rest.hasNext(); i++) {
+        response.addReplies(reply(rest.next()));
       }
+      request.then().accept(response.build());
     }
-    return response.build();
+  }
+
+  private static SettleResponse.Reply reply(Optional<Verdict> verdict) {
+    SettleResponse.Reply.Builder reply = SettleResponse.Reply.newBuilder();
+    verdict.ifPresent(
+        given -> reply.setServed(true).setBranch(given.branch().code()).setTicket(given.ticket()));
+    return reply.build();
   }
 }

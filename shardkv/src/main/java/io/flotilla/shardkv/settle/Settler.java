@@ -2,9 +2,9 @@ package io.flotilla.shardkv.settle;
 
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.LoopServer;
-import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.raft.host.NodeAccess;
 import io.flotilla.shardkv.rules.TransactionRows;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
@@ -13,7 +13,6 @@ import io.flotilla.shardkv.rules.txn.TransactionId;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
-import io.flotilla.shardkv.service.PausableGroup.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,12 +62,12 @@ public final class Settler {
   private boolean isTicking;
   private boolean isStopped;
 
-  public Settler(EventLoop loop, Rpc rpc, Operations operations, Meter meter, Runnable refreshMap) {
-    this.loop = loop;
+  public Settler(NodeAccess node, Operations operations, Runnable refreshMap) {
+    this.loop = node.seams().loop();
     this.operations = operations;
-    this.meter = meter;
-    this.service = new SettleService(operations);
-    this.sender = new StepSender(loop, rpc, operations, service, refreshMap);
+    this.meter = node.seams().meter();
+    this.service = new SettleService(loop, operations);
+    this.sender = new StepSender(node, operations, service, refreshMap);
   }
 
   /** Binds the method that other nodes call. */
@@ -100,8 +99,8 @@ public final class Settler {
     if (progress != null && rows.isPresent()) {
       progress.pushes.keySet().removeIf(id -> rows.get().decision(id).isEmpty());
       progress.pushes.values().forEach(this::advance);
-      sender.flush();
     }
+    sender.hurry();
   }
 
   /** Starts no more steps. */
@@ -166,6 +165,9 @@ public final class Settler {
     if (push.running > 0) {
       return;
     }
+    if (service.isDraining(push.gid)) {
+      sender.urge();
+    }
     // SAFETY forget-after-all-have-resolved: a lock without its decision would be released
     if (push.missing.isEmpty()) {
       push.running++;
@@ -183,13 +185,9 @@ public final class Settler {
     if (reply.isPresent()) {
       push.missing.remove(participant);
     }
-    if (push.missing.isEmpty() && isDraining(push.gid)) {
+    if (push.missing.isEmpty() && service.isDraining(push.gid)) {
       advance(push);
     }
-  }
-
-  private boolean isDraining(int gid) {
-    return operations.group(gid).filter(group -> group.raft().pauses(Pause.DECIDES)).isPresent();
   }
 
   /** A timeout only makes the leader ask home. Only home's answer frees the lock. */

@@ -4,12 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Leaders;
 import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
+import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.raft.host.Seams;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Step;
@@ -22,16 +23,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Sends steps to the leaders of their shards. Steps for one group share a call and a log entry.
- * Each step is tried once. The limits on locks and decisions bound the queues. Owned by the loop.
+ * Sends steps to the leaders of their shards, in one batch for each group. A batch goes as a note
+ * to a leader that has answered the last one, and otherwise as a call. Each step is tried once. The
+ * limits on locks and decisions bound the queues. Owned by the loop.
  */
 final class StepSender {
-  private static final int STEPS_MAX = 256;
-
   private static final long CALL_NANOS = 1_000_000_000L;
+
+  /**
+   * With so many resolves under way, frames and fsyncs are frequent enough to wait for. With fewer,
+   * the next transaction may be one that needs the lock.
+   */
+  private static final int BUSY_RESOLVES = 4;
 
   private record PendingStep(Step step, Consumer<Optional<Verdict>> then) {}
 
@@ -39,23 +46,30 @@ final class StepSender {
     private final ArrayDeque<PendingStep> queued = new ArrayDeque<>();
 
     /** One call is under way at a time, so that further steps gather into a larger batch. */
-    private boolean isSending;
+    private boolean isCalling;
   }
 
   private final EventLoop loop;
-  private final Rpc rpc;
+  private final Seams seams;
   private final Operations operations;
   private final SettleService local;
+  private final SettleNotes notes;
   private final Runnable refreshMap;
   private final Leaders leaders = new Leaders();
-  private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
 
-  StepSender(
-      EventLoop loop, Rpc rpc, Operations operations, SettleService local, Runnable refreshMap) {
-    this.loop = loop;
-    this.rpc = rpc;
+  /** The groups whose leader has applied the last batch. */
+  private final TreeSet<Integer> answering = new TreeSet<>();
+
+  private final TreeMap<Integer, Outbox> outboxes = new TreeMap<>();
+  private int resolves;
+  private boolean isUrgent;
+
+  StepSender(NodeAccess node, Operations operations, SettleService local, Runnable refreshMap) {
+    this.seams = node.seams();
+    this.loop = seams.loop();
     this.operations = operations;
     this.local = local;
+    this.notes = new SettleNotes(node, local);
     this.refreshMap = refreshMap;
   }
 
@@ -65,61 +79,107 @@ final class StepSender {
   void add(Step step, Consumer<Optional<Verdict>> then) {
     int gid = operations.map().map(map -> map.shard(step.shard()).owner()).orElse(0);
     outboxes.computeIfAbsent(gid, any -> new Outbox()).queued.add(new PendingStep(step, then));
+    resolves += step instanceof Step.Resolve ? 1 : 0;
+  }
+
+  /** The steps of the next {@link #flush} must not wait for other traffic. */
+  void urge() {
+    isUrgent = true;
   }
 
   void flush() {
-    outboxes.values().removeIf(outbox -> !outbox.isSending && outbox.queued.isEmpty());
     outboxes.forEach(this::drain);
+    outboxes.values().removeIf(outbox -> !outbox.isCalling && outbox.queued.isEmpty());
+    isUrgent = false;
+  }
+
+  /** Flushes, and ends the wait of all earlier steps and responses on this node. */
+  void hurry() {
+    flush();
+    notes.hurry();
+    local.flush();
   }
 
   private void drain(int gid, Outbox outbox) {
-    if (!outbox.isSending && !outbox.queued.isEmpty()) {
+    while (!outbox.isCalling && !outbox.queued.isEmpty()) {
       List<PendingStep> batch = new ArrayList<>();
-      while (batch.size() < STEPS_MAX && !outbox.queued.isEmpty()) {
+      while (batch.size() < SettleService.STEPS_MAX && !outbox.queued.isEmpty()) {
         batch.add(outbox.queued.remove());
       }
-      outbox.isSending = true;
       send(
           gid,
-          new KvCommand.Settle(batch.stream().map(PendingStep::step).toList()),
-          response -> loop.execute(() -> answered(outbox, batch, response)));
+          outbox,
+          batch.stream().map(PendingStep::step).toList(),
+          response -> loop.execute(() -> answered(batch, response)));
     }
   }
 
-  private void send(int gid, KvCommand.Settle settle, Consumer<SettleResponse> then) {
+  private void send(int gid, Outbox outbox, List<Step> steps, Consumer<SettleResponse> then) {
+    boolean mayWait =
+        !isUrgent
+            && (resolves >= BUSY_RESOLVES
+                || steps.stream().allMatch(Step.Forget.class::isInstance));
     Optional<GroupMembers> members =
         operations
             .map()
             .map(map -> map.groups().get(gid))
             .filter(group -> !group.nodes().isEmpty());
     if (members.isEmpty() || operations.group(gid).filter(OpenGroup::isLedHere).isPresent()) {
-      local.propose(gid, settle, then);
+      local.propose(gid, steps, mayWait, then);
       return;
     }
     NodeAddress node = leaders.guess(members.get());
     Consumer<SettleResponse> onResponse =
         response -> {
-          if (response.getRepliesCount() == 0) {
-            leaders.failed(members.get(), node.node());
-            leaders.led(members.get(), response.getLeader());
-          }
+          learn(members.get(), node.node(), response);
           then.accept(response);
         };
     SettleRequest request =
-        SettleRequest.newBuilder().setGid(gid).setSteps(TransactionWriter.encode(settle)).build();
-    rpc.ask(
-        node.client(),
-        SettleService.METHOD,
-        request.toByteString(),
-        CALL_NANOS,
-        Replies.onLoop(
-            loop,
-            bytes -> onResponse.accept(parse(bytes)),
-            failure -> onResponse.accept(SettleResponse.getDefaultInstance())));
+        SettleRequest.newBuilder()
+            .setGid(gid)
+            .setSteps(TransactionWriter.encode(new KvCommand.Settle(steps)))
+            .setMayWait(mayWait)
+            .build();
+    if (answering.contains(gid) && notes.reach(node.node())) {
+      notes.ask(node.node(), request, onResponse);
+    } else {
+      call(node, outbox, request, onResponse);
+    }
   }
 
-  private void answered(Outbox outbox, List<PendingStep> batch, SettleResponse response) {
-    outbox.isSending = false;
+  private void call(
+      NodeAddress node, Outbox outbox, SettleRequest request, Consumer<SettleResponse> then) {
+    seams.meter().count("flotilla_txn_settle_calls_total", 1);
+    outbox.isCalling = true;
+    Consumer<SettleResponse> ended =
+        response -> {
+          outbox.isCalling = false;
+          then.accept(response);
+        };
+    seams
+        .rpc()
+        .ask(
+            node.client(),
+            SettleService.METHOD,
+            request.toByteString(),
+            CALL_NANOS,
+            Replies.onLoop(
+                loop,
+                bytes -> ended.accept(parse(bytes)),
+                failure -> ended.accept(SettleResponse.getDefaultInstance())));
+  }
+
+  private void learn(GroupMembers group, int asked, SettleResponse response) {
+    if (response.getRepliesCount() > 0) {
+      answering.add(group.gid());
+    } else {
+      answering.remove(group.gid());
+      leaders.failed(group, asked);
+      leaders.led(group, response.getLeader());
+    }
+  }
+
+  private void answered(List<PendingStep> batch, SettleResponse response) {
     boolean isApplied = response.getRepliesCount() == batch.size();
     if (!isApplied
         || !response.getRepliesList().stream().allMatch(SettleResponse.Reply::getServed)) {
@@ -127,6 +187,7 @@ final class StepSender {
       refreshMap.run();
     }
     for (int i = 0; i < batch.size(); i++) {
+      resolves -= batch.get(i).step() instanceof Step.Resolve ? 1 : 0;
       batch.get(i).then().accept(isApplied ? verdict(response.getReplies(i)) : Optional.empty());
     }
     flush();
