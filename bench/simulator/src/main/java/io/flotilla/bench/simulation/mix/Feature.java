@@ -34,7 +34,8 @@ public enum Feature {
   TRANSACT_IDS(15),
   INTERRUPTED_COPIES(20),
   CUTS(35),
-  REDIS(25);
+  REDIS(25),
+  LARGE_VALUES(20);
 
   private final int percent;
 
@@ -78,6 +79,7 @@ public enum Feature {
       case CUTS -> new CutTakers(random);
       case RANGES -> new Ranges(random);
       case LARGE_DELETES -> new LargeDeletes(random);
+      case LARGE_VALUES -> new LargeValues();
       case QUOTA -> new Quota(random);
       case COMPACTIONS -> new Compactions(random);
       case COORDINATION -> new Coordinators(random);

@@ -33,6 +33,7 @@ final class MixedKeys {
   private final String hotTag;
   private final int hotQuarters;
   private long values;
+  private int paddingMin;
 
   MixedKeys(RandomGenerator random, Ledger ledger, int shards) {
     this.ledger = ledger;
@@ -77,8 +78,19 @@ final class MixedKeys {
 
   /** Most values are numbers, so that increments work on them. */
   ByteString value() {
-    int padding = random.nextInt(LARGE_OF) == 0 ? random.nextInt(LARGE_BYTES_MAX) : 0;
-    return ByteString.copyFromUtf8(++values + ".".repeat(padding));
+    int padding = random.nextInt(LARGE_OF) == 0 ? paddingMin + random.nextInt(LARGE_BYTES_MAX) : 0;
+    if (paddingMin == 0) {
+      return ByteString.copyFromUtf8(++values + ".".repeat(padding));
+    }
+    // Stored values that compress would not fill their files.
+    StringBuilder value = new StringBuilder().append(++values);
+    random.ints(padding, 'A', 'z').forEach(value::appendCodePoint);
+    return ByteString.copyFromUtf8(value.toString());
+  }
+
+  /** Makes the large values at least so long. */
+  void padFrom(int bytes) {
+    paddingMin = bytes;
   }
 
   /** Adds a kind of lifetime, which is drawn for a tag. */

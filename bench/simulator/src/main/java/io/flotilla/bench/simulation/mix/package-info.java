@@ -14,7 +14,7 @@
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes
- * ├ Quota, Compactions                       features of their disks
+ * ├ Quota, Compactions, LargeValues          features of their disks
  * └ ShortSessions, TightLimits               other settings
  * MixedLoad                                  the calls of all features on the same keys
  * ├ MixedClient, MixedKeys                   one process; the keys, values and lifetimes

@@ -47,6 +47,7 @@ final class PlacementTest {
         .singleElement()
         .asString()
         .contains("cannot be split");
+    assertThat(scene.simulation().meter().gauged("flotilla_cluster_size_warnings")).isOne();
     scene.end();
   }
 
