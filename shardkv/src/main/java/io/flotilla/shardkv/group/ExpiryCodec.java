@@ -44,7 +44,8 @@ final class ExpiryCodec {
 
   static ByteString encode(KvCommand command) {
     if (command instanceof KvCommand.Dated dated) {
-      return KvCommandCodec.tagged(DATED, date(dated)).concat(KvCommandCodec.encode(dated.bare()));
+      return KvCommandCodec.joined(
+          KvCommandCodec.tagged(DATED, date(dated)), KvCommandCodec.encode(dated.bare()));
     } else if (command instanceof KvCommand.Reap reap) {
       return KvCommandCodec.tagged(
           REAP,
@@ -132,11 +133,14 @@ final class ExpiryCodec {
 
   /** Empty if one of them is invalid. */
   static Optional<List<Outage>> outages(List<CommandDate.Outage> messages) {
-    List<Outage> outages =
-        messages.stream().map(each -> new Outage(each.getEndMs(), each.getLengthMs())).toList();
-    return outages.stream().allMatch(each -> isTime(each.end()) && isTime(each.lengthMillis()))
-        ? Optional.of(outages)
-        : Optional.empty();
+    List<Outage> outages = new ArrayList<>(messages.size());
+    for (CommandDate.Outage each : messages) {
+      if (!isTime(each.getEndMs()) || !isTime(each.getLengthMs())) {
+        return Optional.empty();
+      }
+      outages.add(new Outage(each.getEndMs(), each.getLengthMs()));
+    }
+    return Optional.of(List.copyOf(outages));
   }
 
   private static TimedCommand toProto(KvCommand.Mutate operation) {

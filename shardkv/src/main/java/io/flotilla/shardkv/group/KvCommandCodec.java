@@ -2,6 +2,7 @@ package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.internal.v1.DigestStep;
 import io.flotilla.internal.v1.GroupCommandRequest;
 import io.flotilla.internal.v1.MoveStamp;
@@ -40,6 +41,8 @@ public final class KvCommandCodec {
 
   /** Version and tag. */
   private static final int HEAD_BYTES = 2;
+
+  private static final int COPIED_BYTES_MAX = 4 << 10;
 
   private KvCommandCodec() {}
 
@@ -172,6 +175,14 @@ public final class KvCommandCodec {
   }
 
   static ByteString tagged(byte tag, ByteString message) {
-    return ByteString.copyFrom(new byte[] {VERSION, tag}).concat(message);
+    return joined(ByteString.copyFrom(new byte[] {VERSION, tag}), message);
+  }
+
+  /** A small entry is copied into one array, because each of its readers would walk a rope. */
+  static ByteString joined(ByteString head, ByteString body) {
+    ByteString whole = head.concat(body);
+    return whole.size() > COPIED_BYTES_MAX
+        ? whole
+        : UnsafeByteOperations.unsafeWrap(whole.toByteArray());
   }
 }

@@ -67,7 +67,16 @@ final class BranchRules {
   }
 
   private static boolean hasIncrement(List<Part.Write> writes) {
-    return writes.stream().anyMatch(Part.Write::isIncrement);
+    return hasAny(writes, Change.Increment.class);
+  }
+
+  private static boolean hasAny(List<Part.Write> writes, Class<? extends Change> kind) {
+    for (Part.Write write : writes) {
+      if (kind.isInstance(write.change())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<Row> row(Part.Key key) throws StoreDamage {
@@ -96,7 +105,9 @@ final class BranchRules {
    * prolong them. Each write then carries the time of its shard.
    */
   List<Part.Write> started(List<Part.Write> writes) {
-    return reaping.isDated() ? writes.stream().map(this::started).toList() : writes;
+    return reaping.isDated() && hasAny(writes, Change.Timed.class)
+        ? writes.stream().map(this::started).toList()
+        : writes;
   }
 
   private Part.Write started(Part.Write write) {

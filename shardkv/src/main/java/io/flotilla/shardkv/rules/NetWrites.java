@@ -24,6 +24,9 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
   }
 
   static NetWrites of(List<Part.Write> writes, Rows rows) throws StoreDamage {
+    if (writes.size() == 1 && !writes.get(0).isIncrement()) {
+      return new NetWrites(writes, Optional.empty());
+    }
     LinkedHashMap<Part.Key, Part.Write> net = new LinkedHashMap<>();
     for (Part.Write write : writes) {
       Optional<Part.Write> before = Optional.ofNullable(net.remove(write.key()));

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.flotilla.base.Meter;
@@ -113,7 +114,7 @@ final class SpaceGate {
   }
 
   private static boolean addsData(TransactRequest part) {
-    return !part.getThenList().stream().allMatch(Write::hasDelete)
-        || !part.getOtherwiseList().stream().allMatch(Write::hasDelete);
+    return !Iterables.all(part.getThenList(), Write::hasDelete)
+        || !Iterables.all(part.getOtherwiseList(), Write::hasDelete);
   }
 }

@@ -14,7 +14,10 @@ import java.util.Optional;
 public record Vote(boolean holds, List<Optional<Row>> rows) {
   /** Whether the values fit into one answer. */
   public boolean fits() {
-    return rows.stream().flatMap(Optional::stream).mapToLong(row -> row.value().size()).sum()
-        <= KeyLimits.VALUE_BYTES_MAX;
+    long bytes = 0;
+    for (Optional<Row> row : rows) {
+      bytes += row.isPresent() ? row.get().value().size() : 0;
+    }
+    return bytes <= KeyLimits.VALUE_BYTES_MAX;
   }
 }

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.message;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
@@ -51,9 +52,9 @@ public final class TransactionIntake {
   public static int levelOf(TransactRequest request) {
     boolean isNew =
         request.hasOp()
-            || request.getComparesList().stream().anyMatch(Compare::hasRange)
-            || request.getThenList().stream().anyMatch(Write::hasIncrement)
-            || request.getOtherwiseList().stream().anyMatch(Write::hasIncrement)
+            || Iterables.any(request.getComparesList(), Compare::hasRange)
+            || Iterables.any(request.getThenList(), Write::hasIncrement)
+            || Iterables.any(request.getOtherwiseList(), Write::hasIncrement)
             || TransactionLimits.bytes(request) > TransactionLimits.BYTES_MAX;
     return isNew ? FeatureLevel.FOURTH : FeatureLevel.THIRD;
   }
@@ -105,9 +106,8 @@ public final class TransactionIntake {
     }
     List<ByteString> keys = TransactionLimits.keys(prepare.getPart());
     return !keys.isEmpty()
-            && keys.stream()
-                .allMatch(
-                    key -> KeySlot.shard(key, operation.getShardCount()) == operation.getShard())
+            && Iterables.all(
+                keys, key -> KeySlot.shard(key, operation.getShardCount()) == operation.getShard())
         ? Optional.empty()
         : Optional.of("a prepare needs keys, all of shard " + operation.getShard());
   }
@@ -124,8 +124,8 @@ public final class TransactionIntake {
       return Optional.of("a decide with participants needs an operation id");
     }
     return decide.getParticipantsCount() <= TransactionLimits.KEYS_MAX
-            && decide.getParticipantsList().stream()
-                .allMatch(each -> isShard(each.getShard(), operation))
+            && Iterables.all(
+                decide.getParticipantsList(), each -> isShard(each.getShard(), operation))
         ? Optional.empty()
         : Optional.of("the participants are out of range");
   }

@@ -41,18 +41,18 @@ final class TransactionCostTest {
 
   @Test
   void manyTransactionsSettleInTheRoundsOfOthers() {
-    assertWithin(cost(2_000, 64, this::putInTwoGroups), new Cost(620, 950, 20, 2_300, 118_000, 64));
+    assertWithin(cost(2_000, 64, this::putInTwoGroups), new Cost(620, 950, 20, 2_300, 107_000, 64));
   }
 
   @Test
   void transfersAddOnlyTheirReadsAndConflicts() {
-    assertWithin(cost(2_000, 64, this::transfer), new Cost(1_200, 2_900, 20, 2_600, 158_000, 113));
+    assertWithin(cost(2_000, 64, this::transfer), new Cost(1_200, 2_900, 20, 2_600, 146_000, 113));
   }
 
   @Test
   void aThousandTransactionsOnOneKeyTakeTheirTurnsWithoutWaitingForTraffic() {
     assertWithin(
-        cost(1_000, 1_000, this::countAnOrder), new Cost(4_500, 7_000, 20, 3_900, 230_000, 1_500));
+        cost(1_000, 1_000, this::countAnOrder), new Cost(4_500, 7_000, 20, 3_900, 208_000, 1_500));
   }
 
   /** Each caller meets the lock of its last transfer, so no other work brings rounds to share. */
