@@ -51,6 +51,16 @@ final class StoreRows implements ShardRows {
   @Override
   public void put(Namespace namespace, RowKind kind, ByteString key, Row row) {
     store.put(namespace, kind, key, row);
+    mix(namespace, kind, key, row);
+  }
+
+  @Override
+  public void putBrief(Namespace namespace, ByteString key, Row row) {
+    store.putBrief(namespace, key, row);
+    mix(namespace, RowKind.SESSION, key, row);
+  }
+
+  private void mix(Namespace namespace, RowKind kind, ByteString key, Row row) {
     mix(namespace, kind, key);
     chain.mix(row.value());
     chain.mix(row.counter());

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.rules.txn.Decision;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.rules.txn.LockIndex;
@@ -169,15 +170,16 @@ public final class TransactionRows {
     }
     locks.add(lock);
     charge(lock, row);
-    put(lock.id().shard(), key(LOCK, lock.id().transaction()), row);
+    put(lock.id().shard(), key(LOCK, lock.id().transaction()), row, true);
   }
 
   void add(Decision decision) {
-    decisions.put(decision.id(), decision);
+    boolean isNew = decisions.put(decision.id(), decision) == null;
     put(
         decision.id().home(),
         key(DECISION, decision.id()),
-        Row.of(TransactionWriter.encode(decision), 0));
+        Row.of(TransactionWriter.encode(decision), 0),
+        isNew);
   }
 
   void free(Lock lock) {
@@ -201,8 +203,13 @@ public final class TransactionRows {
     lockBytes.merge(lock.id().shard(), (long) bytes, Long::sum);
   }
 
-  private void put(int shard, ByteString key, Row row) {
-    rows.put(states.get(shard).namespace(shard), RowKind.SESSION, key, row);
+  private void put(int shard, ByteString key, Row row, boolean isNew) {
+    Namespace namespace = states.get(shard).namespace(shard);
+    if (isNew) {
+      rows.putBrief(namespace, key, row);
+    } else {
+      rows.put(namespace, RowKind.SESSION, key, row);
+    }
     states.countSessions(shard, 1);
     listener.changed(shard);
   }
@@ -214,12 +221,12 @@ public final class TransactionRows {
   }
 
   private static ByteString key(byte tag, TransactionId id) {
-    return ByteString.copyFrom(
+    return UnsafeByteOperations.unsafeWrap(
         ByteBuffer.allocate(KEY_BYTES)
             .put(tag)
             .putInt(id.home())
             .putLong(id.session())
             .putLong(id.seq())
-            .flip());
+            .array());
   }
 }

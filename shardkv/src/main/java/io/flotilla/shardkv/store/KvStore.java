@@ -113,6 +113,11 @@ public interface KvStore {
    */
   void put(Namespace namespace, RowKind kind, ByteString key, Row row);
 
+  /** Puts a session row that is likely to be removed soon. Its key must have no row. */
+  default void putBrief(Namespace namespace, ByteString key, Row row) {
+    put(namespace, RowKind.SESSION, key, row);
+  }
+
   /** Removes the row of a key, if any, without leaving a tombstone. */
   void remove(Namespace namespace, RowKind kind, ByteString key);
 

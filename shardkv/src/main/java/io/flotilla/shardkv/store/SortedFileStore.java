@@ -13,6 +13,7 @@ import io.flotilla.raft.StateMachine;
 import io.flotilla.raft.snapshot.LostMark;
 import io.flotilla.shardkv.store.CheckpointWriter.Heading;
 import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
+import io.flotilla.shardkv.store.memory.BriefRows;
 import io.flotilla.shardkv.store.memory.RecentRows;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
@@ -46,6 +47,7 @@ import java.util.function.Consumer;
 public final class SortedFileStore implements KvStore {
   private final StoreSeams seams;
   private final RecentRows recent;
+  private final BriefRows brief;
   private final FiledRows files;
   private final Upkeep upkeep;
   private final RangeHeads ranges;
@@ -57,6 +59,7 @@ public final class SortedFileStore implements KvStore {
   private SortedFileStore(StoreSeams seams, FiledRows files, LostMark mark) throws DiskException {
     this.seams = seams;
     this.recent = new RecentRows(seams.memory());
+    this.brief = new BriefRows(recent);
     this.files = files;
     this.upkeep = new Upkeep(seams, recent, files);
     this.ranges = new RangeHeads(seams.loop(), recent, files);
@@ -140,13 +143,13 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public Optional<Row> get(Namespace namespace, RowKind kind, ByteString key) throws StoreDamage {
-    Slot slot = recent.get(namespace, kind, key);
+    Slot slot = brief.get(namespace, kind, key);
     return slot.isKnown() ? slot.row() : files.get(namespace, kind, key);
   }
 
   @Override
   public boolean read(Namespace namespace, RowKind kind, ByteString key, RowReader reader) {
-    Slot slot = recent.get(namespace, kind, key);
+    Slot slot = brief.get(namespace, kind, key);
     if (slot.isKnown()) {
       reader.found(slot.row());
       return true;
@@ -244,19 +247,35 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void put(Namespace namespace, RowKind kind, ByteString key, Row row) {
-    Check.that(key.size() <= KEY_BYTES_MAX, "key of %d bytes", key.size());
-    Check.that(row.value().size() <= VALUE_BYTES_MAX, "value of %d bytes", row.value().size());
+    requireFit(key, row);
+    brief.remove(namespace, kind, key);
     recent.put(namespace, kind, key, Slot.of(row));
   }
 
   @Override
+  public void putBrief(Namespace namespace, ByteString key, Row row) {
+    requireFit(key, row);
+    brief.add(namespace, key, row);
+  }
+
+  private static void requireFit(ByteString key, Row row) {
+    Check.that(key.size() <= KEY_BYTES_MAX, "key of %d bytes", key.size());
+    Check.that(row.value().size() <= VALUE_BYTES_MAX, "value of %d bytes", row.value().size());
+  }
+
+  @Override
   public void remove(Namespace namespace, RowKind kind, ByteString key) {
-    recent.put(namespace, kind, key, Slot.REMOVED);
-    upkeep.removed(kind);
+    if (!brief.remove(namespace, kind, key)) {
+      recent.put(namespace, kind, key, Slot.REMOVED);
+      upkeep.removed(kind);
+    }
   }
 
   @Override
   public RowCursor scan(Namespace namespace, RowKind kind, ByteString fromInclusive) {
+    if (kind == RowKind.SESSION) {
+      brief.passDown();
+    }
     LayerWalk changed = recent.walk(namespace, kind, fromInclusive);
     if (recent.hidesFiles(namespace)) {
       return new WalkCursor(changed);
@@ -294,12 +313,14 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void dropNamespace(Namespace namespace) {
+    brief.passDown();
     recent.drop(namespace);
     upkeep.dropped();
   }
 
   @Override
   public List<Namespace> namespaces() {
+    brief.passDown();
     SortedSet<Namespace> found = recent.namespaces();
     for (NamespaceEntry entry : files.namespaces()) {
       if (entry.rows() > 0 && !recent.hidesFiles(entry.namespace())) {
@@ -333,6 +354,8 @@ public final class SortedFileStore implements KvStore {
   @Override
   public void checkpoint(SnapshotHeader header, ByteString meta, StateMachine.CheckpointDone done) {
     Check.that(meta.size() <= META_BYTES_MAX, "meta of %d bytes", meta.size());
+    // SAFETY checkpoints-hold-brief-rows: a restart would lose locks and decisions
+    brief.passDown();
     upkeep.checkpoint(new Heading(header, meta), done);
   }
 
@@ -360,6 +383,8 @@ public final class SortedFileStore implements KvStore {
   public void restored() {
     files.restored();
     upkeep.restored();
+    // SAFETY snapshot-replaces-brief-rows: a lock that is gone would come back
+    brief.clear();
     // SAFETY snapshot-replaces-memory: old rows in memory would hide those of the snapshot
     recent.clear();
     recovered = files.header();
@@ -368,7 +393,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public StoreStats stats() {
-    long rows = recent.rows();
+    long rows = brief.count() + recent.rows();
     long liveBytes = recent.liveBytes();
     for (NamespaceEntry entry : files.namespaces()) {
       if (!recent.hidesFiles(entry.namespace())) {
@@ -386,6 +411,7 @@ public final class SortedFileStore implements KvStore {
 
   @Override
   public void close() {
+    brief.clear();
     recent.clear();
     seams.memory().remove(recent);
     files.close();

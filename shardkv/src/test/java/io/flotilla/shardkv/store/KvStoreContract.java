@@ -431,6 +431,7 @@ abstract class KvStoreContract {
     KvStore other = open("two");
     other.put(ONE, DATA, bytes("a"), Row.of(bytes("own"), 1));
     Answer answer = begin(other, 3, "");
+    other.putBrief(ONE, bytes("lock"), Row.of(bytes("own"), 1));
     assertThat(send(store, other, 1 << 20)).isTrue();
     other.restored();
     world.settle();

@@ -89,7 +89,11 @@ final class StoreModelTest {
         random.nextInt(6) == 0
             ? Row.tombstone(random.nextLong())
             : Row.of(ByteString.copyFrom(value), random.nextLong());
-    store.put(key.namespace(), key.kind(), key.key(), row);
+    if (key.kind() == RowKind.SESSION && !model.containsKey(key) && value.length % 2 == 0) {
+      store.putBrief(key.namespace(), key.key(), row);
+    } else {
+      store.put(key.namespace(), key.kind(), key.key(), row);
+    }
     model.put(key, row);
   }
 

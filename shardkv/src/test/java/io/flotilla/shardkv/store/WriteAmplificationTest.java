@@ -67,6 +67,25 @@ final class WriteAmplificationTest {
     assertThat(times.get(95) - times.get(5)).as("%s", times).isBetween(1.0, 2.6);
   }
 
+  @Test
+  void briefRowsThatAreGoneLeaveNothingForACheckpoint() throws Exception {
+    SortedFileStore store = SortedFileStore.open(world.seams(StoreSizes.of(MEMORY_BYTES)), "s");
+    // A first layer, in which the markers of removed rows would have something to hide.
+    for (int row = 0; row < 1_000; row++) {
+      store.put(ONE, RowKind.SESSION, world.noise(21), Row.of(world.noise(2_000), 0));
+    }
+    world.checkpoint(store, 1, "");
+    long before = world.disk().written();
+    for (int row = 0; row < 10_000; row++) {
+      ByteString key = world.noise(21);
+      store.putBrief(ONE, key, Row.of(world.noise(100), 0));
+      store.remove(ONE, RowKind.SESSION, key);
+    }
+    assertThat(store.stats().overlayBytes()).isZero();
+    world.checkpoint(store, 2, "");
+    assertThat(world.disk().written() - before).isLessThan(10_000);
+  }
+
   private void put(int key, ByteString value) {
     stores
         .get(key % STORES)

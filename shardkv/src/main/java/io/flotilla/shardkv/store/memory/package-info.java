@@ -2,6 +2,7 @@
  * The in-memory part of a store: changes since the last checkpoint, and cached rows.
  *
  * <pre>
+ * BriefRows                         rows that will soon be removed, such as locks
  * RecentRows                        the overlays of one store
  * └ Overlay                         one layer in memory
  *   └ RowTable, KeyIndex, RowPages  a hash table over pages of bytes
