@@ -274,7 +274,7 @@ public final class DataNode {
       operations.roleChanged(gid);
       moves.roleChanged(gid);
       watches.roleChanged(gid);
-      settler.review(gid);
+      settler.roleChanged(gid);
       cuts.roleChanged(gid);
     }
 

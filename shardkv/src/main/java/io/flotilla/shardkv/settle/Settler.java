@@ -82,8 +82,14 @@ public final class Settler {
     review(gid);
   }
 
-  /** Looks for new work in a group, after its rows or its replica's role have changed. */
-  public void review(int gid) {
+  /** A replica here has another role or leader. */
+  public void roleChanged(int gid) {
+    sender.roleChanged(gid);
+    review(gid);
+  }
+
+  /** Looks for new work in a group. */
+  private void review(int gid) {
     if (!changed.contains(gid) && rows(gid).isPresent()) {
       changed.add(gid);
       if (changed.size() == 1) {

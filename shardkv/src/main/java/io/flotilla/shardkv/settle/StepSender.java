@@ -82,6 +82,13 @@ final class StepSender {
     resolves += step instanceof Step.Resolve ? 1 : 0;
   }
 
+  /** Follows the leader that the replica here knows, which saves a failed try after an election. */
+  void roleChanged(int gid) {
+    answering.remove(gid);
+    int leader = operations.group(gid).map(group -> group.raft().status().leader()).orElse(0);
+    membersOf(gid).ifPresent(members -> leaders.led(members, leader));
+  }
+
   /** The steps of the next {@link #flush} must not wait for other traffic. */
   void urge() {
     isUrgent = true;
@@ -119,11 +126,7 @@ final class StepSender {
         !isUrgent
             && (resolves >= BUSY_RESOLVES
                 || steps.stream().allMatch(Step.Forget.class::isInstance));
-    Optional<GroupMembers> members =
-        operations
-            .map()
-            .map(map -> map.groups().get(gid))
-            .filter(group -> !group.nodes().isEmpty());
+    Optional<GroupMembers> members = membersOf(gid);
     if (members.isEmpty() || operations.group(gid).filter(OpenGroup::isLedHere).isPresent()) {
       local.propose(gid, steps, mayWait, then);
       return;
@@ -145,6 +148,13 @@ final class StepSender {
     } else {
       call(node, outbox, request, onResponse);
     }
+  }
+
+  private Optional<GroupMembers> membersOf(int gid) {
+    return operations
+        .map()
+        .map(map -> map.groups().get(gid))
+        .filter(group -> !group.nodes().isEmpty());
   }
 
   private void call(

@@ -48,6 +48,16 @@ final class SettleNotesTest {
     assertThat(simulation.meter().counted("flotilla_txn_recovered_locks_total")).isZero();
   }
 
+  @Test
+  void aDecisionAfterAnElectionGoesStraightToTheNewLeader() {
+    begin(FeatureLevel.LATEST);
+    scene.node(1).crash(false);
+    assertThat(scene.await(client.get(A))).contains(bytes("x"));
+    scene.pass(SECOND);
+    scene.await(client.transact(appendTo("y", A, B)));
+    assertThat(scene.await(SECOND / 50, client.get(A))).contains(bytes("xy"));
+  }
+
   private boolean hasLock(int node) {
     return scene
         .cluster()

@@ -62,6 +62,24 @@ final class TransactionCostTest {
     assertThat(cost.millis / 50).as("virtual time").isLessThanOrEqualTo(380);
   }
 
+  @Test
+  void aCutWaitsOnlyAFewRoundsForTheDecisionsOfTransfers() {
+    for (int i = 0; i < 64; i++) {
+      next(Integer.MAX_VALUE, this::transfer);
+    }
+    long nanos = 0;
+    for (int cuts = 0; cuts < 3; cuts++) {
+      // The nodes rest for ten times as long as a cut has paused them.
+      simulation.runFor(SECOND / 16);
+      long began = simulation.now();
+      CompletableFuture<?> cut = cluster.operator().cut();
+      assertThat(simulation.runUntil(cut::isDone, SECOND)).isTrue();
+      assertThat(cut).isCompleted();
+      nanos = Math.max(nanos, simulation.now() - began);
+    }
+    assertThat(nanos).isLessThan(SECOND / 80);
+  }
+
   private static void assertWithin(Cost cost, Cost bound) {
     assertThat(cost.syncs).as("syncs").isLessThanOrEqualTo(bound.syncs);
     assertThat(cost.frames).as("frames").isLessThanOrEqualTo(bound.frames);
