@@ -75,7 +75,7 @@ public final class CutService {
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     int gid = group.raft().id().gid();
-    group.machine().onApplied(() -> rounds.changed(gid));
+    group.machine().listeners().onApplied(() -> rounds.changed(gid));
   }
 
   /** The role of a replica has changed. */

@@ -54,9 +54,11 @@ public final class GroupClock {
 
   /** Notes the outages that moves cause or bring along, from now on. */
   public void follow(KvMachine machine) {
-    machine.listenToOutages(arrived::add);
-    machine.listen(
-        (shard, before, after) -> pauses.changed(shard, before, after).ifPresent(this::add));
+    machine.listeners().onOutages(arrived::add);
+    machine
+        .listeners()
+        .onShard(
+            (shard, before, after) -> pauses.changed(shard, before, after).ifPresent(this::add));
   }
 
   /** The replica was opened, or its role or leader has changed. */

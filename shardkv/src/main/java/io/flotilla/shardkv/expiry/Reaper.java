@@ -64,10 +64,13 @@ public final class Reaper {
     this.machine = machine;
     this.clock = clock;
     this.meter = meter;
-    machine.listen((shard, before, after) -> wake());
-    machine.listen((operation, result) -> applied(operation));
-    machine.listenToKeys(
-        (shard, key, counter, previous, after, isExpired) -> keyChanged(shard, after, isExpired));
+    machine.listeners().onShard((shard, before, after) -> wake());
+    machine.listeners().onOperation((operation, result) -> applied(operation));
+    machine
+        .listeners()
+        .onKey(
+            (shard, key, counter, previous, after, isExpired) ->
+                keyChanged(shard, after, isExpired));
   }
 
   /** Looks for deadlines soon. Call it when the replica's role has changed. */

@@ -22,15 +22,12 @@ import io.flotilla.shardkv.digest.DigestRuns;
 import io.flotilla.shardkv.digest.EffectChain;
 import io.flotilla.shardkv.rules.CheckpointMeta;
 import io.flotilla.shardkv.rules.GroupRules;
-import io.flotilla.shardkv.rules.KeyListener;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.KvResult;
 import io.flotilla.shardkv.rules.MoveSizes;
-import io.flotilla.shardkv.rules.Outage;
 import io.flotilla.shardkv.rules.PartRules;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.Reservation;
-import io.flotilla.shardkv.rules.ShardListener;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.shardkv.rules.ShardStates;
 import io.flotilla.shardkv.rules.ShardStatus;
@@ -39,9 +36,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.store.KvStore;
 import io.flotilla.shardkv.store.StoreStats;
 import io.flotilla.shardkv.store.row.Namespace;
-import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -61,15 +56,9 @@ public final class KvMachine implements StateMachine<KvResult> {
   private final MoveSizes sizes;
   private final StoreRows rows;
   private final ShardReads reads;
-  private final ShardEvents events = new ShardEvents();
+  private final MachineListeners listeners = new MachineListeners();
+  private final ShardEvents events = listeners.shards;
   private final DamageGuard guard = new DamageGuard();
-  private final List<OperationListener> operationListeners = new ArrayList<>();
-  private final List<KeyListener> keyListeners = new ArrayList<>();
-  private final List<Consumer<List<Outage>>> outageListeners = new ArrayList<>();
-  private final List<Runnable> restoreListeners = new ArrayList<>();
-  private final List<Runnable> checkpointListeners = new ArrayList<>();
-  private final List<Runnable> applyListeners = new ArrayList<>();
-  private final List<TransactionRows.Listener> transactionListeners = new ArrayList<>();
   private final ChainMarks marks = new ChainMarks();
   private final DigestRuns digests = new DigestRuns();
   private final CommandQueue queue = new CommandQueue();
@@ -89,55 +78,12 @@ public final class KvMachine implements StateMachine<KvResult> {
     this.reads = new ShardReads(() -> states, store, rows, guard);
     this.isWhole = store.lost().isEmpty();
     this.states = load();
-    this.rules = new GroupRules(states, rows, sizes, this::keyChanged);
-    rules.transactions().listen(this::transactionsChanged);
+    this.rules = newRules();
   }
 
-  /** Adds a listener, for as long as this machine lives. */
-  public void listen(ShardListener listener) {
-    events.listen(listener);
-  }
-
-  /** Adds a listener to clients' operations, for as long as this machine lives. */
-  public void listen(OperationListener listener) {
-    operationListeners.add(listener);
-  }
-
-  /** Adds a listener to the changes of keys, for as long as this machine lives. */
-  public void listenToKeys(KeyListener listener) {
-    keyListeners.add(listener);
-  }
-
-  /** Adds a listener to the outages that arrive with the last piece of a shard. */
-  public void listenToOutages(Consumer<List<Outage>> listener) {
-    outageListeners.add(listener);
-  }
-
-  /** Adds a listener that runs when a snapshot has replaced the state. */
-  public void onRestored(Runnable listener) {
-    restoreListeners.add(listener);
-  }
-
-  /** Adds a listener that runs after each batch of entries. */
-  public void onApplied(Runnable listener) {
-    applyListeners.add(listener);
-  }
-
-  /** Adds a listener that runs before a checkpoint gives its first task to the file loop. */
-  public void beforeCheckpoint(Runnable listener) {
-    checkpointListeners.add(listener);
-  }
-
-  private void keyChanged(
-      int shard,
-      ByteString key,
-      long counter,
-      long previous,
-      Optional<Row> after,
-      boolean isExpired) {
-    for (int i = 0; i < keyListeners.size(); i++) {
-      keyListeners.get(i).changed(shard, key, counter, previous, after, isExpired);
-    }
+  /** Takes those who observe this machine. */
+  public MachineListeners listeners() {
+    return listeners;
   }
 
   /** Sets the listener that is called once, when this machine {@link #isDamaged}. */
@@ -184,7 +130,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     }
     applied = batch.last();
     marks.passed(applied.index(), chain());
-    applyListeners.forEach(Runnable::run);
+    listeners.batchApplied();
   }
 
   private KvResult apply(Entry entry) throws StoreDamage {
@@ -204,7 +150,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     }
     KvResult result = rules.apply(command.get());
     if (command.get().bare() instanceof KvCommand.Mutate operation) {
-      operationListeners.forEach(listener -> listener.applied(operation, result));
+      listeners.operationApplied(operation, result);
     }
     return result;
   }
@@ -213,7 +159,7 @@ public final class KvMachine implements StateMachine<KvResult> {
     Phase before = shard(piece.stamp().shard()).phase();
     KvResult result = rules.apply(piece);
     if (before == Phase.STAGING && shard(piece.stamp().shard()).phase() == Phase.READY) {
-      outageListeners.forEach(listener -> listener.accept(piece.outages()));
+      listeners.outagesArrived(piece.outages());
     }
     return result;
   }
@@ -226,7 +172,7 @@ public final class KvMachine implements StateMachine<KvResult> {
       return;
     }
     Check.that(header.position().equals(applied), "checkpoint is not at the applied position");
-    checkpointListeners.forEach(Runnable::run);
+    listeners.checkpointBegins();
     store.checkpoint(
         header,
         CheckpointMeta.encode(states, rows.chain().value()),
@@ -302,11 +248,10 @@ public final class KvMachine implements StateMachine<KvResult> {
     digests.forget();
     queue.clear();
     states = load();
-    rules = new GroupRules(states, rows, sizes, this::keyChanged);
-    rules.transactions().listen(this::transactionsChanged);
+    rules = newRules();
     events.replaced(old, states);
     events.publish();
-    restoreListeners.forEach(Runnable::run);
+    listeners.restored();
   }
 
   @Override
@@ -410,15 +355,6 @@ public final class KvMachine implements StateMachine<KvResult> {
     return rules.transactions();
   }
 
-  /** Adds a listener to locks and decisions, for as long as this machine lives. */
-  public void listenToTransactions(TransactionRows.Listener listener) {
-    transactionListeners.add(listener);
-  }
-
-  private void transactionsChanged(int shard) {
-    transactionListeners.forEach(listener -> listener.changed(shard));
-  }
-
   /** Runs {@code then} when the rows of {@code part} are in memory, possibly at once. */
   public void fetch(Part part, Runnable then) {
     if (isClosed || !new Prefetch(states, store, queue, then).begin(part)) {
@@ -472,6 +408,12 @@ public final class KvMachine implements StateMachine<KvResult> {
 
   public StoreStats stats() {
     return store.stats();
+  }
+
+  private GroupRules newRules() {
+    GroupRules made = new GroupRules(states, rows, sizes, listeners::keyChanged);
+    made.transactions().listen(listeners::transactionsChanged);
+    return made;
   }
 
   private ShardStates load() {

@@ -12,7 +12,8 @@
  * ├ ShardReads, ScanPage              read keys, pages and pieces
  * ├ PinnedGroup, ReplayedRows         a fixed state; rows changed after it
  * ├ DamageGuard                       stops the machine when the store is damaged
- * └ ShardEvents, OperationListener    report shard changes and applied operations
+ * └ MachineListeners                  those who observe the machine
+ *   └ ShardEvents, OperationListener  report shard changes and applied operations
  * </pre>
  */
 package io.flotilla.shardkv.group;

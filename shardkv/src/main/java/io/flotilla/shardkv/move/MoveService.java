@@ -111,7 +111,8 @@ public final class MoveService {
     int gid = group.raft().id().gid();
     group
         .machine()
-        .listen(
+        .listeners()
+        .onShard(
             (shard, before, after) -> {
               // Synchronous: the response to RELEASE reports the pause and is sent in this step.
               pauses.changed(gid, shard, before, after);

@@ -83,13 +83,17 @@ public final class Operations {
     groups.put(gid, group);
     group
         .machine()
-        .listenToTransactions(
+        .listeners()
+        .onTransactions(
             shard -> {
               locks.changed(group, shard);
               lockedReads.changed(shard);
             });
     expiry.opened(group);
-    group.machine().listen((shard, before, after) -> loop.execute(() -> release(gid, shard)));
+    group
+        .machine()
+        .listeners()
+        .onShard((shard, before, after) -> loop.execute(() -> release(gid, shard)));
   }
 
   /** Sets the only listener that runs before a new write is admitted. */

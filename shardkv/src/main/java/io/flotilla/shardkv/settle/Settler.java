@@ -78,7 +78,7 @@ public final class Settler {
   /** A replica was opened here. */
   public void opened(OpenGroup group) {
     int gid = group.raft().id().gid();
-    group.machine().listenToTransactions(shard -> review(gid));
+    group.machine().listeners().onTransactions(shard -> review(gid));
     review(gid);
   }
 

@@ -45,17 +45,17 @@ final class WatchedReplica {
   }
 
   void start() {
-    group.machine().listenToKeys(this::changed);
-    group.machine().listen((shard, before, after) -> align(shard));
+    group.machine().listeners().onKey(this::changed);
+    group.machine().listeners().onShard((shard, before, after) -> align(shard));
     // SAFETY snapshot-breaks-history: the replica has not seen the changes that it contains
-    group.machine().onRestored(this::alignAll);
+    group.machine().listeners().onRestored(this::alignAll);
     alignAll();
     disk.ifPresent(this::keepOn);
   }
 
   private void keepOn(DiskHistory files) {
-    group.machine().onApplied(files::applied);
-    group.machine().beforeCheckpoint(() -> beforeCheckpoint(files));
+    group.machine().listeners().onApplied(files::applied);
+    group.machine().listeners().beforeCheckpoint(() -> beforeCheckpoint(files));
   }
 
   private void beforeCheckpoint(DiskHistory files) {

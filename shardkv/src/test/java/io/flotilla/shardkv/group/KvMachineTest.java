@@ -128,7 +128,9 @@ class KvMachineTest {
   void listenersAreNotifiedBeforeTheCommandIsAnswered() {
     KvMachine machine = open(checkpoints);
     List<String> order = new ArrayList<>();
-    machine.listen((shard, before, after) -> order.add(before.phase() + ">" + after.phase()));
+    machine
+        .listeners()
+        .onShard((shard, before, after) -> order.add(before.phase() + ">" + after.phase()));
     for (KvCommand command : serve()) {
       ApplyBatch.Answers<KvResult> answers = (entry, result) -> order.add("answer");
       Entry entry = append(command);
@@ -144,7 +146,7 @@ class KvMachineTest {
     checkpoint(leader);
     KvMachine follower = open(new MemoryCheckpoints());
     List<Phase> heard = new ArrayList<>();
-    follower.listen((shard, before, after) -> heard.add(after.phase()));
+    follower.listeners().onShard((shard, before, after) -> heard.add(after.phase()));
     try (SnapshotSource source = leader.openSnapshot()) {
       SnapshotSink sink = follower.beginRestore(source.header(), source.length());
       sink.write(0, source.read(0, (int) source.length()));

@@ -88,7 +88,7 @@ public final class ReplicaViews {
 
     @Override
     public void listen(OperationListener listener) {
-      machine.listen(listener);
+      machine.listeners().onOperation(listener);
     }
   }
 

@@ -87,14 +87,16 @@ public final class AppliedChanges {
     for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
       KvMachine machine = group.machine();
       if (known.add(machine)) {
-        machine.listenToKeys(ledger.listener(() -> machine.applied().index()));
-        machine.listenToKeys(
-            (shard, key, version, previous, after, isExpired) ->
-                copied(
-                    node,
-                    new Place(shard, version),
-                    key.size() + after.map(row -> row.value().size()).orElse(0)));
-        machine.listenToTransactions(shard -> locksChanged(machine, shard));
+        machine.listeners().onKey(ledger.listener(() -> machine.applied().index()));
+        machine
+            .listeners()
+            .onKey(
+                (shard, key, version, previous, after, isExpired) ->
+                    copied(
+                        node,
+                        new Place(shard, version),
+                        key.size() + after.map(row -> row.value().size()).orElse(0)));
+        machine.listeners().onTransactions(shard -> locksChanged(machine, shard));
         openListeners.forEach(listener -> listener.accept(node, machine));
       }
     }

@@ -56,10 +56,14 @@ final class StoredChanges {
     }
     Replica replica = new Replica(node, machine.group());
     replicas.add(replica);
-    machine.beforeCheckpoint(() -> replica.checkpointsBegun.add(machine.applied().index()));
-    machine.listenToKeys(
-        (shard, key, version, previous, after, isExpired) ->
-            replica.applied.put(List.of((long) shard, version), machine.applied().index()));
+    machine
+        .listeners()
+        .beforeCheckpoint(() -> replica.checkpointsBegun.add(machine.applied().index()));
+    machine
+        .listeners()
+        .onKey(
+            (shard, key, version, previous, after, isExpired) ->
+                replica.applied.put(List.of((long) shard, version), machine.applied().index()));
   }
 
   /** The nodes that have applied a change, and still run or have a checkpoint that covers it. */

@@ -61,7 +61,7 @@ public final class TimeDoubts implements Judge {
   @Override
   public void opened(ObservedReplica replica) {
     if (replica.view instanceof ReplicaViews.OfGroup group) {
-      group.machine().listen(new Moves(replica.group.gid()));
+      group.machine().listeners().onShard(new Moves(replica.group.gid()));
     }
   }
 

@@ -1,0 +1,109 @@
+package io.flotilla.shardkv.group;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.rules.KeyListener;
+import io.flotilla.shardkv.rules.KvCommand;
+import io.flotilla.shardkv.rules.KvResult;
+import io.flotilla.shardkv.rules.Outage;
+import io.flotilla.shardkv.rules.ShardListener;
+import io.flotilla.shardkv.rules.TransactionRows;
+import io.flotilla.shardkv.store.row.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Those who observe a {@link KvMachine}. A listener stays for as long as the machine lives. On the
+ * group's loop.
+ */
+public final class MachineListeners {
+  final ShardEvents shards = new ShardEvents();
+  private final List<OperationListener> ofOperations = new ArrayList<>();
+  private final List<KeyListener> ofKeys = new ArrayList<>();
+  private final List<TransactionRows.Listener> ofTransactions = new ArrayList<>();
+  private final List<Consumer<List<Outage>>> ofOutages = new ArrayList<>();
+  private final List<Runnable> ofRestores = new ArrayList<>();
+  private final List<Runnable> ofBatches = new ArrayList<>();
+  private final List<Runnable> ofCheckpoints = new ArrayList<>();
+
+  MachineListeners() {}
+
+  /** Adds a listener to the states of shards. */
+  public void onShard(ShardListener listener) {
+    shards.listen(listener);
+  }
+
+  /** Adds a listener to clients' operations. */
+  public void onOperation(OperationListener listener) {
+    ofOperations.add(listener);
+  }
+
+  /** Adds a listener to the changes of keys. */
+  public void onKey(KeyListener listener) {
+    ofKeys.add(listener);
+  }
+
+  /** Adds a listener to locks and decisions. */
+  public void onTransactions(TransactionRows.Listener listener) {
+    ofTransactions.add(listener);
+  }
+
+  /** Adds a listener to the outages that arrive with the last piece of a shard. */
+  public void onOutages(Consumer<List<Outage>> listener) {
+    ofOutages.add(listener);
+  }
+
+  /** Adds a listener that runs when a snapshot has replaced the state. */
+  public void onRestored(Runnable listener) {
+    ofRestores.add(listener);
+  }
+
+  /** Adds a listener that runs after each batch of entries. */
+  public void onApplied(Runnable listener) {
+    ofBatches.add(listener);
+  }
+
+  /** Adds a listener that runs before a checkpoint gives its first task to the file loop. */
+  public void beforeCheckpoint(Runnable listener) {
+    ofCheckpoints.add(listener);
+  }
+
+  void operationApplied(KvCommand.Mutate operation, KvResult result) {
+    for (int i = 0; i < ofOperations.size(); i++) {
+      ofOperations.get(i).applied(operation, result);
+    }
+  }
+
+  void keyChanged(
+      int shard,
+      ByteString key,
+      long counter,
+      long previous,
+      Optional<Row> after,
+      boolean isExpired) {
+    for (int i = 0; i < ofKeys.size(); i++) {
+      ofKeys.get(i).changed(shard, key, counter, previous, after, isExpired);
+    }
+  }
+
+  void transactionsChanged(int shard) {
+    ofTransactions.forEach(listener -> listener.changed(shard));
+  }
+
+  void outagesArrived(List<Outage> outages) {
+    ofOutages.forEach(listener -> listener.accept(outages));
+  }
+
+  void restored() {
+    ofRestores.forEach(Runnable::run);
+  }
+
+  void batchApplied() {
+    ofBatches.forEach(Runnable::run);
+  }
+
+  void checkpointBegins() {
+    ofCheckpoints.forEach(Runnable::run);
+  }
+}
