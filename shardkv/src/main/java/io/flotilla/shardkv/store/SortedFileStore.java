@@ -49,6 +49,7 @@ public final class SortedFileStore implements KvStore {
   private final RecentRows recent;
   private final BriefRows brief;
   private final FiledRows files;
+  private final RecentRows.FiledHeads filedHeads;
   private final Upkeep upkeep;
   private final RangeHeads ranges;
   private final LostMark mark;
@@ -61,6 +62,7 @@ public final class SortedFileStore implements KvStore {
     this.recent = new RecentRows(seams.memory());
     this.brief = new BriefRows(recent);
     this.files = files;
+    this.filedHeads = files::head;
     this.upkeep = new Upkeep(seams, recent, files);
     this.ranges = new RangeHeads(seams.loop(), recent, files);
     this.recovered = files.header();
@@ -201,20 +203,17 @@ public final class SortedFileStore implements KvStore {
         filed.add(row);
       }
     }
-    List<RowKey> filedHeads = filedHeads(heads);
+    List<RowKey> filedHeads = lackingHeads(heads);
     return filed.size() + filedHeads.size() > 0 && fetchFiled(List.copyOf(filed), filedHeads, then);
   }
 
   @Override
   public Optional<RowHead> head(Namespace namespace, ByteString key) throws StoreDamage {
-    Slot slot = recent.get(namespace, RowKind.DATA, key);
-    return slot.isKnown()
-        ? RowHead.of(slot.row())
-        : files.head(new RowKey(namespace, RowKind.DATA, key));
+    return recent.head(namespace, key, filedHeads);
   }
 
   /** The read loop asks the filters again, so one hit is enough to pass on all unknown rows. */
-  private List<RowKey> filedHeads(List<RowKey> rows) {
+  private List<RowKey> lackingHeads(List<RowKey> rows) {
     List<RowKey> unknown = recent.unknown(rows);
     for (RowKey row : unknown) {
       if (files.lacksHead(row)) {

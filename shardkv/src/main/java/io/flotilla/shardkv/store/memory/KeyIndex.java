@@ -1,174 +1,213 @@
 package io.flotilla.shardkv.store.memory;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * A hash index over the records in {@link RowPages}, with linear probing and no removal. Collisions
- * are resolved by comparing keys. Owned like {@link RowTable}.
+ * are resolved by comparing keys. Owned like {@link Overlay}.
+ *
+ * <p>The upper bits of a hash choose a part, and the lower bits a slot in it. A part that fills a
+ * page is split in two (extendible hashing), so no write has to move more than one page of slots.
  */
 final class KeyIndex {
-  private static final int SLOTS_MIN = 4;
   private static final int TAIL_BYTES = 2;
 
   /** The multiplier of Fibonacci hashing: the product's upper bits depend on all input bits. */
   private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
-  private static final int PAGE_BITS =
-      Integer.numberOfTrailingZeros(PagePool.PAGE_BYTES_MAX / Long.BYTES);
+  /** Splitting cannot separate equal hashes, so from this depth on a part grows instead. */
+  private static final int DEPTH_MAX = 16;
+
+  /** Has one free slot, and counts as full. */
+  private static final Part EMPTY = new Part(new byte[Long.BYTES], 0);
+
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
   private final TableMemory memory;
   private final RowPages rows;
 
-  /**
-   * The slots, split into pages. Each has the hash in its upper half and the address in its lower.
-   * Their count is a power of two, and the load factor is at most 2/3.
-   */
-  private byte[][] pages = new byte[0][];
+  /** By the upper {@link #depth} bits of a hash. A part of less depth is listed several times. */
+  private Part[] parts = {EMPTY};
 
-  private int slots;
-  private int size;
+  private int depth;
+  private long bytes;
+
+  /** The slots of the hashes that share their upper {@code depth} bits. */
+  private static final class Part {
+    /**
+     * A power of two of them, each with the hash in its upper half and the address in its lower.
+     */
+    final byte[] slots;
+
+    final int depth;
+    int size;
+
+    Part(byte[] slots, int depth) {
+      this.slots = slots;
+      this.depth = depth;
+    }
+
+    /** Whether another key would raise the load above two thirds. */
+    boolean isFull() {
+      return (size + 1L) * 3 * Long.BYTES > 2L * slots.length;
+    }
+  }
 
   KeyIndex(TableMemory memory, RowPages rows) {
     this.memory = memory;
     this.rows = rows;
   }
 
-  /** How many keys have a record. */
-  int size() {
-    return size;
+  boolean isEmpty() {
+    return bytes == 0;
   }
 
   /** Bytes it takes on the heap. */
   long bytes() {
-    return (long) slots * Long.BYTES;
+    return bytes;
   }
 
   /** The record of a key, or {@link RowPages#NONE}. */
-  int find(ByteString key) {
-    if (size == 0) {
+  int find(Namespace namespace, RowKind kind, ByteString key) {
+    if (isEmpty()) {
       return RowPages.NONE;
     }
-    int hash = hash(key);
-    int i = place(hash);
-    for (long slot = get(i); slot != 0; slot = get(i)) {
-      if ((int) (slot >>> Integer.SIZE) == hash && rows.isOf((int) slot, key)) {
+    int hash = hash(namespace, kind, key);
+    byte[] slots = part(hash).slots;
+    for (int i = hash; ; i++) {
+      long slot = get(slots, i);
+      if (slot == 0 || (hashOf(slot) == hash && rows.isOf((int) slot, namespace, kind, key))) {
         return (int) slot;
       }
-      i = next(i);
     }
-    return RowPages.NONE;
   }
 
   /** The record at which the probe for a hash starts, or {@link RowPages#NONE}. */
   int first(int hash) {
-    return size == 0 ? RowPages.NONE : (int) get(place(hash));
+    return (int) get(part(hash).slots, hash);
   }
 
   /** The first record with this hash, or {@link RowPages#NONE}. Reads no record. */
   int candidate(int hash) {
-    int i = place(hash);
-    long slot = get(i);
-    while (slot != 0 && (int) (slot >>> Integer.SIZE) != hash) {
-      i = next(i);
-      slot = get(i);
+    byte[] slots = part(hash).slots;
+    for (int i = hash; ; i++) {
+      long slot = get(slots, i);
+      if (slot == 0 || hashOf(slot) == hash) {
+        return (int) slot;
+      }
     }
-    return (int) slot;
   }
 
   /** Adds the record of a new key. */
-  void add(ByteString key, int address) {
-    size++;
-    if (size * 3L > slots * 2L) {
-      grow();
+  void add(int hash, int address) {
+    while (part(hash).isFull()) {
+      grow(hash);
     }
-    fill(slot(hash(key), address));
+    fill(slot(hash, address));
   }
 
   /** Updates the address of a key's record. */
-  void move(ByteString key, int from, int to) {
-    int i = place(hash(key));
-    while ((int) get(i) != from) {
-      i = next(i);
+  void move(int hash, int from, int to) {
+    byte[] slots = part(hash).slots;
+    int i = hash;
+    while ((int) get(slots, i) != from) {
+      i++;
     }
-    set(i, slot(hash(key), to));
+    set(slots, i, slot(hash, to));
   }
 
   /** Returns the pages to the pool. Later lookups fail. */
   void free() {
-    free(pages);
-    pages = new byte[0][];
+    for (int i = 0; i < parts.length; i += 1 << (depth - parts[i].depth)) {
+      memory.freePage(parts[i].slots);
+    }
+    parts = new Part[0];
   }
 
-  private void free(byte[][] unused) {
-    for (byte[] page : unused) {
-      memory.freePage(page);
+  /** Replaces the part of a hash by a larger one, or by two. */
+  private void grow(int hash) {
+    Part old = part(hash);
+    int length = old.slots.length;
+    boolean splits = length == PagePool.PAGE_BYTES_MAX && old.depth < DEPTH_MAX;
+    if (splits && old.depth == depth) {
+      Part[] fewer = parts;
+      parts = new Part[1 << ++depth];
+      Arrays.setAll(parts, i -> fewer[i / 2]);
     }
-  }
-
-  private void grow() {
-    byte[][] old = pages;
-    slots = Math.max(SLOTS_MIN, slots * 2);
-    pages = new byte[Math.max(1, slots >>> PAGE_BITS)][];
-    for (int i = 0; i < pages.length; i++) {
-      pages[i] = memory.takePage(Math.min(slots, 1 << PAGE_BITS) * Long.BYTES);
+    int count = 1 << (depth - old.depth);
+    int from = position(hash) & -count;
+    if (splits) {
+      Arrays.fill(parts, from, from + count / 2, newPart(length, old.depth + 1));
+      Arrays.fill(parts, from + count / 2, from + count, newPart(length, old.depth + 1));
+    } else {
+      Arrays.fill(parts, from, from + count, newPart(2 * length, old.depth));
     }
-    for (byte[] page : old) {
-      for (int at = 0; at < page.length; at += Long.BYTES) {
-        long slot = (long) LONG.get(page, at);
-        if (slot != 0) {
-          fill(slot);
-        }
+    bytes += isEmpty() ? 2 * length : length;
+    for (int i = 0; i < length / Long.BYTES; i++) {
+      long slot = get(old.slots, i);
+      if (slot != 0) {
+        fill(slot);
       }
     }
-    free(old);
+    memory.freePage(old.slots);
+  }
+
+  private Part newPart(int length, int partDepth) {
+    return new Part(memory.takePage(length), partDepth);
   }
 
   private void fill(long slot) {
-    int i = place((int) (slot >>> Integer.SIZE));
-    while (get(i) != 0) {
-      i = next(i);
+    int i = hashOf(slot);
+    Part part = part(i);
+    while (get(part.slots, i) != 0) {
+      i++;
     }
-    set(i, slot);
+    set(part.slots, i, slot);
+    part.size++;
   }
 
-  private long get(int i) {
-    return (long) LONG.get(pages[i >>> PAGE_BITS], at(i));
+  private Part part(int hash) {
+    return parts[position(hash)];
   }
 
-  private void set(int i, long slot) {
-    LONG.set(pages[i >>> PAGE_BITS], at(i), slot);
+  private int position(int hash) {
+    return (int) (Integer.toUnsignedLong(hash) >>> (Integer.SIZE - depth));
   }
 
-  private static int at(int i) {
-    return (i & ((1 << PAGE_BITS) - 1)) * Long.BYTES;
+  /** The slot numbers wrap around. */
+  private static long get(byte[] slots, int i) {
+    return (long) LONG.get(slots, i * Long.BYTES & (slots.length - 1));
+  }
+
+  private static void set(byte[] slots, int i, long slot) {
+    LONG.set(slots, i * Long.BYTES & (slots.length - 1), slot);
   }
 
   /**
    * The cached hash of a byte string has base 31, so binary counters such as session ids collide:
    * 65,536 of them share 8,161 hashes. Mixing in the last bytes separates them.
    */
-  static int hash(ByteString key) {
-    int tail = 0;
+  static int hash(Namespace namespace, RowKind kind, ByteString key) {
+    long rest = (long) namespace.shard() << Byte.SIZE | kind.code();
     for (int i = Math.max(0, key.size() - TAIL_BYTES); i < key.size(); i++) {
-      tail = tail << Byte.SIZE | (key.byteAt(i) & 0xff);
+      rest = rest << Byte.SIZE | (key.byteAt(i) & 0xff);
     }
-    return key.hashCode() + tail * (int) SPREAD;
+    long mixed = rest * SPREAD + key.hashCode();
+    return (int) (((mixed ^ (mixed >>> Integer.SIZE)) * SPREAD) >>> Integer.SIZE);
   }
 
   private static long slot(int hash, int address) {
     return (long) hash << Integer.SIZE | Integer.toUnsignedLong(address);
   }
 
-  private int place(int hash) {
-    return (int) ((hash * SPREAD) >>> (Long.SIZE - Integer.numberOfTrailingZeros(slots)));
-  }
-
-  private int next(int i) {
-    return (i + 1) & (slots - 1);
+  private static int hashOf(long slot) {
+    return (int) (slot >>> Integer.SIZE);
   }
 }

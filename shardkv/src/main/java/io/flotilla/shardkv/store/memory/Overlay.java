@@ -3,138 +3,197 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.Slot;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
- * An in-memory layer with the changes since a checkpoint. On the group's loop; see {@link RowTable}
- * for what the file loop may do with a frozen overlay.
+ * An in-memory layer with the changes since a checkpoint.
+ *
+ * <p>All namespaces share one index and one run of pages. So reading or replacing a row misses the
+ * processor's cache on its slot and on its record, and nowhere else. An index for each namespace
+ * would add a chain of six objects, which are cold when the calls spread over hundreds of shards.
+ *
+ * <p>On the group's loop. Once the overlay is frozen, the file loop may call its public methods
+ * concurrently.
  */
 public final class Overlay {
+  /** What {@link #find} returns if the layers below decide. */
+  static final int UNKNOWN = RowPages.NONE;
+
+  /** What it returns for another key of a dropped namespace. No record fits at this address. */
+  private static final int HIDDEN = -1;
+
   private static final List<RowKind> KINDS = List.of(RowKind.values());
 
+  private final TableMemory memory;
+  private final RowPages pages;
+  private final KeyIndex index;
   private final TreeMap<Namespace, Tables> namespaces = new TreeMap<>();
+
+  /** The namespaces that were dropped in this overlay. */
+  private final TreeSet<Namespace> dropped = new TreeSet<>();
 
   /** Per row kind, the namespaces that were scanned in the previous overlay. */
   private final Map<RowKind, NavigableSet<Namespace>> walked = new EnumMap<>(RowKind.class);
 
-  private final TableMemory memory;
-  private long bytes;
+  /** Caches the tables that were written last for each shard; null if there are none. */
+  private Tables[] byShard = new Tables[0];
 
-  /** Caches the last lookup for each shard. Calls rarely name an old epoch. */
-  private Found[] byShard = new Found[0];
+  private long tableBytes;
+  private long liveBytes;
 
-  /** Empty tables, returned for unknown namespaces. */
-  private final Found nothing;
+  /** The tables of a namespace, by the ordinal of their kind. */
+  private static final class Tables {
+    final long epoch;
+    final RowTable[] byKind = new RowTable[KINDS.size()];
 
-  /** The tables of a namespace, by its epoch. The two that a put uses are one load away. */
-  private record Found(
-      long epoch, Tables tables, boolean hidesBelow, RowTable data, RowTable sessions) {
-    Found(long epoch, Tables tables) {
-      this(epoch, tables, tables.hidesBelow(), tables.of(RowKind.DATA), tables.of(RowKind.SESSION));
+    Tables(long epoch) {
+      this.epoch = epoch;
     }
 
     RowTable of(RowKind kind) {
-      if (kind == RowKind.DATA) {
-        return data;
-      }
-      return kind == RowKind.SESSION ? sessions : tables.of(kind);
-    }
-  }
-
-  /**
-   * The tables of a namespace.
-   *
-   * @param hidesBelow whether the namespace was dropped in this overlay
-   */
-  private record Tables(boolean hidesBelow, List<RowTable> byKind) {
-    Tables(TableMemory memory, boolean hidesBelow, Predicate<RowKind> isWalked) {
-      this(
-          hidesBelow,
-          KINDS.stream().map(kind -> new RowTable(memory, isWalked.test(kind))).toList());
-    }
-
-    RowTable of(RowKind kind) {
-      return byKind.get(kind.code() - RowKind.DATA.code());
-    }
-
-    void absorb(Tables newer) {
-      KINDS.forEach(kind -> of(kind).absorb(newer.of(kind)));
-    }
-
-    void free() {
-      byKind.forEach(RowTable::free);
+      return byKind[kind.code() - RowKind.DATA.code()];
     }
 
     long rows() {
-      return byKind.stream().mapToLong(RowTable::rows).sum();
-    }
-
-    long bytes() {
-      return byKind.stream().mapToLong(RowTable::bytes).sum();
-    }
-
-    long liveBytes() {
-      return byKind.stream().mapToLong(RowTable::liveBytes).sum();
+      return Arrays.stream(byKind).mapToLong(RowTable::rows).sum();
     }
   }
 
   public Overlay(TableMemory memory) {
     this.memory = memory;
-    this.nothing = new Found(Long.MIN_VALUE, new Tables(memory, false, kind -> false));
+    this.pages = new RowPages(memory);
+    this.index = new KeyIndex(memory, pages);
+  }
+
+  /** The place of a key's entry, or {@link #UNKNOWN}. It is valid until the next change. */
+  int find(Namespace namespace, RowKind kind, ByteString key) {
+    int record = index.find(namespace, kind, key);
+    return record == RowPages.NONE && hidesBelow(namespace) ? HIDDEN : record;
+  }
+
+  /** The head of the entry at a place. */
+  Optional<RowHead> head(int place) {
+    return place == HIDDEN ? Optional.empty() : pages.head(place);
   }
 
   Slot get(Namespace namespace, RowKind kind, ByteString key) {
-    Found tables = find(namespace);
-    Slot slot = tables.of(kind).get(key);
-    return slot.isKnown() || !tables.hidesBelow() ? slot : Slot.REMOVED;
+    int place = find(namespace, kind, key);
+    if (place == UNKNOWN) {
+      return Slot.UNKNOWN;
+    }
+    return place == HIDDEN ? Slot.REMOVED : pages.slot(place);
   }
 
-  /** Whether {@link #get} would find something. */
+  /** Whether {@link #get} would find something, without the cost of a copy. */
   boolean knows(Namespace namespace, RowKind kind, ByteString key) {
-    Found tables = find(namespace);
-    return tables.hidesBelow() || tables.of(kind).knows(key);
+    return find(namespace, kind, key) != UNKNOWN;
   }
 
-  /** Those of {@code rows} for which {@link #knows} is false. */
+  /**
+   * Those of {@code rows} for which {@link #knows} is false.
+   *
+   * <p>The slots and the records each have their own short loop here, so that the processor waits
+   * for many at once. Applying the commands then finds all of them in its cache.
+   */
   List<RowKey> unknown(List<RowKey> rows) {
     if (rows.isEmpty() || namespaces.isEmpty()) {
       return rows;
     }
-    RowTable[] tables = new RowTable[rows.size()];
-    for (int i = 0; i < tables.length; i++) {
-      tables[i] = find(rows.get(i).namespace()).of(rows.get(i).kind());
+    int[] hashes = new int[rows.size()];
+    int[] found = new int[hashes.length];
+    for (int i = 0; i < hashes.length; i++) {
+      RowKey row = rows.get(i);
+      hashes[i] = KeyIndex.hash(row.namespace(), row.kind(), row.key());
     }
-    List<RowKey> unknown = RowTable.unknown(tables, rows);
-    unknown.removeIf(row -> find(row.namespace()).hidesBelow());
+    for (int i = 0; i < hashes.length; i++) {
+      found[i] = index.first(hashes[i]);
+    }
+    for (int i = 0; i < hashes.length; i++) {
+      found[i] = found[i] == RowPages.NONE ? RowPages.NONE : index.candidate(hashes[i]);
+    }
+    for (int i = 0; i < hashes.length; i++) {
+      // The compiler would drop a read whose result is not stored.
+      hashes[i] = found[i] == RowPages.NONE ? 0 : pages.touch(found[i]);
+    }
+    List<RowKey> unknown = new ArrayList<>();
+    for (int i = 0; i < hashes.length; i++) {
+      RowKey row = rows.get(i);
+      if (!isKnown(row, found[i])) {
+        unknown.add(row);
+      }
+    }
     return unknown;
   }
 
-  void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
-    Found found = find(namespace);
-    if (found.epoch() != namespace.epoch()) {
-      found = enter(namespace, tables(namespace, false));
+  private boolean isKnown(RowKey row, int candidate) {
+    if (candidate == RowPages.NONE) {
+      return hidesBelow(row.namespace());
     }
-    bytes += found.of(kind).put(key, slot);
+    return pages.isOf(candidate, row.namespace(), row.kind(), row.key())
+        || knows(row.namespace(), row.kind(), row.key());
   }
 
-  void drop(Namespace namespace) {
-    Tables dropped = namespaces.get(namespace);
-    enter(namespace, tables(namespace, true));
-    if (dropped != null) {
-      dropped.free();
+  /** Sets the entry of a key. Replacing a row by one that fits its record touches no table. */
+  void put(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
+    int old = index.find(namespace, kind, key);
+    boolean hadRow = old != RowPages.NONE && pages.hasRow(old);
+    int record;
+    if (old == RowPages.NONE) {
+      record = pages.add(namespace, kind, key, slot);
+      index.add(KeyIndex.hash(namespace, kind, key), record);
+      liveBytes += key.size();
+    } else {
+      liveBytes -= pages.valueBytes(old);
+      record = pages.set(old, namespace, kind, slot);
+      if (record != old) {
+        index.move(KeyIndex.hash(namespace, kind, key), old, record);
+      }
     }
+    liveBytes += pages.valueBytes(record);
+    if (record != old || pages.hasRow(record) != hadRow) {
+      list(tables(namespace).of(kind), record, record != old, pages.hasRow(record) != hadRow);
+    }
+  }
+
+  private void list(RowTable table, int record, boolean isNew, boolean hasChanged) {
+    tableBytes -= table.bytes();
+    if (isNew) {
+      table.add(record);
+    }
+    if (hasChanged) {
+      table.changed(record);
+    }
+    tableBytes += table.bytes();
+  }
+
+  /** Removes all rows of a namespace. Their records take space until the overlay is freed. */
+  void drop(Namespace namespace) {
+    for (RowTable table : tables(namespace).byKind) {
+      tableBytes -= table.bytes();
+      table.records().forEach(this::kill);
+    }
+    namespaces.put(namespace, newTables(namespace));
+    byShard[namespace.shard()] = null;
+    dropped.add(namespace);
+  }
+
+  private void kill(int record) {
+    liveBytes -= pages.keyBytes(record) + pages.valueBytes(record);
+    pages.kill(record);
   }
 
   /** The next, empty overlay. Tables scanned in this one are expected to be scanned there too. */
@@ -142,7 +201,7 @@ public final class Overlay {
     Overlay next = new Overlay(memory);
     namespaces.forEach(
         (namespace, tables) -> {
-          for (RowKind kind : RowKind.values()) {
+          for (RowKind kind : KINDS) {
             if (tables.of(kind).isWalked()) {
               next.walked(kind).add(namespace);
             }
@@ -151,46 +210,43 @@ public final class Overlay {
     return next;
   }
 
-  private Tables tables(Namespace namespace, boolean hidesBelow) {
+  /** The tables to write to. */
+  private Tables tables(Namespace namespace) {
+    int shard = namespace.shard();
+    if (shard >= byShard.length) {
+      byShard = Arrays.copyOf(byShard, shard + 1);
+    }
+    if (byShard[shard] == null || byShard[shard].epoch != namespace.epoch()) {
+      byShard[shard] = namespaces.computeIfAbsent(namespace, this::newTables);
+    }
+    return byShard[shard];
+  }
+
+  private Tables newTables(Namespace namespace) {
+    Tables tables = new Tables(namespace.epoch());
+    Arrays.setAll(tables.byKind, i -> newTable(namespace, KINDS.get(i)));
+    return tables;
+  }
+
+  private RowTable newTable(Namespace namespace, RowKind kind) {
     // The expiry index is walked during apply, which must not sort a whole table.
-    return new Tables(
-        memory, hidesBelow, kind -> kind == RowKind.EXPIRY || walked(kind).contains(namespace));
+    boolean isWalked = kind == RowKind.EXPIRY || walked(kind).contains(namespace);
+    return new RowTable(namespace, kind, pages, index, isWalked);
   }
 
   private NavigableSet<Namespace> walked(RowKind kind) {
     return walked.computeIfAbsent(kind, any -> new TreeSet<>());
   }
 
-  private Found find(Namespace namespace) {
-    int shard = namespace.shard();
-    if (shard < byShard.length && byShard[shard].epoch() == namespace.epoch()) {
-      return byShard[shard];
-    }
+  /** The table to read from, which may be an empty stand-in. */
+  private RowTable table(Namespace namespace, RowKind kind) {
     Tables tables = namespaces.get(namespace);
-    return tables == null ? nothing : remember(namespace, tables);
-  }
-
-  private Found enter(Namespace namespace, Tables tables) {
-    Tables before = namespaces.put(namespace, tables);
-    bytes += tables.bytes() - (before == null ? 0 : before.bytes());
-    return remember(namespace, tables);
-  }
-
-  private Found remember(Namespace namespace, Tables tables) {
-    int shard = namespace.shard();
-    if (shard >= byShard.length) {
-      int old = byShard.length;
-      byShard = Arrays.copyOf(byShard, shard + 1);
-      Arrays.fill(byShard, old, shard + 1, nothing);
-    }
-    byShard[shard] = new Found(namespace.epoch(), tables);
-    return byShard[shard];
+    return tables == null ? new RowTable(namespace, kind, pages, index, true) : tables.of(kind);
   }
 
   /** Whether this overlay hides the namespace in the layers below. */
   public boolean hidesBelow(Namespace namespace) {
-    Tables tables = namespaces.get(namespace);
-    return tables != null && tables.hidesBelow();
+    return !dropped.isEmpty() && dropped.contains(namespace);
   }
 
   /** Whether it has rows of the namespace. */
@@ -208,44 +264,45 @@ public final class Overlay {
   LayerWalk walk(Namespace namespace, RowKind kind, ByteString start, Direction direction) {
     if (kind == RowKind.SESSION && direction == Direction.FORWARD) {
       // Every put writes this table, while its scans are rare and mostly end at the first row.
-      return find(namespace).tables().of(kind).walkOnce(start);
+      return table(namespace, kind).walkOnce(start);
     }
     order(namespace, kind, Integer.MAX_VALUE);
-    return find(namespace).tables().of(kind).walk(start, direction);
+    return table(namespace, kind).walk(start, direction);
   }
 
   /** See {@link RowTable#order}. */
   int order(Namespace namespace, RowKind kind, int max) {
-    RowTable table = find(namespace).tables().of(kind);
-    long before = table.bytes();
+    RowTable table = table(namespace, kind);
+    tableBytes -= table.bytes();
     int looked = table.order(max);
-    bytes += table.bytes() - before;
+    tableBytes += table.bytes();
     return looked;
   }
 
+  /** See {@link RowTable#sorted}. */
   public LayerWalk sorted(Namespace namespace, RowKind kind) {
-    Tables tables = namespaces.get(namespace);
-    return (tables == null ? nothing.tables() : tables).of(kind).sorted();
+    return table(namespace, kind).sorted();
   }
 
   /** Merges a newer overlay into this one. */
   void absorb(Overlay newer) {
+    newer.dropped.forEach(this::drop);
+    RowPages from = newer.pages;
     newer.namespaces.forEach(
         (namespace, tables) -> {
-          if (tables.hidesBelow()) {
-            enter(namespace, tables);
-          } else {
-            Tables known = namespaces.computeIfAbsent(namespace, any -> tables(namespace, false));
-            bytes -= known.bytes();
-            known.absorb(tables);
-            bytes += known.bytes();
+          for (RowKind kind : KINDS) {
+            tables
+                .of(kind)
+                .records()
+                .forEach(at -> put(namespace, kind, from.key(at), from.slot(at)));
           }
         });
   }
 
-  /** Returns the memory to the pool. No loop may use this overlay afterwards. */
+  /** Returns the memory to the pool. No loop may use this overlay, or its keys, afterwards. */
   void free() {
-    namespaces.values().forEach(Tables::free);
+    pages.free();
+    index.free();
   }
 
   long rows() {
@@ -254,11 +311,11 @@ public final class Overlay {
 
   /** Estimated bytes on the heap. */
   long bytes() {
-    return bytes;
+    return pages.bytes() + index.bytes() + tableBytes;
   }
 
-  /** Bytes of keys and values. */
+  /** Bytes of keys and values, removed keys included. */
   public long liveBytes() {
-    return namespaces.values().stream().mapToLong(Tables::liveBytes).sum();
+    return liveBytes;
   }
 }

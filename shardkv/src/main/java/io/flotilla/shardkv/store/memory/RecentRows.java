@@ -5,8 +5,10 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
 import io.flotilla.shardkv.store.row.RowKey;
 import io.flotilla.shardkv.store.row.RowKind;
+import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.shardkv.store.walk.HidingWalk;
 import io.flotilla.shardkv.store.walk.LayerWalk;
 import io.flotilla.shardkv.store.walk.MergedWalk;
@@ -28,7 +30,7 @@ import java.util.TreeSet;
  * </pre>
  *
  * <p>The last two only cache the files, and are dropped when memory is needed. On the group's loop;
- * see {@link RowTable} for what the file loop may do with a frozen overlay.
+ * see {@link Overlay} for what the file loop may do with a frozen overlay.
  */
 public final class RecentRows implements TableMemory.Holder {
   private final TableMemory memory;
@@ -66,6 +68,32 @@ public final class RecentRows implements TableMemory.Holder {
       }
     }
     return slot;
+  }
+
+  /** Reads the head of a data row that is not in memory. */
+  public interface FiledHeads {
+    Optional<RowHead> head(RowKey row) throws StoreDamage;
+  }
+
+  /** The head of a data row. It is not cached, because the caller replaces the row. */
+  public Optional<RowHead> head(Namespace namespace, ByteString key, FiledHeads files)
+      throws StoreDamage {
+    for (int i = 0; i < frozen.size() + 3; i++) {
+      Overlay overlay = overlay(i);
+      int record = overlay.find(namespace, RowKind.DATA, key);
+      if (record != Overlay.UNKNOWN) {
+        return overlay.head(record);
+      }
+    }
+    return files.head(new RowKey(namespace, RowKind.DATA, key));
+  }
+
+  /** Counts all overlays from the newest. */
+  private Overlay overlay(int number) {
+    if (number <= frozen.size()) {
+      return number == 0 ? active : frozen.get(number - 1);
+    }
+    return number == frozen.size() + 1 ? recent : older;
   }
 
   /** Those of {@code rows} for which {@link #get} would find nothing. */

@@ -3,7 +3,10 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.shardkv.store.row.Lifetime;
+import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
+import io.flotilla.shardkv.store.row.RowHead;
+import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.Slot;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -11,6 +14,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores rows sequentially in byte pages.
@@ -20,12 +24,13 @@ import java.util.List;
  * also has one cache miss per record, instead of one per object.
  *
  * <pre>
- *   record:  key bytes and state | capacity | value bytes | counter | key | value, with spare capacity
+ *   record:  key bytes, kind and state | capacity | value bytes | shard | epoch | counter
+ *            | key | value, with spare capacity
  * </pre>
  *
  * <p>A value that fits overwrites the old one. Otherwise it gets a new record, and the old record
- * is skipped. Large values are referenced, not copied. Keys never change in place, so the result of
- * {@link #key} is valid until {@link #free}; values are copied out. Owned like {@link RowTable}.
+ * is dead. Large values are referenced, not copied. Keys never change in place, so the result of
+ * {@link #key} is valid until {@link #free}; values are copied out. Owned like {@link Overlay}.
  */
 final class RowPages {
   /** The address of no record. */
@@ -41,24 +46,32 @@ final class RowPages {
 
   private static final int CAPACITY = 4;
   private static final int VALUE = 8;
-  private static final int COUNTER = 12;
-  private static final int KEY = 20;
+  private static final int SHARD = 12;
+  private static final int EPOCH = 16;
+  private static final int COUNTER = 24;
+  private static final int KEY = 32;
 
   private static final int STATE_BITS = 3;
   private static final int STATE_MASK = (1 << STATE_BITS) - 1;
 
-  /** State 0 is reserved for the unused rest of a page. */
+  private static final int KEY_BYTES_SHIFT = STATE_BITS + Byte.SIZE;
+
   private static final int PRESENT = 1;
 
   private static final int TOMBSTONE = 2;
   private static final int REMOVED = 3;
-  private static final int MOVED = 4;
+  private static final int DEAD = 4;
 
   /** Present, and the value starts with a {@link Lifetime#header}. */
   private static final int TYPED = 5;
 
   /** The capacity field of a record whose value is stored outside the page. */
   private static final int ELSEWHERE = -1;
+
+  private static final int CACHE_LINE_BYTES = 64;
+
+  /** The processor notices by itself that a longer record is being copied. */
+  private static final int TOUCHED_BYTES = 3 * CACHE_LINE_BYTES;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -85,14 +98,14 @@ final class RowPages {
   }
 
   /** Adds a record for a new key and returns its address. */
-  int add(ByteString key, Slot slot) {
-    int address = record(key, valueOf(slot), 0);
+  int add(Namespace namespace, RowKind kind, ByteString key, Slot slot) {
+    int address = record(namespace, kind, key, valueOf(slot), 0);
     state(address, slot);
     return address;
   }
 
   /** Updates a record and returns its address, which may have changed. */
-  int set(int address, Slot slot) {
+  int set(int address, Namespace namespace, RowKind kind, Slot slot) {
     byte[] page = page(address);
     int at = at(address);
     ByteString value = valueOf(slot);
@@ -107,18 +120,54 @@ final class RowPages {
       INT.set(page, at + VALUE, value.size());
     } else {
       // A value that has grown is likely to grow again.
-      now = record(key(address), value, value.size() / 2);
-      INT.set(page, at, keyBytes(page, at) << STATE_BITS | MOVED);
+      now = record(namespace, kind, key(address), value, value.size() / 2);
+      state(page, at, DEAD);
     }
     state(now, slot);
     return now;
+  }
+
+  /** Ends a record. Its bytes stay until {@link #free}, except for a large value. */
+  void kill(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    if ((int) INT.get(page, at + CAPACITY) == ELSEWHERE) {
+      bytes -= large.set((int) INT.get(page, at + VALUE), ByteString.EMPTY).size();
+    }
+    state(page, at, DEAD);
+  }
+
+  /** Whether a record was killed, or replaced by a larger one. */
+  boolean isDead(int address) {
+    return state(page(address), at(address)) == DEAD;
+  }
+
+  /** Brings the start of a record into the processor's cache. The result means nothing. */
+  int touch(int address) {
+    byte[] page = page(address);
+    int sum = 0;
+    for (int offset = 0; offset <= TOUCHED_BYTES; offset += CACHE_LINE_BYTES) {
+      sum += page[Math.min(at(address) + offset, page.length - 1)];
+    }
+    return sum;
+  }
+
+  /** The {@link RowHead#of head} of the entry in a record. It copies no value. */
+  Optional<RowHead> head(int address) {
+    byte[] page = page(address);
+    int at = at(address);
+    if (state(page, at) != PRESENT) {
+      return RowHead.of(slot(address).row());
+    }
+    long counter = (long) LONG.get(page, at + COUNTER);
+    return Optional.of(new RowHead(counter, valueBytes(address), Lifetime.FOREVER));
   }
 
   /** The entry in a record. */
   Slot slot(int address) {
     byte[] page = page(address);
     int at = at(address);
-    int state = (int) INT.get(page, at) & STATE_MASK;
+    int state = state(page, at);
     if (state == REMOVED) {
       return Slot.REMOVED;
     }
@@ -134,7 +183,7 @@ final class RowPages {
 
   /** Whether the key of a record has a row. */
   boolean hasRow(int address) {
-    return ((int) INT.get(page(address), at(address)) & STATE_MASK) != REMOVED;
+    return state(page(address), at(address)) != REMOVED;
   }
 
   int valueBytes(int address) {
@@ -149,7 +198,7 @@ final class RowPages {
   }
 
   private static int keyBytes(byte[] page, int at) {
-    return (int) INT.get(page, at) >>> STATE_BITS;
+    return (int) INT.get(page, at) >>> KEY_BYTES_SHIFT;
   }
 
   /** The key of a record. */
@@ -159,29 +208,8 @@ final class RowPages {
     return UnsafeByteOperations.unsafeWrap(page, at + KEY, keyBytes(page, at));
   }
 
-  /**
-   * The record after {@code address} in write order. {@link #NONE} precedes the first and follows
-   * the last. A relocated key appears only at its new address.
-   */
-  int after(int address) {
-    int page = address >>> PAGE_BITS;
-    int at = address == NONE ? 1 << UNIT_BITS : at(address) + recordBytes(address);
-    while (page < pageCount) {
-      boolean isIn = at + KEY <= pages[page].length && (page < pageCount - 1 || at < end);
-      int head = isIn ? (int) INT.get(pages[page], at) : 0;
-      if (head == 0) {
-        page++;
-        at = 0;
-      } else if ((head & STATE_MASK) == MOVED) {
-        at += recordBytes(address(page, at));
-      } else {
-        return address(page, at);
-      }
-    }
-    return NONE;
-  }
-
-  private int record(ByteString key, ByteString value, int spare) {
+  private int record(
+      Namespace namespace, RowKind kind, ByteString key, ByteString value, int spare) {
     boolean isInline = value.size() <= INLINE_BYTES_MAX;
     int capacity = isInline ? value.size() + spare : 0;
     int size = aligned(KEY + key.size() + capacity);
@@ -192,7 +220,9 @@ final class RowPages {
     int at = end;
     end += size;
     bytes += size;
-    INT.set(page, at, key.size() << STATE_BITS);
+    INT.set(page, at, label(kind, key));
+    INT.set(page, at + SHARD, namespace.shard());
+    LONG.set(page, at + EPOCH, namespace.epoch());
     key.copyTo(page, at + KEY);
     if (isInline) {
       // The alignment padding counts as capacity.
@@ -208,7 +238,7 @@ final class RowPages {
     return address(pageCount - 1, at);
   }
 
-  /** A new page is up to half the size of all earlier ones, because most tables stay small. */
+  /** A new page is up to half the size of all earlier ones, because most overlays stay small. */
   private void addPage(int bytesMin) {
     int first = pageCount == 0 ? 1 << UNIT_BITS : 0;
     int size = PagePool.PAGE_BYTES_MIN;
@@ -242,8 +272,21 @@ final class RowPages {
     }
     byte[] page = page(address);
     int at = at(address);
-    INT.set(page, at, keyBytes(page, at) << STATE_BITS | state);
+    state(page, at, state);
     LONG.set(page, at + COUNTER, counter);
+  }
+
+  private static int state(byte[] page, int at) {
+    return (int) INT.get(page, at) & STATE_MASK;
+  }
+
+  private static void state(byte[] page, int at, int state) {
+    INT.set(page, at, ((int) INT.get(page, at) & ~STATE_MASK) | state);
+  }
+
+  /** The first word of a record, without the state. */
+  private static int label(RowKind kind, ByteString key) {
+    return key.size() << KEY_BYTES_SHIFT | kind.code() << STATE_BITS;
   }
 
   /** Compares the keys of two records as unsigned bytes. */
@@ -283,15 +326,17 @@ final class RowPages {
     return word;
   }
 
-  /** Whether a record has this key. */
-  boolean isOf(int address, ByteString key) {
+  /** Whether a record has this key, and is not dead. */
+  boolean isOf(int address, Namespace namespace, RowKind kind, ByteString key) {
     byte[] page = page(address);
     int at = at(address);
-    int size = keyBytes(page, at);
-    if (size != key.size()) {
+    if (((int) INT.get(page, at) & ~STATE_MASK) != label(kind, key)
+        || state(page, at) == DEAD
+        || (int) INT.get(page, at + SHARD) != namespace.shard()
+        || (long) LONG.get(page, at + EPOCH) != namespace.epoch()) {
       return false;
     }
-    for (int i = 0; i < size; i++) {
+    for (int i = 0, size = key.size(); i < size; i++) {
       if (page[at + KEY + i] != key.byteAt(i)) {
         return false;
       }
@@ -304,12 +349,6 @@ final class RowPages {
     return (int) INT.get(page, at + CAPACITY) == ELSEWHERE
         ? large.get(value)
         : ByteString.copyFrom(page, at + KEY + keyBytes(page, at), value);
-  }
-
-  private int recordBytes(int address) {
-    byte[] page = page(address);
-    int at = at(address);
-    return aligned(KEY + keyBytes(page, at) + Math.max(0, (int) INT.get(page, at + CAPACITY)));
   }
 
   private static ByteString valueOf(Slot slot) {

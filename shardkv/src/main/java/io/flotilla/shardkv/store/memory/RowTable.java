@@ -3,125 +3,73 @@ package io.flotilla.shardkv.store.memory;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.shardkv.store.row.Direction;
-import io.flotilla.shardkv.store.row.RowKey;
+import io.flotilla.shardkv.store.row.Namespace;
+import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.walk.LayerWalk;
-import io.flotilla.shardkv.store.walk.Slot;
 import io.flotilla.shardkv.store.walk.StoredRow;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An overlay's entries for one namespace and kind, hashed for point reads. Keys are sorted lazily,
- * because most tables are never scanned between two checkpoints. Removed keys are not sorted, so
- * they do not slow down scans.
- *
- * <p>On the group's loop. Once the table is frozen, the file loop may call {@link #sorted}
- * concurrently.
+ * Lists an overlay's records of one namespace and kind, for walks. Keys are sorted lazily, because
+ * most tables are never scanned between two checkpoints. Removed keys are not sorted, so they do
+ * not slow down scans. Owned like {@link Overlay}.
  */
 final class RowTable {
   /** The estimated heap overhead of a key in the sorted set. */
   private static final int ORDERED_BYTES = 80;
 
+  private static final int[] NO_RECORDS = {};
+
+  private final Namespace namespace;
+  private final RowKind kind;
   private final RowPages pages;
   private final KeyIndex index;
   private final TreeSet<ByteString> ordered = new TreeSet<>(KeyOrder.UNSIGNED);
 
+  /** The first {@link #count} are the records in write order, with the dead ones. */
+  private int[] records = NO_RECORDS;
+
+  private int count;
+
   /** Whether writes keep the sorted set up to date. */
   private boolean isWalked;
 
-  /** The last record that the lazy sort has processed. */
-  private int orderedTo = RowPages.NONE;
+  /** How many records the lazy sort has processed. */
+  private int orderedTo;
 
   private boolean isOrdered;
-  private long liveBytes;
   private long rows;
 
   /**
-   * @param memory provides the pages
    * @param isWalked whether scans are expected; keys are then sorted on insertion instead of during
    *     the first scan
    */
-  RowTable(TableMemory memory, boolean isWalked) {
-    this.pages = new RowPages(memory);
-    this.index = new KeyIndex(memory, pages);
+  RowTable(Namespace namespace, RowKind kind, RowPages pages, KeyIndex index, boolean isWalked) {
+    this.namespace = namespace;
+    this.kind = kind;
+    this.pages = pages;
+    this.index = index;
     this.isWalked = isWalked;
     this.isOrdered = isWalked;
   }
 
-  Slot get(ByteString key) {
-    int record = index.find(key);
-    return record == RowPages.NONE ? Slot.UNKNOWN : pages.slot(record);
+  /** Lists a new record. */
+  void add(int record) {
+    if (count == records.length) {
+      records = Arrays.copyOf(records, count + count / 2 + 1);
+    }
+    records[count++] = record;
   }
 
-  /** Whether {@link #get} would find something, without the cost of a copy. */
-  boolean knows(ByteString key) {
-    return index.find(key) != RowPages.NONE;
-  }
-
-  /**
-   * Those of {@code keys} that the table at the same position does not know.
-   *
-   * <p>A lookup mostly waits for two cache misses, on its slot and on its record. Each has its own
-   * short loop here, so that the processor overlaps the misses of all keys.
-   */
-  static List<RowKey> unknown(RowTable[] tables, List<RowKey> keys) {
-    int[] hashes = new int[tables.length];
-    int[] records = new int[tables.length];
-    int[] keyBytes = new int[tables.length];
-    for (int i = 0; i < tables.length; i++) {
-      hashes[i] = KeyIndex.hash(keys.get(i).key());
-    }
-    for (int i = 0; i < tables.length; i++) {
-      records[i] = tables[i].index.first(hashes[i]);
-    }
-    for (int i = 0; i < tables.length; i++) {
-      if (records[i] != RowPages.NONE) {
-        records[i] = tables[i].index.candidate(hashes[i]);
-      }
-    }
-    for (int i = 0; i < tables.length; i++) {
-      keyBytes[i] = records[i] == RowPages.NONE ? -1 : tables[i].pages.keyBytes(records[i]);
-    }
-    List<RowKey> unknown = new ArrayList<>();
-    for (int i = 0; i < tables.length; i++) {
-      if (keyBytes[i] < 0 || !tables[i].knows(keys.get(i).key())) {
-        unknown.add(keys.get(i));
-      }
-    }
-    return unknown;
-  }
-
-  /** Sets the entry of a key and returns the growth of {@link #bytes}. */
-  long put(ByteString key, Slot slot) {
-    long before = bytes();
-    int record = index.find(key);
-    boolean hadRow = record != RowPages.NONE && pages.hasRow(record);
-    if (record == RowPages.NONE) {
-      record = pages.add(key, slot);
-      index.add(key, record);
-      liveBytes += key.size();
-    } else {
-      liveBytes -= pages.valueBytes(record);
-      int now = pages.set(record, slot);
-      if (now != record) {
-        index.move(key, record, now);
-        record = now;
-      }
-    }
-    liveBytes += pages.valueBytes(record);
-    if (pages.hasRow(record) != hadRow) {
-      rows += hadRow ? -1 : 1;
-      enter(record);
-    }
-    return bytes() - before;
-  }
-
-  private void enter(int record) {
+  /** The key of a record has got a row, or has lost it. */
+  void changed(int record) {
+    rows += pages.hasRow(record) ? 1 : -1;
     if (isWalked && pages.hasRow(record)) {
       ordered.add(pages.key(record));
     } else if (isWalked) {
@@ -129,29 +77,14 @@ final class RowTable {
     }
   }
 
-  /** Returns the memory to the pool. The table and the keys that it handed out become invalid. */
-  void free() {
-    pages.free();
-    index.free();
+  /** One record for each key, removed keys included. */
+  IntStream records() {
+    return Arrays.stream(records, 0, count).filter(record -> !pages.isDead(record));
   }
 
-  /** Merges a newer table into this one. */
-  void absorb(RowTable newer) {
-    for (int record = newer.pages.after(RowPages.NONE);
-        record != RowPages.NONE;
-        record = newer.pages.after(record)) {
-      put(newer.pages.key(record), newer.pages.slot(record));
-    }
-  }
-
-  /** Estimated bytes on the heap. */
+  /** Estimated bytes on the heap, without the records themselves. */
   long bytes() {
-    return pages.bytes() + index.bytes() + (long) ordered.size() * ORDERED_BYTES;
-  }
-
-  /** Bytes of the keys and values of its rows, removed keys included. */
-  long liveBytes() {
-    return liveBytes;
+    return (long) count * Integer.BYTES + (long) ordered.size() * ORDERED_BYTES;
   }
 
   long rows() {
@@ -174,13 +107,9 @@ final class RowTable {
    */
   LayerWalk walkOnce(ByteString start) {
     PriorityQueue<Integer> heap = new PriorityQueue<>(pages::compareKeys);
-    for (int record = pages.after(RowPages.NONE);
-        record != RowPages.NONE;
-        record = pages.after(record)) {
-      if (pages.hasRow(record) && KeyOrder.compare(pages.key(record), start) >= 0) {
-        heap.add(record);
-      }
-    }
+    records()
+        .filter(record -> pages.hasRow(record) && KeyOrder.compare(pages.key(record), start) >= 0)
+        .forEach(heap::add);
     return new KeyWalk(Stream.generate(heap::remove).limit(heap.size()).map(pages::key).iterator());
   }
 
@@ -192,13 +121,12 @@ final class RowTable {
     isWalked = true;
     int looked = 0;
     while (!isOrdered && looked < max) {
-      int next = pages.after(orderedTo);
-      if (next == RowPages.NONE) {
+      if (orderedTo == count) {
         isOrdered = true;
       } else {
-        orderedTo = next;
+        int next = records[orderedTo++];
         looked++;
-        if (pages.hasRow(next)) {
+        if (!pages.isDead(next) && pages.hasRow(next)) {
           ordered.add(pages.key(next));
         }
       }
@@ -213,13 +141,7 @@ final class RowTable {
 
   /** Walks all keys in a private sorted copy that shares no state with {@link #walk}. */
   LayerWalk sorted() {
-    int[] records = new int[index.size()];
-    int record = RowPages.NONE;
-    for (int i = 0; i < records.length; i++) {
-      record = pages.after(record);
-      records[i] = record;
-    }
-    return new RecordWalk(RecordSort.byKey(pages, records));
+    return new RecordWalk(RecordSort.byKey(pages, records().toArray()));
   }
 
   /** A walk over records of a frozen table. It needs no lookups, because no record moves. */
@@ -276,7 +198,7 @@ final class RowTable {
 
     @Override
     public Optional<StoredRow> row() {
-      return get(key.orElseThrow()).row().map(StoredRow::inMemory);
+      return pages.slot(index.find(namespace, kind, key())).row().map(StoredRow::inMemory);
     }
 
     @Override

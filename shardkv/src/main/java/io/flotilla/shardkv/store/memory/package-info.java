@@ -5,8 +5,8 @@
  * BriefRows                         rows that will soon be removed, such as locks
  * RecentRows                        the overlays of one store
  * └ Overlay                         one layer in memory
- *   └ RowTable, KeyIndex, RowPages  a hash table over pages of bytes
- *     └ RecordSort                  orders its rows for a checkpoint
+ *   ├ KeyIndex, RowPages            a hash table over pages of bytes
+ *   └ RowTable, RecordSort          list and order the rows of one table
  * TableMemory, PagePool             the node's memory budget; reused pages
  * </pre>
  */
