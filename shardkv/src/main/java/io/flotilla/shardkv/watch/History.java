@@ -20,6 +20,7 @@ final class History {
   private final Runnable onQuarter;
   private final List<HistoryPage> pages = new ArrayList<>(List.of(new HistoryPage(0)));
   private final TreeMap<Integer, List<Segment>> segments = new TreeMap<>();
+  private final Arrivals arrivals = new Arrivals();
   private long firstPage;
   private long bytes;
   private long bytesOfQuarter;
@@ -36,7 +37,7 @@ final class History {
   }
 
   Segment open(int shard, long counter) {
-    Segment segment = new Segment(shard, counter);
+    Segment segment = new Segment(shard, counter, arrivals);
     segments.computeIfAbsent(shard, any -> new ArrayList<>()).add(segment);
     return segment;
   }
@@ -75,20 +76,20 @@ final class History {
     return pages.get((int) ((address >>> Integer.SIZE) - firstPage));
   }
 
-  void append(Segment segment, AppliedChange change) {
+  /** Records the next change of a segment, and returns its address. */
+  long append(Segment segment, long version, AppliedChange change) {
     int size = HistoryPage.sizeOf(change);
     if (pages.get(pages.size() - 1).remaining() < size) {
       addPage(Math.max(size, pageBytes));
     }
     HistoryPage page = pages.get(pages.size() - 1);
-    long start = (firstPage + pages.size() - 1) << Integer.SIZE;
-    if (segment.from() == segment.to() || segment.addressOf(segment.to()) < start) {
-      page.segments.add(segment);
-    }
-    segment.add(start + page.add(change));
+    long address = ((firstPage + pages.size() - 1) << Integer.SIZE) + page.add(change);
+    arrivals.add(segment, version, address);
+    return address;
   }
 
   private void addPage(int capacity) {
+    arrivals.list();
     Optional<HistoryPage> free = Optional.empty();
     while (!pages.isEmpty() && bytes + capacity > bytesMax) {
       free = Optional.of(evict());
@@ -96,6 +97,7 @@ final class History {
     pages.add(
         free.filter(page -> page.capacity() == capacity)
             .orElseGet(() -> new HistoryPage(capacity)));
+    arrivals.turnTo(pages.get(pages.size() - 1).segments);
     bytes += capacity;
     bytesOfQuarter += capacity;
     if (bytesOfQuarter >= bytesMax / 4) {

@@ -1,17 +1,20 @@
 package io.flotilla.shardkv.watch;
 
+import io.flotilla.base.check.Check;
+
 /**
  * Every change of a shard after version {@link #from}, up to {@link #to}, as one replica applied
  * it.
  */
 final class Segment {
   final int shard;
+  private final Arrivals arrivals;
   private final AscendingLongs addresses = new AscendingLongs();
   private long from;
-  private long lastEntry = -1;
   private boolean isOpen = true;
 
-  Segment(int shard, long from) {
+  Segment(int shard, long from, Arrivals arrivals) {
+    this.arrivals = arrivals;
     this.shard = shard;
     this.from = from;
   }
@@ -21,6 +24,7 @@ final class Segment {
   }
 
   long to() {
+    arrivals.list();
     return from + addresses.size();
   }
 
@@ -36,22 +40,23 @@ final class Segment {
 
   /** Where the {@link History} keeps a change. */
   long addressOf(long version) {
+    arrivals.list();
     return addresses.get((int) (version - from - 1));
   }
 
-  /** Notes the log entry of the next change. Returns whether the last change was of it too. */
-  boolean joins(long entry) {
-    boolean isSame = entry == lastEntry;
-    lastEntry = entry;
-    return isSame;
-  }
-
-  void add(long address) {
+  /** Lists the next change. Returns whether it is the segment's first one in its page. */
+  boolean add(long version, long address) {
+    int size = addresses.size();
+    Check.that(version == from + size + 1, "a version was taken without a change of a key");
     addresses.add(address);
+    return size == 0 || addresses.get(size - 1) >>> Integer.SIZE != address >>> Integer.SIZE;
   }
 
   void dropBelow(long address) {
-    int count = addresses.countBelow(address);
+    int count = 0;
+    while (count < addresses.size() && addresses.get(count) < address) {
+      count++;
+    }
     addresses.removeFirst(count);
     from += count;
   }
@@ -62,6 +67,6 @@ final class Segment {
 
   /** Whether it holds nothing and never will. */
   boolean isSpent() {
-    return !isOpen && addresses.size() == 0;
+    return !isOpen && to() == from;
   }
 }

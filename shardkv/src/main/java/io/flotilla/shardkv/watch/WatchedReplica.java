@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.watch;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.check.Check;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.rules.Phase;
@@ -10,6 +9,7 @@ import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +30,11 @@ final class WatchedReplica {
 
   /** The open segment of each shard that the replica owns; null for the others. */
   private Segment[] open = new Segment[0];
+
+  /** The shards that the log entry after {@link #lastApplied} has changed so far. */
+  private final BitSet shardsOfEntry = new BitSet();
+
+  private long lastApplied;
 
   WatchedReplica(
       OpenGroup group,
@@ -133,8 +138,6 @@ final class WatchedReplica {
       long previous,
       Optional<Row> after,
       boolean isExpired) {
-    Segment head = open[shard];
-    Check.that(version == head.to() + 1, "a version was taken without a change of a key");
     if (!topics.isEmpty()) {
       stats.evaluations++;
       // SAFETY wake-before-append: waking moves a poll past all recorded changes
@@ -145,15 +148,27 @@ final class WatchedReplica {
         lifetime.lease() == 0
             ? lifetime.expiresAt()
             : group.machine().reads().deadlineOf(shard, lifetime);
-    // While an entry is applied, the applied index stays at an earlier one and so identifies it.
-    boolean isJoined = head.joins(group.machine().applied().index());
-    history.append(
-        head,
-        new AppliedChange(key, previous, after.map(Row::value), deadline, isExpired, isJoined));
+    boolean isJoined = joins(shard);
+    long address =
+        history.append(
+            open[shard],
+            version,
+            new AppliedChange(key, previous, after.map(Row::value), deadline, isExpired, isJoined));
     if (disk.isPresent()) {
-      long address = head.addressOf(version);
       disk.get().append(shard, version, history.page(address).packed((int) address), isJoined);
     }
+  }
+
+  /** Notes a change of a shard. Returns whether the same log entry has changed it before. */
+  private boolean joins(int shard) {
+    // While an entry is applied, the applied index stays at an earlier one and so identifies it.
+    if (lastApplied != group.machine().applied().index()) {
+      lastApplied = group.machine().applied().index();
+      shardsOfEntry.clear();
+    }
+    boolean isJoined = shardsOfEntry.get(shard);
+    shardsOfEntry.set(shard);
+    return isJoined;
   }
 
   private void alignAll() {

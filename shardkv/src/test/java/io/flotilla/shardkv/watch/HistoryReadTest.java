@@ -20,8 +20,9 @@ final class HistoryReadTest {
       for (Segment segment : segments) {
         history.append(
             segment,
+            change + 1,
             new AppliedChange(
-                value.substring(0, 1), 0, Optional.of(value), 0, false, segment.joins(change / 5)));
+                value.substring(0, 1), 0, Optional.of(value), 0, false, change % 5 != 0));
       }
     }
     PollRequest request =
