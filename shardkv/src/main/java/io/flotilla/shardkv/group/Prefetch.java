@@ -37,6 +37,10 @@ final class Prefetch {
   /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
 
+  /** The compiler would drop a read whose result is not stored. */
+  @SuppressWarnings("UnusedVariable")
+  private long touched;
+
   /**
    * @param queue holds the commands until they are applied
    * @param then called when all asynchronous reads have finished
@@ -50,8 +54,13 @@ final class Prefetch {
 
   /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
   boolean begin(List<Entry> commands) {
+    List<KvCommand> decoded = new ArrayList<>(commands.size());
     for (Entry command : commands) {
-      queue.add(command).map(KvCommand::bare).ifPresent(this::need);
+      queue.add(command).ifPresent(decoded::add);
+    }
+    touchStates(decoded);
+    for (KvCommand command : decoded) {
+      need(command.bare());
     }
     return fetchRows();
   }
@@ -60,6 +69,16 @@ final class Prefetch {
   boolean begin(Part part) {
     need(part);
     return fetchRows();
+  }
+
+  /** Brings the shards' states into the processor's cache. In a short loop, the misses overlap. */
+  private void touchStates(List<KvCommand> commands) {
+    for (int i = 0; i < commands.size(); i++) {
+      if (commands.get(i) instanceof KvCommand.Mutate operation) {
+        ShardState state = states.get(operation.shard());
+        touched += state.rowEpoch() + state.tally().counter() + state.tally().sessions();
+      }
+    }
   }
 
   private boolean fetchRows() {

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.rules;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.rules.KvResult.Reason;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.StoreDamage;
@@ -99,7 +100,8 @@ final class ClientRules {
       return new KvResult.Refused(Reason.SESSION_EXPIRED);
     }
     Namespace namespace = state.namespace(shard);
-    Optional<SessionRow> found = sessions.get(namespace, id.session());
+    ByteString key = SessionRows.key(id.session());
+    Optional<SessionRow> found = sessions.get(namespace, key);
     SessionRow row = found.orElse(SessionRow.NEW);
     // SAFETY first-incomplete-grows: a late attempt must not lower it
     long firstIncomplete = Math.max(row.firstIncomplete(), id.firstIncomplete());
@@ -121,7 +123,7 @@ final class ClientRules {
     if (!(result instanceof KvResult.Answered answered)) {
       return result;
     }
-    sessions.put(namespace, id.session(), row.record(firstIncomplete, id.seq(), answered.answer()));
+    sessions.put(namespace, key, row.record(firstIncomplete, id.seq(), answered.answer()));
     if (found.isEmpty()) {
       states.countSessions(shard, 1);
     }

@@ -1,13 +1,8 @@
 package io.flotilla.shardkv.rules;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.base.check.Check;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -17,19 +12,29 @@ import java.util.Optional;
  * <p>Format: firstIncomplete, number of answers, then for each, by ascending seq, the distance from
  * the previous seq (the first: from firstIncomplete), the answer's code and its version; all
  * varints.
+ *
+ * <p>Every operation reads and writes a row, so the answers stay encoded. The usual operation is
+ * newer than all of them, and only copies the bytes of those that remain.
  */
 final class SessionRow {
   /** The row of a new session. */
-  static final SessionRow NEW = new SessionRow(0, new long[0], new Answer[0]);
+  static final SessionRow NEW = new SessionRow(ByteString.copyFrom(new byte[2]), 0, 0, -1);
 
+  private static final int VARINT_BYTES_MAX = 10;
+
+  /** One more answer, and longer forms of the two numbers before the answers. */
+  private static final int GROWTH_BYTES_MAX = 3 * VARINT_BYTES_MAX + 2;
+
+  private final ByteString bytes;
   private final long firstIncomplete;
-  private final long[] seqs;
-  private final Answer[] answers;
+  private final int count;
+  private final long lastSeq;
 
-  private SessionRow(long firstIncomplete, long[] seqs, Answer[] answers) {
+  private SessionRow(ByteString bytes, long firstIncomplete, int count, long lastSeq) {
+    this.bytes = bytes;
     this.firstIncomplete = firstIncomplete;
-    this.seqs = seqs;
-    this.answers = answers;
+    this.count = count;
+    this.lastSeq = lastSeq;
   }
 
   long firstIncomplete() {
@@ -38,8 +43,11 @@ final class SessionRow {
 
   /** The recorded answer to {@code seq}. */
   Optional<Answer> answer(long seq) {
-    int at = Arrays.binarySearch(seqs, seq);
-    return at >= 0 ? Optional.of(answers[at]) : Optional.empty();
+    if (seq > lastSeq) {
+      return Optional.empty();
+    }
+    Reader in = new Reader(bytes);
+    return in.skipBelow(seq) && in.seq == seq ? Optional.of(in.answer()) : Optional.empty();
   }
 
   /**
@@ -49,97 +57,156 @@ final class SessionRow {
   SessionRow record(long newFirstIncomplete, long seq, Answer answer) {
     long from = Math.max(firstIncomplete, newFirstIncomplete);
     Check.that(seq >= from, "answer %d recorded below %d", seq, from);
-    int first = insertion(from);
-    int at = insertion(seq);
-    Check.that(at == seqs.length || seqs[at] != seq, "answer %d recorded twice", seq);
-    int kept = seqs.length - first;
+    if (from > lastSeq) {
+      return new Writer(from, 1, 0).add(seq, answer).row();
+    }
+    Reader in = new Reader(bytes);
+    in.skipBelow(from);
+    int kept = count - in.read + 1;
     Check.that(kept < Limits.OUTSTANDING_MAX, "%d answers in one row", kept + 1);
-    long[] newSeqs = new long[kept + 1];
-    Answer[] newAnswers = new Answer[kept + 1];
-    Arrays.fill(newAnswers, answer);
-    System.arraycopy(seqs, first, newSeqs, 0, at - first);
-    System.arraycopy(answers, first, newAnswers, 0, at - first);
-    newSeqs[at - first] = seq;
-    System.arraycopy(seqs, at, newSeqs, at - first + 1, seqs.length - at);
-    System.arraycopy(answers, at, newAnswers, at - first + 1, seqs.length - at);
-    return new SessionRow(from, newSeqs, newAnswers);
+    Writer out = new Writer(from, kept + 1, bytes.size());
+    if (seq > lastSeq) {
+      return out.addRest(in, lastSeq).add(seq, answer).row();
+    }
+    for (; in.seq < seq; in.next()) {
+      out.add(in.seq, in.answer());
+    }
+    Check.that(in.seq != seq, "answer %d recorded twice", seq);
+    return out.add(seq, answer).addRest(in, lastSeq).row();
   }
 
   /** A copy whose answers have the new versions. */
   SessionRow renumbered(Renumbering versions) {
-    return new SessionRow(
-        firstIncomplete, seqs, Arrays.stream(answers).map(versions::of).toArray(Answer[]::new));
+    Writer out = new Writer(firstIncomplete, count, bytes.size() + count * VARINT_BYTES_MAX);
+    for (Reader in = new Reader(bytes); in.next(); ) {
+      out.add(in.seq, versions.of(in.answer()));
+    }
+    return out.row();
   }
 
   ByteString encode() {
-    byte[] bytes = new byte[encodedBytes()];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    try {
-      out.writeUInt64NoTag(firstIncomplete);
-      out.writeUInt32NoTag(seqs.length);
-      long previous = firstIncomplete;
-      for (int i = 0; i < seqs.length; i++) {
-        out.writeUInt64NoTag(seqs[i] - previous);
-        out.writeUInt32NoTag(answers[i].kind().code());
-        out.writeUInt64NoTag(answers[i].version());
-        previous = seqs[i];
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("a buffer in memory failed", e);
-    }
-    out.checkNoSpaceLeft();
-    return UnsafeByteOperations.unsafeWrap(bytes);
-  }
-
-  /** The exact size, because the encoded row stays in memory. */
-  private int encodedBytes() {
-    int bytes =
-        CodedOutputStream.computeUInt64SizeNoTag(firstIncomplete)
-            + CodedOutputStream.computeUInt32SizeNoTag(seqs.length);
-    long previous = firstIncomplete;
-    for (int i = 0; i < seqs.length; i++) {
-      bytes +=
-          CodedOutputStream.computeUInt64SizeNoTag(seqs[i] - previous)
-              + CodedOutputStream.computeUInt32SizeNoTag(answers[i].kind().code())
-              + CodedOutputStream.computeUInt64SizeNoTag(answers[i].version());
-      previous = seqs[i];
-    }
     return bytes;
   }
 
   /** Decodes a row; empty if the bytes are malformed. */
   static Optional<SessionRow> decode(ByteString bytes) {
-    CodedInputStream in = bytes.newCodedInput();
-    try {
-      long firstIncomplete = in.readUInt64();
-      int count = in.readUInt32();
-      if (firstIncomplete < 0 || count < 0 || count > Limits.OUTSTANDING_MAX) {
-        return Optional.empty();
+    Reader in = new Reader(bytes);
+    long firstIncomplete = in.seq;
+    long lastSeq = -1;
+    while (in.next()) {
+      lastSeq = in.seq;
+    }
+    return in.isSound && in.at == bytes.size()
+        ? Optional.of(new SessionRow(bytes, firstIncomplete, in.read, lastSeq))
+        : Optional.empty();
+  }
+
+  /** Steps through the answers of a row. It stops where the bytes are malformed. */
+  private static final class Reader {
+    final ByteString bytes;
+    final long count;
+    boolean isSound = true;
+    int at;
+    int read;
+    long seq;
+    long code;
+    long version;
+
+    Reader(ByteString bytes) {
+      this.bytes = bytes;
+      this.seq = number();
+      this.count = number();
+      isSound &= seq >= 0 && count >= 0 && count <= Limits.OUTSTANDING_MAX;
+    }
+
+    boolean next() {
+      if (!isSound || read == count) {
+        return false;
       }
-      long[] seqs = new long[count];
-      Answer[] answers = new Answer[count];
-      long previous = firstIncomplete;
-      for (int i = 0; i < count; i++) {
-        long step = in.readUInt64();
-        int code = in.readUInt32();
-        boolean ascends = step > 0 || (step == 0 && i == 0);
-        if (!ascends || previous + step < 0 || !Answer.Kind.isCode(code)) {
-          return Optional.empty();
+      long step = number();
+      seq += step;
+      code = number();
+      version = number();
+      boolean ascends = step > 0 || (step == 0 && read == 0);
+      isSound &= ascends && seq >= 0 && code == (int) code && Answer.Kind.isCode((int) code);
+      read++;
+      return isSound;
+    }
+
+    /** Steps to the first answer from {@code wanted} on; false if there is none. */
+    boolean skipBelow(long wanted) {
+      while (next()) {
+        if (seq >= wanted) {
+          return true;
         }
-        seqs[i] = previous + step;
-        previous = seqs[i];
-        answers[i] = new Answer(Answer.Kind.ofCode(code), in.readUInt64());
       }
-      return in.isAtEnd()
-          ? Optional.of(new SessionRow(firstIncomplete, seqs, answers))
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
+      return false;
+    }
+
+    Answer answer() {
+      return new Answer(Answer.Kind.ofCode((int) code), version);
+    }
+
+    private long number() {
+      long number = 0;
+      for (int shift = 0; shift < Long.SIZE && at < bytes.size(); shift += 7) {
+        byte next = bytes.byteAt(at++);
+        number |= (long) (next & 0x7f) << shift;
+        if (next >= 0) {
+          return number;
+        }
+      }
+      isSound = false;
+      return 0;
     }
   }
 
-  private int insertion(long seq) {
-    int at = Arrays.binarySearch(seqs, seq);
-    return at >= 0 ? at : -at - 1;
+  /** Builds a row from answers in ascending order. */
+  private static final class Writer {
+    private final long firstIncomplete;
+    private final int count;
+    private final byte[] bytes;
+    private int at;
+    private long previous;
+
+    /** {@code oldBytes} is the size of the row that all answers but one come from. */
+    Writer(long firstIncomplete, int count, int oldBytes) {
+      this.firstIncomplete = firstIncomplete;
+      this.count = count;
+      this.bytes = new byte[oldBytes + GROWTH_BYTES_MAX];
+      this.previous = firstIncomplete;
+      number(firstIncomplete);
+      number(count);
+    }
+
+    Writer add(long seq, Answer answer) {
+      number(seq - previous);
+      number(answer.kind().code());
+      number(answer.version());
+      previous = seq;
+      return this;
+    }
+
+    /** Adds the answer at {@code in} and all later ones, whose distances stay as they are. */
+    Writer addRest(Reader in, long lastSeq) {
+      add(in.seq, in.answer());
+      in.bytes.substring(in.at).copyTo(bytes, at);
+      at += in.bytes.size() - in.at;
+      previous = lastSeq;
+      return this;
+    }
+
+    SessionRow row() {
+      ByteString written = UnsafeByteOperations.unsafeWrap(bytes, 0, at);
+      return new SessionRow(written, firstIncomplete, count, count == 0 ? -1 : previous);
+    }
+
+    private void number(long number) {
+      long rest = number;
+      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+        bytes[at++] = (byte) (rest | 0x80);
+      }
+      bytes[at++] = (byte) rest;
+    }
   }
 }

@@ -8,7 +8,6 @@ import io.flotilla.shardkv.store.row.RowCursor;
 import io.flotilla.shardkv.store.row.RowKind;
 import io.flotilla.shardkv.store.row.RowSource;
 import io.flotilla.shardkv.store.row.StoreDamage;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,27 +26,28 @@ public final class SessionRows {
     this.rows = rows;
   }
 
-  Optional<SessionRow> get(Namespace namespace, long session) throws StoreDamage {
-    Optional<Row> row = rows.get(namespace, RowKind.SESSION, key(session));
+  /** The row under a session's {@link #key}. */
+  Optional<SessionRow> get(Namespace namespace, ByteString key) throws StoreDamage {
+    Optional<Row> row = rows.get(namespace, RowKind.SESSION, key);
     if (row.isEmpty()) {
       return Optional.empty();
     }
     Optional<SessionRow> decoded = SessionRow.decode(row.get().value());
     if (decoded.isEmpty()) {
       // Without the record an operation could run twice, which is as bad as a lost row.
-      throw new StoreDamage(namespace.toString(), "session row of " + session);
+      throw new StoreDamage(namespace.toString(), "session row of " + session(key));
     }
     return decoded;
   }
 
   /** Whether the operation has been executed, or has been given up by its client. */
   public static boolean isOver(ShardRows rows, Namespace namespace, OpId id) throws StoreDamage {
-    SessionRow row = new SessionRows(rows).get(namespace, id.session()).orElse(SessionRow.NEW);
+    SessionRow row = new SessionRows(rows).get(namespace, key(id.session())).orElse(SessionRow.NEW);
     return id.seq() < row.firstIncomplete() || row.answer(id.seq()).isPresent();
   }
 
-  void put(Namespace namespace, long session, SessionRow row) {
-    rows.put(namespace, RowKind.SESSION, key(session), Row.of(row.encode(), 0));
+  void put(Namespace namespace, ByteString key, SessionRow row) {
+    rows.put(namespace, RowKind.SESSION, key, Row.of(row.encode(), 0));
   }
 
   /**
@@ -75,7 +75,7 @@ public final class SessionRows {
     while (over.size() < max
         && cursor.next()
         && cursor.key().size() == KEY_BYTES
-        && block(cursor.key()) < block) {
+        && session(cursor.key()) >>> OpId.OFFSET_BITS < block) {
       over.add(cursor.key());
     }
     return over;
@@ -88,11 +88,13 @@ public final class SessionRows {
 
   public static ByteString key(long session) {
     byte[] bytes = new byte[KEY_BYTES];
-    ByteBuffer.wrap(bytes).putLong(session);
+    for (int i = 0; i < KEY_BYTES; i++) {
+      bytes[i] = (byte) (session >>> (Long.SIZE - Byte.SIZE * (i + 1)));
+    }
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  private static long block(ByteString key) {
-    return key.asReadOnlyByteBuffer().getLong() >>> OpId.OFFSET_BITS;
+  private static long session(ByteString key) {
+    return key.asReadOnlyByteBuffer().getLong();
   }
 }

@@ -58,6 +58,12 @@ public record ShardState(
           move, epoch, peer, peerIncarnation, "", new Changes(counter, 0), Carried.NOTHING);
     }
 
+    /** A write keeps the transit, and reading its fields would cost it a cache miss. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean standsLike(Transit other) {
+      return this == other || (move == other.move && reason.equals(other.reason));
+    }
+
     boolean is(Stamp stamp) {
       return move == stamp.move() && epoch == stamp.epoch();
     }
@@ -233,7 +239,6 @@ public record ShardState(
         && fence == other.fence
         && epoch == other.epoch
         && rowEpoch == other.rowEpoch
-        && transit.move == other.transit.move
-        && transit.reason.equals(other.transit.reason);
+        && transit.standsLike(other.transit);
   }
 }

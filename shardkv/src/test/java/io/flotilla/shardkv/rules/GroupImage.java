@@ -78,6 +78,8 @@ record GroupImage(
   }
 
   GroupImage withSession(long session, SessionRow row) {
-    return after((states, mine) -> new SessionRows(mine).put(state.namespace(SHARD), session, row));
+    return after(
+        (states, mine) ->
+            new SessionRows(mine).put(state.namespace(SHARD), SessionRows.key(session), row));
   }
 }

@@ -3,6 +3,12 @@ package io.flotilla.shardkv.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class SessionRowTest {
@@ -21,5 +27,52 @@ class SessionRowTest {
     assertThat(SessionRow.decode(bytes.substring(1))).isEmpty();
     assertThat(SessionRow.decode(bytes.concat(ByteString.copyFromUtf8("x")))).isEmpty();
     assertThat(back.encode()).isEqualTo(bytes);
+  }
+
+  /**
+   * Replicas of older releases hash these bytes too, so they must be exactly the documented ones.
+   */
+  @Test
+  void answersRecordedInAnyOrderGiveTheBytesOfTheFormat() throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    Answer.Kind[] kinds = Answer.Kind.values();
+    TreeMap<Long, Answer> answers = new TreeMap<>();
+    SessionRow row = SessionRow.NEW;
+    long first = 0;
+    for (int step = 0; step < 5_000; step++) {
+      long asked =
+          first + (random.nextInt(50) == 0 ? 1L << random.nextInt(50) : random.nextInt(-9, 9));
+      long from = Math.max(first, asked);
+      long seq = from + random.nextInt(random.nextBoolean() ? 8 : 400);
+      assertThat(row.answer(seq)).isEqualTo(Optional.ofNullable(answers.get(seq)));
+      if (!answers.containsKey(seq)) {
+        Answer answer =
+            new Answer(
+                kinds[random.nextInt(kinds.length)], random.nextLong() >> random.nextInt(64));
+        first = from;
+        answers.headMap(first).clear();
+        answers.put(seq, answer);
+        row = row.record(asked, seq, answer);
+
+        assertThat(row.encode()).isEqualTo(bytesOf(first, answers));
+        row = step % 2 == 0 ? row : SessionRow.decode(row.encode()).orElseThrow();
+      }
+    }
+  }
+
+  private static ByteString bytesOf(long first, TreeMap<Long, Answer> answers) throws IOException {
+    ByteString.Output bytes = ByteString.newOutput();
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    out.writeUInt64NoTag(first);
+    out.writeUInt32NoTag(answers.size());
+    long previous = first;
+    for (Map.Entry<Long, Answer> each : answers.entrySet()) {
+      out.writeUInt64NoTag(each.getKey() - previous);
+      out.writeUInt32NoTag(each.getValue().kind().code());
+      out.writeUInt64NoTag(each.getValue().version());
+      previous = each.getKey();
+    }
+    out.flush();
+    return bytes.toByteString();
   }
 }
