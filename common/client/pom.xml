@@ -255,6 +255,10 @@
                   <shadedPattern>io.flotilla.shaded.base.grpc</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.flotilla.base.port</pattern>
+                  <shadedPattern>io.flotilla.shaded.base.port</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.flotilla.base.tls.</pattern>
                   <shadedPattern>io.flotilla.base.tls.Shaded</shadedPattern>
                   <includes>

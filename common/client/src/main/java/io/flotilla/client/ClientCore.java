@@ -42,7 +42,7 @@ final class ClientCore {
     Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
     ShardRouter router = new ShardRouter();
     this.watch = new MapWatch(seams, endpoints);
-    Endpoints issuers = new Endpoints(config.endpoints(), seams.random());
+    Endpoints issuers = new Endpoints(endpoints);
     this.sessions = new Sessions(seams, issuers);
     this.calls = new Calls(seams, router, sessions, watch, config.endpoints());
     this.admin =

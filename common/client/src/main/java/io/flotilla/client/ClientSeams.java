@@ -11,4 +11,7 @@ import java.util.random.RandomGenerator;
  * @param rpc reaches the nodes
  * @param random adds jitter to retries
  */
-public record ClientSeams(EventLoop loop, Rpc rpc, RandomGenerator random) {}
+public record ClientSeams(EventLoop loop, Rpc rpc, RandomGenerator random) {
+  /** The method whose streams carry the calls on keys. They are used only on {@code loop}. */
+  public static final String BATCH = "flotilla.v1.Kv/Batch";
+}

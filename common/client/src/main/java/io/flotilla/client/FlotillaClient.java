@@ -85,7 +85,8 @@ public final class FlotillaClient implements KeyValueStore {
               Optional.ofNullable(onBroken.get()).ifPresent(Runnable::run);
             });
     GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop, config.tls());
-    ClientSeams seams = new ClientSeams(loop, rpc, new SplittableRandom());
+    ClientSeams seams =
+        new ClientSeams(loop, rpc.withFrames(ClientSeams.BATCH), new SplittableRandom());
     FlotillaClient client =
         new FlotillaClient(
             seams,

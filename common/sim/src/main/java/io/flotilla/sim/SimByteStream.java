@@ -9,8 +9,10 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -60,6 +62,15 @@ public final class SimByteStream implements ByteStream {
     bytes.listener = Optional.of(listener);
     bytes.stream = Optional.of(rpc.open(address, METHOD, bytes.frames));
     return bytes;
+  }
+
+  /** Connects to such servers. Unlike {@link #connect}, it waits until the server has accepted. */
+  public static Dialer dialer(Rpc rpc, EventLoop loop, RandomGenerator random) {
+    return (address, connected, failed) -> {
+      SimByteStream bytes = new SimByteStream(loop, random);
+      bytes.listener = Optional.of(bytes.new Dialing(address, connected, failed));
+      bytes.stream = Optional.of(rpc.open(address, METHOD, bytes.frames));
+    };
   }
 
   @Override
@@ -118,6 +129,40 @@ public final class SimByteStream implements ByteStream {
     if (!isClosed) {
       isClosed = true;
       listener.orElseThrow().onClosed();
+    }
+  }
+
+  /** The listener until the first sign of the server. */
+  private final class Dialing implements Listener {
+    private final String address;
+    private final Acceptor connected;
+    private final Consumer<RpcFailure> failed;
+
+    Dialing(String address, Acceptor connected, Consumer<RpcFailure> failed) {
+      this.address = address;
+      this.connected = connected;
+      this.failed = failed;
+    }
+
+    @Override
+    public void onBytes(ByteBuffer bytes) {
+      onWritable();
+      listener.orElseThrow().onBytes(bytes);
+    }
+
+    @Override
+    public void onWritable() {
+      listener = Optional.of(connected.accept(SimByteStream.this));
+    }
+
+    @Override
+    public void onEnd() {
+      close();
+    }
+
+    @Override
+    public void onClosed() {
+      failed.accept(new RpcFailure(RpcFailure.Code.UNSENT, "no connection to " + address));
     }
   }
 

@@ -2,9 +2,11 @@ package io.flotilla.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.sim.contract.ByteStreamContract;
 import io.flotilla.sim.contract.DiskContract;
 import io.flotilla.sim.contract.EventLoopContract;
 import io.flotilla.sim.contract.RpcContract;
@@ -102,6 +104,40 @@ final class SimContractsTest {
     @Override
     protected Rpc rpc() {
       return world.rpc();
+    }
+
+    @Override
+    protected void await(BooleanSupplier condition) {
+      world.await(condition);
+    }
+  }
+
+  @Nested
+  final class Bytes extends ByteStreamContract {
+    private final World world = new World();
+    private final SimNode node = world.simulation.node("both");
+    private final EventLoop loop = node.loop("main");
+
+    @Override
+    protected String listen(ByteStream.Acceptor acceptor) {
+      SimByteStream.listen(
+          world.simulation.network().server(node, "port"), loop, node.random("port"), acceptor);
+      return "port";
+    }
+
+    @Override
+    protected String deadAddress() {
+      return DEAD;
+    }
+
+    @Override
+    protected ByteStream.Dialer dialer() {
+      return SimByteStream.dialer(world.rpc(), loop, node.random("dialer"));
+    }
+
+    @Override
+    protected EventLoop loop() {
+      return loop;
     }
 
     @Override

@@ -34,7 +34,8 @@ public final class Crowd implements AutoCloseable {
     UnaryCalls calls = new UnaryCalls(rpc, config.endpoints(), config.deadline().toNanos());
     return switch (protocol) {
       case LIBRARY -> {
-        ClientSeams seams = new ClientSeams(loop, rpc, random.split());
+        ClientSeams seams =
+            new ClientSeams(loop, rpc.withFrames(ClientSeams.BATCH), random.split());
         clients.add(FlotillaClient.over(seams, config));
         yield new ClientTarget(clients.get(clients.size() - 1));
       }

@@ -15,7 +15,6 @@ import io.flotilla.shardkv.DataRole;
 import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A production node over simulated seams. */
@@ -145,7 +144,7 @@ final class FleetNode {
     RunningNode.Wrappers counting =
         new RunningNode.Wrappers(
             (rpc, loop) -> new CostlyRounds(accounts.counting(name(), rpc), loop),
-            UnaryOperator.identity(),
+            (server, loop) -> server,
             wire -> accounts.counting(name(), wire));
     Seams seams = RunningNode.seams(simulation, process, config, counting, meter);
     return RunningNode.start(seams, config, controller, data, new FailFastListener());

@@ -1,5 +1,6 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.GrpcTls;
 import io.flotilla.base.tls.HandshakeFailure;
@@ -7,11 +8,14 @@ import io.flotilla.base.tls.Tls;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The client's connections: one per address, opened on first use.
@@ -28,11 +32,15 @@ final class Connections {
    * The TCP connect timeout. The peer's kernel accepts without the server process, and Netty
    * handles I/O before timers, so processor starvation on either side cannot trigger it.
    */
-  private static final int ACCEPT_MILLIS_MAX = 2_000;
+  static final int ACCEPT_MILLIS_MAX = 2_000;
+
+  /** The wait for a stream of bytes doubles with each timeout, so that a slow connect succeeds. */
+  private static final int DIAL_DOUBLINGS_MAX = 4;
 
   private static final String CLOSED = "the connection was closed";
 
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
+  private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
   private final RpcLimits limits;
   private final Optional<NetworkLoop> loop;
   private final ConnectTimeouts timeouts;
@@ -51,12 +59,30 @@ final class Connections {
    * close.
    */
   Optional<Connection> to(String address) {
+    return slotOf(address).connection(address);
+  }
+
+  /**
+   * Opens a socket of its own to {@code address}, on the loop. It shares the backoff and the choice
+   * of TLS with the gRPC connection. {@link #failureOf} explains a failure.
+   */
+  void dial(String address, ByteStream.Acceptor connected, Runnable failed) {
+    if (!slotOf(address).dial(address, connected, failed)) {
+      loop().execute(failed);
+    }
+  }
+
+  NetworkLoop loop() {
+    return loop.orElseThrow();
+  }
+
+  private Slot slotOf(String address) {
     Slot slot = slots.get(address);
     if (slot == null) {
       slot = slots.computeIfAbsent(address, a -> new Slot());
       evictBeyondBound(slot);
     }
-    return slot.connection(address);
+    return slot;
   }
 
   /** Records that connecting failed with {@code status}. */
@@ -77,6 +103,9 @@ final class Connections {
     closed = true;
     for (Slot slot : slots.values()) {
       slot.take().ifPresent(Connection::shutdownNow);
+    }
+    for (Channel socket : sockets) {
+      var unused = socket.close();
     }
   }
 
@@ -130,6 +159,11 @@ final class Connections {
     private Optional<Long> failedNanos = Optional.empty();
     private ConnectTimeouts given = timeouts;
     private boolean isEncrypted = tls.isEnabled();
+
+    /** Whether {@link #connection} has TLS. A dial may have changed the choice since. */
+    private boolean wasEncrypted;
+
+    private int dialTimeouts;
     private Optional<NameLookup> lookup = Optional.empty();
     private volatile String failure = CLOSED;
     private volatile Optional<Connection> connection = Optional.empty();
@@ -146,19 +180,38 @@ final class Connections {
     }
 
     private synchronized Optional<Connection> open(String address) {
-      boolean paused =
-          failedNanos.isPresent() && System.nanoTime() - failedNanos.get() < PAUSE_NANOS;
-      if (connection.isEmpty() && !paused && !closed) {
-        try {
-          lookup = lookup.or(() -> Optional.of(new NameLookup(HostPort.parse(address))));
-          connection =
-              Optional.of(new Connection(connect(lookup.orElseThrow(), isEncrypted), given));
-        } catch (IllegalArgumentException e) {
-          failure = String.valueOf(e.getMessage());
-          return Optional.empty();
-        }
+      if (connection.isEmpty()) {
+        wasEncrypted = isEncrypted;
+        connection = name(address).map(name -> new Connection(connect(name, isEncrypted), given));
       }
       return connection;
+    }
+
+    /** Returns false if no attempt may start now. */
+    synchronized boolean dial(String address, ByteStream.Acceptor connected, Runnable failed) {
+      usedNanos = System.nanoTime();
+      Optional<NameLookup> name = name(address);
+      if (name.isPresent()) {
+        Dialing owner = new Dialing(address, isEncrypted, connected, failed);
+        new Dial(loop(), name.get(), isEncrypted ? tls : Tls.NONE, owner)
+            .start(timeouts.waitNanos() << dialTimeouts);
+      }
+      return name.isPresent();
+    }
+
+    /** Empty if the address is invalid or in backoff, or after close. */
+    private Optional<NameLookup> name(String address) {
+      boolean paused =
+          failedNanos.isPresent() && System.nanoTime() - failedNanos.get() < PAUSE_NANOS;
+      if (paused || closed) {
+        return Optional.empty();
+      }
+      try {
+        lookup = lookup.or(() -> Optional.of(new NameLookup(HostPort.parse(address))));
+      } catch (IllegalArgumentException e) {
+        failure = String.valueOf(e.getMessage());
+      }
+      return lookup;
     }
 
     private void replace(Connection stalled) {
@@ -179,23 +232,27 @@ final class Connections {
           return;
         }
         given = timeouts;
-        failedNanos = Optional.of(System.nanoTime());
-        failure =
-            lookup.orElseThrow().isUnresolved()
-                ? "the host name does not resolve"
-                : diagnose(address, status);
+        backOff(address, status, wasEncrypted);
         connection = Optional.empty();
       }
       failed.shutdown();
+    }
+
+    private void backOff(String address, Status status, boolean hadTls) {
+      failedNanos = Optional.of(System.nanoTime());
+      failure =
+          lookup.orElseThrow().isUnresolved()
+              ? "the host name does not resolve"
+              : diagnose(address, status, hadTls);
     }
 
     /**
      * Explains a failure and chooses the next attempt's protocol. If TLS is optional, plaintext
      * follows when the other side seems to have no TLS, and TLS follows every other failure.
      */
-    private String diagnose(String address, Status status) {
+    private String diagnose(String address, Status status, boolean hadTls) {
       Optional<HandshakeFailure> handshake =
-          isEncrypted ? HandshakeFailure.of(status) : Optional.empty();
+          hadTls ? HandshakeFailure.of(status) : Optional.empty();
       if (handshake.isEmpty()) {
         isEncrypted = tls.isEnabled();
         return FailureStatus.connectFailure(status);
@@ -213,6 +270,51 @@ final class Connections {
       Optional<Connection> taken = connection;
       connection = Optional.empty();
       return taken;
+    }
+
+    /** Applies what one {@link Dial} learns. On the loop. */
+    private final class Dialing implements Dial.Owner {
+      private final String address;
+      private final boolean hasTls;
+      private final ByteStream.Acceptor connected;
+      private final Runnable failed;
+
+      Dialing(String address, boolean hasTls, ByteStream.Acceptor connected, Runnable failed) {
+        this.address = address;
+        this.hasTls = hasTls;
+        this.connected = connected;
+        this.failed = failed;
+      }
+
+      @Override
+      public void opened(Channel socket) {
+        sockets.add(socket);
+        var unused = socket.closeFuture().addListener(ended -> sockets.remove(socket));
+        if (closed) {
+          unused = socket.close();
+        }
+      }
+
+      @Override
+      public ByteStream.Listener accept(ByteStream stream) {
+        synchronized (Slot.this) {
+          dialTimeouts = 0;
+        }
+        return connected.accept(stream);
+      }
+
+      @Override
+      public void failed(Throwable cause) {
+        synchronized (Slot.this) {
+          if (cause instanceof TimeoutException) {
+            dialTimeouts = Math.min(dialTimeouts + 1, DIAL_DOUBLINGS_MAX);
+            failure = FailureStatus.STILL_CONNECTING;
+          } else if (!closed) {
+            backOff(address, Status.UNAVAILABLE.withCause(cause), hasTls);
+          }
+        }
+        failed.run();
+      }
     }
   }
 }

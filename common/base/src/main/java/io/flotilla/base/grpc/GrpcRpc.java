@@ -1,6 +1,8 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.frames.FramedRpc;
+import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -14,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The calling side of {@link Rpc} over gRPC, with one shared connection per address.
@@ -133,6 +136,25 @@ public final class GrpcRpc implements Rpc, AutoCloseable {
             (status, trailers) -> failure(address, connection.get(), status, trailers, mark));
     stream.start(headers());
     return stream;
+  }
+
+  /**
+   * This client, with the streams of {@code method} as plain frames where a server accepts them. It
+   * needs a loop, on which those streams must be opened and used.
+   */
+  public Rpc withFrames(String method) {
+    return new FramedRpc(
+        this,
+        this::dial,
+        connections.loop(),
+        limits.ofFrames(),
+        method::equals,
+        authorization.orElse(""));
+  }
+
+  /** A {@link ByteStream.Dialer} with this client's TLS and routes. On the client's loop. */
+  public void dial(String address, ByteStream.Acceptor connected, Consumer<RpcFailure> failed) {
+    connections.dial(address, connected, () -> failed.accept(notConnected(address)));
   }
 
   /** Cancels all calls in flight and closes the connections. */

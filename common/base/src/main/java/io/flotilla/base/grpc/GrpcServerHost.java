@@ -2,11 +2,16 @@ package io.flotilla.base.grpc;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.flotilla.base.check.Check;
+import io.flotilla.base.frames.FramedServer;
 import io.flotilla.base.port.LoginLimits;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.PortNegotiator;
+import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.rpc.Origin;
+import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.rpc.SenderCheck;
@@ -30,9 +35,12 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 
@@ -54,6 +62,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private final Optional<NetworkLoop> loop;
   private final TreeMap<String, RpcHandler> handlers = new TreeMap<>();
   private final TreeMap<String, StreamHandler> streamHandlers = new TreeMap<>();
+  private final TreeSet<String> framedMethods = new TreeSet<>();
   private final List<FileDescriptor> files = new ArrayList<>();
   private final HealthStatusManager health = new HealthStatusManager();
   private Predicate<String> isOffered = service -> true;
@@ -65,6 +74,7 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   private Tls tls = Tls.NONE;
   private Optional<Logins> logins = Optional.empty();
   private Map<String, SenderCheck> nodeMethods = Map.of();
+  private volatile Optional<PortNegotiator> negotiator = Optional.empty();
   private Optional<Server> server = Optional.empty();
 
   /** A host that will listen on {@code host:port}; port 0 takes any free one. */
@@ -106,6 +116,21 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
   /** Lets clients ask for the {@link #describe described} services by gRPC reflection. */
   public void reflect() {
     reflecting = true;
+  }
+
+  /**
+   * Also serves the streams of {@code method} as plain frames. Its handler must use them only on
+   * this port's loop.
+   */
+  public void acceptFrames(String method) {
+    Check.that(
+        server.isEmpty() && loop.isPresent(), "frames are set before a port opens on a loop");
+    framedMethods.add(method);
+  }
+
+  /** The open connections that carry frames instead of gRPC. Any thread. */
+  public int framedConnections() {
+    return negotiator.map(PortNegotiator::framedConnections).orElse(0);
   }
 
   /** Makes every caller over TLS log in. {@code onLoop} must answer on this port's loop. */
@@ -232,7 +257,11 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
 
   private NettyServerBuilder builder() {
     InetSocketAddress address = new InetSocketAddress(host, port);
-    NettyServerBuilder builder = PortNegotiator.server(address, tls, guard, budget);
+    Optional<ByteStream.Acceptor> frames =
+        loop.filter(any -> !framedMethods.isEmpty()).map(this::framedServer);
+    negotiator =
+        Optional.of(new PortNegotiator(tls, guard, budget, frames, limits.handshakeNanos()));
+    NettyServerBuilder builder = negotiator.orElseThrow().server(address);
     if (tls.isEnabled()) {
       builder.intercept(new NodeGuard(nodeMethods));
     }
@@ -244,13 +273,32 @@ public final class GrpcServerHost implements RpcServer, AutoCloseable {
         .maxInboundMetadataSize(limits.metadataBytesMax())
         .maxConcurrentCallsPerConnection(limits.callsPerConnectionMax())
         .maxRstFramesPerWindow(limits.resetsMax(), (int) RESET_WINDOW_SECONDS)
-        .handshakeTimeout(limits.handshakeNanos(), TimeUnit.NANOSECONDS)
         .keepAliveTime(limits.keepAliveNanos(), TimeUnit.NANOSECONDS)
         .keepAliveTimeout(limits.keepAliveTimeoutNanos(), TimeUnit.NANOSECONDS)
         .permitKeepAliveTime(PERMITTED_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true)
         .maxConnectionIdle(limits.idleNanos(), TimeUnit.NANOSECONDS)
         .addTransportFilter(new CallerNames());
+  }
+
+  private FramedServer framedServer(NetworkLoop own) {
+    NodeGuard nodes = new NodeGuard(nodeMethods);
+    TreeMap<String, StreamHandler> framed = new TreeMap<>();
+    for (String method : framedMethods) {
+      framed.put(method, nodes.around(method, Objects.requireNonNull(streamHandlers.get(method))));
+    }
+    return new FramedServer(
+        own, limits.ofFrames(), framed, logins.orElse(GrpcServerHost::logInByCertificate));
+  }
+
+  /** A port without users admits every caller whose certificate it trusts. */
+  private static void logInByCertificate(
+      Origin origin, Consumer<Access> accepted, Consumer<RpcFailure> refused) {
+    if (origin.certificate().isEmpty()) {
+      refused.accept(new RpcFailure(RpcFailure.Code.UNAUTHENTICATED, "a certificate is required"));
+    } else {
+      accepted.accept(new Access.Unrestricted(origin.certificate()));
+    }
   }
 
   private String reason(IOException e) {

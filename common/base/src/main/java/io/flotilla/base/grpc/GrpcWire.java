@@ -7,7 +7,6 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.SenderCheck;
 import io.flotilla.base.rpc.Wire;
-import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
 import java.io.IOException;
 import java.util.Map;
@@ -17,11 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A {@link Wire} over gRPC, with its own peer port and one stream to each peer.
+ * A {@link Wire} with its own peer port and one stream to each peer. The stream uses plain frames,
+ * or gRPC if the peer does not accept them.
  *
- * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: a
- * separate thread opens connections, and frames are queued up to {@link WireLimits#queueBytesMax}.
- * Queued frames are lost when a connection breaks.
+ * <p>Any thread may send; frames keep the order of the sending thread. A send never blocks: frames
+ * are queued up to {@link WireLimits#queueBytesMax}. Queued frames are lost when a connection
+ * breaks.
  */
 public final class GrpcWire implements Wire, AutoCloseable {
   /** The peer port's only method. The sender streams frames; the receiver sends none. */
@@ -45,8 +45,10 @@ public final class GrpcWire implements Wire, AutoCloseable {
   private final WireLimits limits;
   private final GrpcServerHost host;
   private final Supplier<GrpcRpc> clients;
-  private final ThreadEventLoop connector;
+  private final NetworkLoop loop;
+  private final Consumer<Throwable> onFatal;
   private volatile Listener listener = DISCARD;
+  private volatile boolean isClosed;
 
   private GrpcWire(
       String host,
@@ -59,14 +61,15 @@ public final class GrpcWire implements Wire, AutoCloseable {
     this.limits = limits;
     this.host = new GrpcServerHost(host, port, withSenderTimeouts(rpcLimits), loop);
     this.clients = () -> new GrpcRpc(rpcLimits, loop, tls);
-    this.connector = new ThreadEventLoop("flotilla-wire-" + port, onFatal);
+    this.loop = loop;
+    this.onFatal = onFatal;
   }
 
   /**
    * Opens the peer port {@code host:port}; port 0 takes any free one.
    *
    * @param loop the thread that sends and receives frames
-   * @param onFatal receives internal errors, after which no more connections are opened
+   * @param onFatal receives an internal error that occurs while a connection is opened
    * @throws IOException with one line for the operator if the port cannot be opened
    */
   public static GrpcWire open(
@@ -98,6 +101,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
     wire.host.secure(tls, Map.of(FRAMES, sender));
     wire.host.limit(guard);
     wire.host.bindStream(FRAMES, stream -> wire.new Inbound());
+    wire.host.acceptFrames(FRAMES);
     try {
       wire.host.open();
     } catch (IOException e) {
@@ -113,6 +117,11 @@ public final class GrpcWire implements Wire, AutoCloseable {
     return host.address();
   }
 
+  /** The peers that send to this node in plain frames. */
+  public int framedConnections() {
+    return host.framedConnections();
+  }
+
   @Override
   public void listen(Listener receiver) {
     listener = receiver;
@@ -122,6 +131,9 @@ public final class GrpcWire implements Wire, AutoCloseable {
   public boolean send(String address, ByteString frame) {
     WireLink link = links.get(address);
     if (link == null) {
+      if (isClosed) {
+        return false;
+      }
       if (links.size() >= limits.peersMax()) {
         // Peers change addresses. Dead links must not use up the limit.
         links.values().removeIf(WireLink::retire);
@@ -146,7 +158,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
   @Override
   public void close() {
     listener = DISCARD;
-    connector.close();
+    isClosed = true;
     links.values().forEach(WireLink::close);
     host.kill();
   }
@@ -171,7 +183,7 @@ public final class GrpcWire implements Wire, AutoCloseable {
   }
 
   private WireLink link(String address) {
-    return new WireLink(address, clients, connector, limits, down -> listener.onDown(down));
+    return new WireLink(address, clients, loop, limits, down -> listener.onDown(down), onFatal);
   }
 
   /** One peer's stream of frames to us. Network thread, one call at a time. */

@@ -4,15 +4,20 @@ import io.flotilla.base.rpc.HostPort;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.StatusOr;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -24,11 +29,29 @@ import java.util.stream.Stream;
 final class NameLookup extends NameResolver.Factory {
   static final String TARGET = "flotilla:///node";
 
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          new DefaultThreadFactory("flotilla-lookup", true));
+
   private final HostPort address;
   private final AtomicBoolean isUnresolved = new AtomicBoolean();
 
   NameLookup(HostPort address) {
     this.address = address;
+  }
+
+  HostPort address() {
+    return address;
+  }
+
+  /** Gives {@code then} the addresses, on another thread. None if the name does not resolve. */
+  void lookUp(Consumer<List<SocketAddress>> then) {
+    THREADS.execute(() -> then.accept(addresses()));
   }
 
   /** Whether the last lookup failed. */
@@ -47,18 +70,18 @@ final class NameLookup extends NameResolver.Factory {
   }
 
   /** Blocks. Empty if the name does not resolve. */
-  private List<EquivalentAddressGroup> lookUp() {
+  private List<SocketAddress> addresses() {
     try {
       SocketAddress relayed =
           RelayProxy.CONFIGURED.proxyFor(
               InetSocketAddress.createUnresolved(address.host(), address.port()));
       if (relayed != null) {
-        return List.of(new EquivalentAddressGroup(relayed));
+        return List.of(relayed);
       }
       InetAddress[] found = InetAddress.getAllByName(address.host());
       isUnresolved.set(false);
       return Stream.of(found)
-          .map(each -> new EquivalentAddressGroup(new InetSocketAddress(each, address.port())))
+          .<SocketAddress>map(each -> new InetSocketAddress(each, address.port()))
           .toList();
     } catch (IOException unknown) {
       if (!isUnresolved.getAndSet(true)) {
@@ -94,7 +117,7 @@ final class NameLookup extends NameResolver.Factory {
     public void refresh() {
       if (!isResolving && listener.isPresent()) {
         isResolving = true;
-        Objects.requireNonNull(args.getOffloadExecutor()).execute(this::resolve);
+        lookUp(this::resolved);
       }
     }
 
@@ -104,9 +127,11 @@ final class NameLookup extends NameResolver.Factory {
     }
 
     /** An empty list fails waiting calls as an error would, but gRPC does not log it. */
-    private void resolve() {
+    private void resolved(List<SocketAddress> found) {
+      List<EquivalentAddressGroup> groups =
+          found.stream().map(EquivalentAddressGroup::new).toList();
       ResolutionResult result =
-          ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(lookUp())).build();
+          ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(groups)).build();
       args.getSynchronizationContext()
           .execute(
               () -> {

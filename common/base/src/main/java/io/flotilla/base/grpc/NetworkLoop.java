@@ -5,8 +5,10 @@ import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.tls.GrpcTls;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.DefaultSelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.IoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
@@ -170,20 +172,28 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
             Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
   }
 
+  /** Serves an outgoing connection without gRPC on this thread. */
+  void carry(Bootstrap client) {
+    client.group(loop).channelFactory((ChannelFactory<Channel>) NetworkLoop::newSocket);
+  }
+
   /** Serves the builder's outgoing connection on this thread. */
   void carry(NettyChannelBuilder builder, boolean isEncrypted) {
     builder
         .eventLoopGroup(loop)
         .channelFactory(
             () -> {
-              Channel socket =
-                  Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+              Channel socket = newSocket();
               if (isEncrypted) {
                 GrpcTls.offloadHandshake(socket);
               }
               return socket;
             },
             InetSocketAddress.class);
+  }
+
+  private static Channel newSocket() {
+    return Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
   }
 
   private void run(Runnable task) {

@@ -1,8 +1,11 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.SenderCheck;
+import io.flotilla.base.rpc.StreamHandler;
 import io.flotilla.base.tls.CertificateNames;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -17,6 +20,8 @@ import javax.net.ssl.SSLSession;
 
 /** Reserves methods for nodes, each under the id in its certificate. Only on ports with TLS. */
 final class NodeGuard implements ServerInterceptor {
+  private static final String NO_NODE = "this call needs a node certificate";
+
   private final Map<String, SenderCheck> reserved;
 
   NodeGuard(Map<String, SenderCheck> reserved) {
@@ -34,7 +39,7 @@ final class NodeGuard implements ServerInterceptor {
     }
     OptionalInt node = CertificateNames.nodeOf(session);
     if (node.isEmpty()) {
-      refuse(call, "this call needs a node certificate");
+      refuse(call, NO_NODE);
       return new ServerCall.Listener<>() {};
     }
     return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(
@@ -50,8 +55,7 @@ final class NodeGuard implements ServerInterceptor {
           super.onMessage(message);
         } else {
           isRefused = true;
-          refuse(
-              call, "the certificate is of node " + node.getAsInt() + ", but the message is not");
+          refuse(call, otherNode(node.getAsInt()));
         }
       }
 
@@ -64,9 +68,63 @@ final class NodeGuard implements ServerInterceptor {
     };
   }
 
+  /** The same check for a stream that does not pass through gRPC. */
+  StreamHandler around(String method, StreamHandler handler) {
+    SenderCheck check = reserved.get(method);
+    if (check == null) {
+      return handler;
+    }
+    return stream ->
+        stream.access().equals(Access.FULL)
+            ? handler.accept(stream)
+            : new Checked(stream, check, handler.accept(stream));
+  }
+
+  private static String otherNode(int node) {
+    return "the certificate is of node " + node + ", but the message is not";
+  }
+
   private static void refuse(ServerCall<?, ?> call, String reason) {
     call.close(
         Status.PERMISSION_DENIED.withDescription(reason),
         FailureStatus.trailers(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, reason)));
+  }
+
+  /** Ends a stream at its first message that is not from the node of its certificate. */
+  private static final class Checked implements RpcStream.Listener {
+    private final RpcStream stream;
+    private final SenderCheck check;
+    private final RpcStream.Listener listener;
+    private final OptionalInt node;
+
+    Checked(RpcStream stream, SenderCheck check, RpcStream.Listener listener) {
+      this.stream = stream;
+      this.check = check;
+      this.listener = listener;
+      this.node = CertificateNames.nodeOf(stream.access().name());
+    }
+
+    @Override
+    public void onFrame(ByteString frame, Runnable taken) {
+      if (node.isPresent() && check.isFrom(frame, node.getAsInt())) {
+        listener.onFrame(frame, taken);
+        return;
+      }
+      taken.run();
+      String reason = node.isPresent() ? otherNode(node.getAsInt()) : NO_NODE;
+      RpcFailure refusal = new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, reason);
+      stream.fail(refusal);
+      listener.onClosed(refusal);
+    }
+
+    @Override
+    public void onReady() {
+      listener.onReady();
+    }
+
+    @Override
+    public void onClosed(RpcFailure reason) {
+      listener.onClosed(reason);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.base.grpc;
 
 import io.flotilla.base.check.Check;
+import io.flotilla.base.frames.FrameLimits;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -53,6 +54,12 @@ public record RpcLimits(
     Check.that(handshakeNanos > 0 && keepAliveNanos > 0 && keepAliveTimeoutNanos > 0, "times");
     Check.that(idleNanos > 0 && deadlineNanosMax > 0, "times");
     Check.that(streamQueueBytesMax >= messageBytesMax, "a stream must hold one message");
+  }
+
+  /** The same limits for a stream of frames. */
+  public FrameLimits ofFrames() {
+    return new FrameLimits(
+        messageBytesMax, streamQueueBytesMax, keepAliveNanos + keepAliveTimeoutNanos);
   }
 
   /** The same bounds with another largest message; a stream holds at least four of them. */

@@ -1,8 +1,8 @@
 package io.flotilla.base.grpc;
 
+import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.port.PortGuard;
-import io.flotilla.base.port.SocketStream;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
@@ -49,7 +49,10 @@ public final class SocketPort implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    SocketStream.accept(channel, tls, guard, budget, acceptor);
+                    InboundConnection connection = guard.accept(channel, tls);
+                    if (channel.isOpen()) {
+                      connection.serveBytes(tls, budget, acceptor);
+                    }
                   }
                 })
             .bind(new InetSocketAddress(address.host(), address.port()))
@@ -60,6 +63,11 @@ public final class SocketPort implements AutoCloseable {
       throw new IOException("cannot listen on " + address + ": " + reason, bound.cause());
     }
     return new SocketPort(bound.channel());
+  }
+
+  /** The port that was really taken. */
+  public int port() {
+    return ((InetSocketAddress) listening.localAddress()).getPort();
   }
 
   /** Stops listening. Open connections stay until they are closed, or their loop is. */

@@ -1,6 +1,7 @@
 package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.Wire;
@@ -13,15 +14,15 @@ import java.util.function.Supplier;
  * The frames for one peer: a bounded queue in front of one stream.
  *
  * <p>There is no timer. The first send after the backoff reconnects, so an idle link does nothing.
- * Senders and network threads share this lock and hold it for one frame at a time. Listeners are
- * called without it.
+ * Any thread may send, but only the loop uses the stream. Listeners are called without this lock.
  */
 final class WireLink {
   private final String address;
   private final Supplier<GrpcRpc> clients;
-  private final EventLoop connector;
+  private final EventLoop loop;
   private final WireLimits limits;
   private final Consumer<String> onDown;
+  private final Consumer<Throwable> onFatal;
   private final ArrayDeque<ByteString> queue = new ArrayDeque<>();
   private long queuedBytes;
   private long pauseNanos;
@@ -30,7 +31,9 @@ final class WireLink {
   private boolean retired;
 
   /** Holds the connection of this link only. It outlives the attempts that wait for it. */
-  private volatile GrpcRpc rpc;
+  private volatile GrpcRpc connection;
+
+  private Rpc rpc;
 
   /** The current attempt. Any other attempt has ended. */
   private Attempt current;
@@ -38,13 +41,16 @@ final class WireLink {
   WireLink(
       String address,
       Supplier<GrpcRpc> clients,
-      EventLoop connector,
+      EventLoop loop,
       WireLimits limits,
-      Consumer<String> onDown) {
+      Consumer<String> onDown,
+      Consumer<Throwable> onFatal) {
+    this.onFatal = onFatal;
     this.address = address;
     this.clients = clients;
-    this.rpc = clients.get();
-    this.connector = connector;
+    this.connection = clients.get();
+    this.rpc = connection.withFrames(GrpcWire.FRAMES);
+    this.loop = loop;
     this.limits = limits;
     this.onDown = onDown;
     this.pauseNanos = limits.backoffNanosMin();
@@ -60,12 +66,17 @@ final class WireLink {
     if (retired || (current.over && !startAttempt())) {
       return false;
     }
-    if (queue.isEmpty() && current.stream.isReady()) {
-      current.stream.send(frame);
-    } else {
-      queue.add(frame);
-      queuedBytes += frame.size();
+    Attempt attempt = current;
+    boolean isInLoop = loop.inLoop();
+    if (isInLoop && queue.isEmpty() && attempt.stream.isReady()) {
+      attempt.stream.send(frame);
+      return true;
     }
+    if (!isInLoop && queue.isEmpty()) {
+      loop.execute(() -> drain(attempt));
+    }
+    queue.add(frame);
+    queuedBytes += frame.size();
     return true;
   }
 
@@ -73,7 +84,7 @@ final class WireLink {
   synchronized boolean retire() {
     if (current.over && !retired) {
       retired = true;
-      connector.execute(this::close);
+      loop.execute(this::close);
     }
     return retired;
   }
@@ -82,24 +93,25 @@ final class WireLink {
   synchronized void reconnect() {
     if (current.connected && !current.over) {
       end(current);
-      GrpcRpc silent = rpc;
-      rpc = clients.get();
-      connector.execute(silent::close);
+      GrpcRpc silent = connection;
+      connection = clients.get();
+      rpc = connection.withFrames(GrpcWire.FRAMES);
+      loop.execute(silent::close);
     }
   }
 
   /** Closes the connection. Called without the lock: gRPC may call listeners. */
   void close() {
-    rpc.close();
+    connection.close();
   }
 
   private boolean startAttempt() {
-    if (paused && connector.nanoTime() - retryNanos < 0) {
+    if (paused && loop.nanoTime() - retryNanos < 0) {
       return false;
     }
     Attempt attempt = new Attempt();
     current = attempt;
-    connector.execute(attempt::connect);
+    loop.execute(attempt::connect);
     return true;
   }
 
@@ -134,7 +146,7 @@ final class WireLink {
       }
       end(attempt);
       paused = true;
-      retryNanos = connector.nanoTime() + pauseNanos;
+      retryNanos = loop.nanoTime() + pauseNanos;
       pauseNanos = Math.min(2 * pauseNanos, limits.backoffNanosMax());
     }
     onDown.accept(address);
@@ -152,14 +164,15 @@ final class WireLink {
     private boolean connected;
     private boolean over;
 
-    /** Runs on the connector's thread, because connecting is too slow for a sender's. */
+    /** Runs as a task of its own, so that the sender's turn does not wait for it. */
     void connect() {
-      RpcStream opened = rpc.open(address, GrpcWire.FRAMES, this);
-      synchronized (WireLink.this) {
-        stream = opened;
+      try {
+        synchronized (WireLink.this) {
+          stream = rpc.open(address, GrpcWire.FRAMES, this);
+        }
+      } catch (RuntimeException defect) {
+        onFatal.accept(defect);
       }
-      // onReady may have fired before the stream was stored.
-      drain(this);
     }
 
     @Override

@@ -1,10 +1,11 @@
 /**
- * Implements the seams of {@code io.flotilla.base.rpc} over gRPC. Only this package and {@code
- * base.tls} may import {@code io.grpc}.
+ * Implements the seams of {@code io.flotilla.base.rpc} over gRPC and Netty. Only this package and
+ * {@code base.tls} may import {@code io.grpc}.
  *
  * <pre>
  * GrpcRpc                       the calling side
  * ├ Connections, Connection     one channel per address
+ * ├ Dial                        opens a stream of bytes beside that channel
  * ├ ConnectTimeouts             how long connecting may take
  * ├ ConnectWait                 sends or cancels the calls that wait for a connection
  * ├ NameLookup, NameCache       resolve host names

@@ -1,6 +1,9 @@
 package io.flotilla.base.port;
 
 import io.flotilla.base.port.Rejection.Reason;
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.tls.ServerTls;
+import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -56,6 +59,38 @@ public final class InboundConnection {
   /** Whether the limits still apply. */
   public boolean isWaiting() {
     return isWaiting;
+  }
+
+  /** Serves the connection as a stream of bytes, within {@code budget}. On the channel's loop. */
+  public void serveBytes(Tls tls, PortBudget budget, ByteStream.Acceptor acceptor) {
+    if (!tls.isRequired()) {
+      // Anybody may use such a port without a login, and a pool's connections are silent at first.
+      loggedIn();
+    }
+    PortBudget.Account account =
+        budget.open((reason, detail) -> channel.eventLoop().execute(() -> reject(reason, detail)));
+    var unused = channel.closeFuture().addListener(closed -> account.ended());
+    SocketStream stream = new SocketStream(account, this::loggedIn);
+    Runnable begin =
+        () -> {
+          established();
+          stream.begin(acceptor);
+        };
+    channel
+        .pipeline()
+        .addLast(new ProtocolDetector(this, tls, ServerTls::forHttp, begin), stream.handler());
+  }
+
+  /** Closes the connection unless it is {@link #established} in time. On the channel's loop. */
+  void establishWithin(long nanos) {
+    Runnable check =
+        () -> {
+          if (!isEstablished) {
+            var unused = channel.close();
+          }
+        };
+    Future<?> deadline = channel.eventLoop().schedule(check, nanos, TimeUnit.NANOSECONDS);
+    var unused = channel.closeFuture().addListener(closed -> deadline.cancel(false));
   }
 
   /** The handshakes of TLS and HTTP are over. */

@@ -1,5 +1,7 @@
 package io.flotilla.base.port;
 
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.tls.ServerTls;
 import io.flotilla.base.tls.Tls;
 import io.grpc.Attributes;
@@ -12,41 +14,66 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNeg
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Sets up each accepted connection with its guard, and gRPC's own TLS or plaintext handlers.
+ * Sets up each accepted connection with its guard and its TLS, and then gives it to gRPC or to the
+ * server of frames.
  *
- * <p>It uses gRPC's internal negotiator interface. The public one cannot serve both protocols on
+ * <p>It uses gRPC's internal negotiator interface. The public one cannot serve several protocols on
  * one port, and shows a connection only after its handshake.
  */
 public final class PortNegotiator implements ProtocolNegotiator {
   private final Tls tls;
   private final PortGuard guard;
   private final Optional<PortBudget> budget;
+  private final Optional<ByteStream.Acceptor> frames;
+  private final long handshakeNanos;
+  private final AtomicInteger framed = new AtomicInteger();
 
-  private PortNegotiator(Tls tls, PortGuard guard, Optional<PortBudget> budget) {
+  /**
+   * @param frames takes the connections that ask for frames; without it, gRPC takes all
+   */
+  public PortNegotiator(
+      Tls tls,
+      PortGuard guard,
+      Optional<PortBudget> budget,
+      Optional<ByteStream.Acceptor> frames,
+      long handshakeNanos) {
     this.tls = tls;
     this.guard = guard;
     this.budget = budget;
+    this.frames = frames;
+    this.handshakeNanos = handshakeNanos;
   }
 
   /** The builder of a node's port. Its calls carry {@link InboundConnection#KEY}. */
-  public static NettyServerBuilder server(
-      InetSocketAddress address, Tls tls, PortGuard guard, Optional<PortBudget> budget) {
-    PortNegotiator negotiator = new PortNegotiator(tls, guard, budget);
+  public NettyServerBuilder server(InetSocketAddress address) {
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(address, InternalNettyServerCredentials.create(negotiator))
-            .addTransportFilter(negotiator.new Established());
+        NettyServerBuilder.forAddress(address, InternalNettyServerCredentials.create(this))
+            // gRPC's own timer would close every connection that carries frames.
+            .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
+            .addTransportFilter(new Established());
     return budget.isPresent() ? builder.addStreamTracerFactory(CallMemory.FACTORY) : builder;
+  }
+
+  /** The open connections that carry frames. Any thread. */
+  public int framedConnections() {
+    return framed.get();
   }
 
   @Override
@@ -80,54 +107,103 @@ public final class PortNegotiator implements ProtocolNegotiator {
     if (!context.channel().isOpen()) {
       return;
     }
-    Attributes.Builder attributes = Attributes.newBuilder().set(InboundConnection.KEY, connection);
-    budget.ifPresent(
-        shared ->
-            attributes.set(
-                ConnectionMemory.KEY,
-                ConnectionMemory.open(shared, context.channel(), connection)));
-    ProtocolNegotiationEvent start =
-        InternalProtocolNegotiationEvent.withAttributes(bare, attributes.build());
-    if (!tls.isEnabled()) {
-      startPlaintext(context, grpc, start);
-      return;
+    connection.establishWithin(handshakeNanos);
+    ChannelHandler choice = new Choice(context.channel(), connection, grpc, bare);
+    context.pipeline().addAfter(context.name(), null, choice);
+    if (tls.isEnabled()) {
+      ChannelHandler detector = new ProtocolDetector(connection, tls, ServerTls::forGrpc, () -> {});
+      context.pipeline().addAfter(context.name(), null, detector);
     }
-    ChannelHandler detector =
-        new ProtocolDetector() {
-          @Override
-          protected void detected(ChannelHandlerContext here, boolean isTls) {
-            if (isTls) {
-              secure(here, connection, ServerTls.forGrpc(tls, grpc));
-              here.fireUserEventTriggered(start);
-            } else if (tls.isRequired()) {
-              connection.reject(Rejection.Reason.PROTOCOL, "plaintext on a TLS port");
-            } else {
-              startPlaintext(here, grpc, start);
-            }
-          }
-        };
-    context.pipeline().addAfter(context.name(), null, detector);
   }
 
-  private static void startPlaintext(
-      ChannelHandlerContext context,
-      GrpcHttp2ConnectionHandler grpc,
-      ProtocolNegotiationEvent start) {
-    ChannelHandler plaintext = InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
-    context.pipeline().addAfter(context.name(), null, plaintext);
-    context.fireUserEventTriggered(start);
+  /** A certificate counts as a login. So does the first greeting where plaintext is allowed. */
+  private void established(InboundConnection connection, Optional<SSLSession> session) {
+    connection.established();
+    if (!tls.isRequired() || session.filter(PortNegotiator::hasCertificate).isPresent()) {
+      connection.loggedIn();
+    }
   }
 
-  /** A certificate counts as a login. So does the HTTP/2 preface where plaintext is allowed. */
+  /** Starts the protocol of one connection. */
+  private final class Choice extends HelloDetector {
+    private final InboundConnection connection;
+    private final GrpcHttp2ConnectionHandler grpc;
+    private final ProtocolNegotiationEvent bare;
+    private final Optional<ConnectionMemory> memory;
+
+    /** gRPC's handler that holds its writes back until the negotiation has ended. */
+    private final ChannelHandler waiting;
+
+    Choice(
+        Channel channel,
+        InboundConnection connection,
+        GrpcHttp2ConnectionHandler grpc,
+        ProtocolNegotiationEvent bare) {
+      this.connection = connection;
+      this.grpc = grpc;
+      this.bare = bare;
+      this.waiting = channel.pipeline().last();
+      this.memory = budget.map(shared -> ConnectionMemory.open(shared, channel, connection));
+    }
+
+    @Override
+    void detected(ChannelHandlerContext context, boolean isFramed) {
+      Optional<SSLSession> session =
+          Optional.ofNullable(context.pipeline().get(SslHandler.class))
+              .map(secured -> secured.engine().getSession());
+      if (isFramed && frames.isPresent()) {
+        established(connection, session);
+        startFrames(context);
+      } else {
+        startGrpc(context, session);
+      }
+    }
+
+    private void startFrames(ChannelHandlerContext context) {
+      CallerMemory account = memory.map(ConnectionMemory::account).orElse(CallerMemory.UNLIMITED);
+      SocketStream stream = new SocketStream(account, connection::loggedIn);
+      context.pipeline().addAfter(context.name(), null, stream.handler());
+      context.pipeline().replace(waiting, null, new Shutdown());
+      framed.incrementAndGet();
+      var unused = context.channel().closeFuture().addListener(closed -> framed.decrementAndGet());
+      stream.begin(frames.orElseThrow());
+    }
+
+    /** TLS is already in the pipeline, so gRPC reads plaintext and only learns the session. */
+    private void startGrpc(ChannelHandlerContext context, Optional<SSLSession> session) {
+      Attributes.Builder attributes =
+          Attributes.newBuilder().set(InboundConnection.KEY, connection);
+      memory.ifPresent(counted -> attributes.set(ConnectionMemory.KEY, counted));
+      session.ifPresent(secured -> attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, secured));
+      ChannelHandler plaintext = InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
+      context.pipeline().addAfter(context.name(), null, plaintext);
+      context.fireUserEventTriggered(
+          InternalProtocolNegotiationEvent.withAttributes(bare, attributes.build()));
+    }
+  }
+
+  /**
+   * Ends a framed connection when gRPC's server shuts down. A graceful shutdown closes the channel,
+   * and leaves time for the calls in flight. A forceful one writes a command.
+   */
+  private static final class Shutdown extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+      var unused = context.channel().closeFuture().addListener(closed -> promise.trySuccess());
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object command, ChannelPromise promise) {
+      var unused = context.close(promise);
+    }
+  }
+
   private final class Established extends ServerTransportFilter {
     @Override
     public Attributes transportReady(Attributes attributes) {
-      InboundConnection connection = Objects.requireNonNull(attributes.get(InboundConnection.KEY));
-      SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-      connection.established();
-      if (!tls.isRequired() || (session != null && hasCertificate(session))) {
-        connection.loggedIn();
-      }
+      established(
+          Objects.requireNonNull(attributes.get(InboundConnection.KEY)),
+          Optional.ofNullable(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
       return attributes;
     }
   }

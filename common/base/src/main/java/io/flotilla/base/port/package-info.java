@@ -11,8 +11,9 @@
  * ├ ConnectionMemory    counts unsent responses
  * └ CallMemory          counts open calls and their requests
  * ProtocolDetector      TLS or plaintext, by the first byte
+ * HelloDetector         frames or gRPC, by the first bytes after that
  * PortNegotiator        puts these before gRPC's handlers
- * SocketStream          puts them before a stream of bytes
+ * SocketStream          a socket as a stream of bytes
  * </pre>
  */
 package io.flotilla.base.port;

@@ -3,6 +3,7 @@ package io.flotilla.base.rpc;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One side of a TCP connection, for a protocol that does its own framing. Bytes arrive in order, in
@@ -45,9 +46,18 @@ public interface ByteStream {
     void onClosed();
   }
 
-  /** Takes the connections of a port. */
+  /** Takes new connections. */
   interface Acceptor {
     /** Called at the latest before the first byte is delivered. */
     Listener accept(ByteStream stream);
+  }
+
+  /** Opens connections. */
+  interface Dialer {
+    /**
+     * Gives {@code connected} the connection to {@code address} when its handshake is over, or else
+     * gives {@code failed} a failure with the code {@code UNSENT}.
+     */
+    void dial(String address, Acceptor connected, Consumer<RpcFailure> failed);
   }
 }

@@ -41,6 +41,16 @@ public final class CertificateNames {
     }
   }
 
+  static OptionalInt nodeOf(X509Certificate certificate) {
+    return nodeOf(of(certificate));
+  }
+
+  /** The node that {@code commonName} names, if any. */
+  public static OptionalInt nodeOf(String commonName) {
+    Matcher node = NODE.matcher(commonName);
+    return node.matches() ? OptionalInt.of(Integer.parseInt(node.group(1))) : OptionalInt.empty();
+  }
+
   /** Whether {@code commonName} is a node's. */
   public static boolean isNode(String commonName) {
     return NODE.matcher(commonName).matches();
@@ -75,10 +85,5 @@ public final class CertificateNames {
     } catch (InvalidNameException malformed) {
       return UNNAMED;
     }
-  }
-
-  static OptionalInt nodeOf(X509Certificate certificate) {
-    Matcher node = NODE.matcher(of(certificate));
-    return node.matches() ? OptionalInt.of(Integer.parseInt(node.group(1))) : OptionalInt.empty();
   }
 }

@@ -2,6 +2,9 @@ package io.flotilla.base.tls;
 
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +17,19 @@ public final class GrpcTls {
   /** Makes a channel use TLS. Set this way, gRPC verifies certificates on its offload executor. */
   public static void secure(NettyChannelBuilder channel, Tls tls) {
     channel.useTransportSecurity().sslContext(TlsContexts.of(tls).client());
+  }
+
+  /** Secures a socket that gRPC does not own, in the same way. Its server must be {@code host}. */
+  public static void secure(Channel socket, Tls tls, String host, int port) {
+    SSLEngine engine = TlsContexts.of(tls).client().newEngine(socket.alloc(), host, port);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    engine.setSSLParameters(parameters);
+    SslHandler secured = new SslHandler(engine);
+    // The caller has a timeout of its own.
+    secured.setHandshakeTimeoutMillis(0);
+    socket.pipeline().addFirst(secured);
+    offloadHandshake(socket);
   }
 
   /** Keeps the handshake of a new outgoing connection off its loop. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.frames.FramedServer;
 import io.flotilla.base.rpc.Wire;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -79,17 +80,21 @@ final class WireConnectionTest {
     }
   }
 
+  /** The first connection asks for frames. When it stays silent, gRPC opens the second. */
   @Test
   @Tag("process")
   void aSlowConnectionSurvivesReconnectsAndTheEndOfItsFirstStream() throws Exception {
     wire.send(address, FRAME);
-    try (Socket first = proxy.accept();
+    try (Socket silent = proxy.accept();
+        Socket second = proxy.accept();
         Socket port = peerPort()) {
       wire.reconnect(address);
       assertThat(downs.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
       wire.reconnect(address);
+      assertThat(silent.getInputStream().readAllBytes())
+          .isEqualTo(FramedServer.HELLO.toByteArray());
 
-      awaitFrameThrough(first, port);
+      awaitFrameThrough(second, port);
     }
   }
 

@@ -6,6 +6,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.BatchResponse;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
  * and {@link FramePace} allows it. Owned by the loop.
  */
 final class NodeStream {
-  private static final String BATCH = "flotilla.v1.Kv/Batch";
   private static final int FRAME_BYTES = 1 << 20;
 
   /** The longest expected gap between two frames from a busy node. */
@@ -72,7 +72,7 @@ final class NodeStream {
     this.stream =
         rpc.open(
             address,
-            BATCH,
+            ClientSeams.BATCH,
             new RpcStream.Listener() {
               @Override
               public void onFrame(ByteString frame, Runnable taken) {

@@ -36,6 +36,13 @@ public final class Endpoints {
     this.current = random.nextInt(configured.size());
   }
 
+  /** Starts at the node that {@code other} uses, so that both need only one connection. */
+  public Endpoints(Endpoints other) {
+    this.configured = other.configured;
+    this.all = configured;
+    this.current = other.current;
+  }
+
   public String current() {
     return all.get(Math.floorMod(current, all.size()));
   }

@@ -3,7 +3,6 @@ package io.flotilla.deploy.http;
 import io.flotilla.base.port.InboundConnection;
 import io.flotilla.base.port.PortGuard;
 import io.flotilla.base.port.ProtocolDetector;
-import io.flotilla.base.port.Rejection;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.ServerTls;
 import io.flotilla.base.tls.Tls;
@@ -95,23 +94,15 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private final class Detector extends ProtocolDetector {
-    private final InboundConnection connection;
-
     Detector(InboundConnection connection) {
-      this.connection = connection;
+      super(connection, tls, ServerTls::forHttp, () -> {});
     }
 
     @Override
-    protected void detected(ChannelHandlerContext context, boolean isTls) {
-      if (isTls && tls.isEnabled()) {
-        secure(context, connection, ServerTls.forHttp(tls, context.alloc()));
-      } else if (isTls) {
-        connection.report(Rejection.Reason.PROTOCOL, "TLS on a plaintext port");
-        HttpConnection.refuse(context, "this port has no TLS; use http://");
-      } else if (tls.isRequired()) {
-        connection.report(Rejection.Reason.PROTOCOL, "plaintext on a TLS port");
-        HttpConnection.refuse(context, "this port requires TLS; use https://");
-      }
+    protected void refuse(ChannelHandlerContext context, boolean hasTls) {
+      HttpConnection.refuse(
+          context,
+          hasTls ? "this port has no TLS; use http://" : "this port requires TLS; use https://");
     }
   }
 }

@@ -46,6 +46,10 @@ final class LateWire implements Wire, AutoCloseable {
     opened = Optional.of(wire);
   }
 
+  int framedConnections() {
+    return opened.map(GrpcWire::framedConnections).orElse(0);
+  }
+
   @Override
   public synchronized void listen(Listener receiver) {
     listener = Optional.of(receiver);

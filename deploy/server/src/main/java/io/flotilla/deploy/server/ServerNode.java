@@ -11,6 +11,7 @@ import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
+import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Secrets;
 import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.deploy.audit.AuditedLogins;
@@ -284,7 +285,7 @@ public final class ServerNode implements AutoCloseable {
             loop("files"),
             new LoopPool(loop("reads"), readers()),
             disk,
-            open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)),
+            open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)).withFrames(ClientSeams.BATCH),
             router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
@@ -318,6 +319,12 @@ public final class ServerNode implements AutoCloseable {
     clientPort.limit(security.guard("client"));
     PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
     clientPort.limit(budget);
+    clientPort.acceptFrames(ClientSeams.BATCH);
+    SystemMetrics.gauge(
+        registry,
+        "flotilla_port_framed_connections",
+        "Open connections of clients and peers that carry plain frames instead of gRPC.",
+        () -> clientPort.framedConnections() + wire.framedConnections());
     clientPort.requireLogin(logins);
     clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
     router.connect(clientPort, new AuditedCalls(security.audit()));

@@ -58,6 +58,7 @@ public final class ClusterNode {
   private final int id;
   private final String site;
   private final SimCluster.Tap tap;
+  private final FramedBatches frames;
   private Optional<RunningNode> running = Optional.empty();
   private boolean isStarted;
   private boolean isLatched;
@@ -84,7 +85,13 @@ public final class ClusterNode {
   private final List<String> lines = new ArrayList<>();
 
   ClusterNode(
-      Simulation simulation, ClusterConfig config, String site, int id, SimCluster.Tap tap) {
+      Simulation simulation,
+      ClusterConfig config,
+      String site,
+      int id,
+      SimCluster.Tap tap,
+      FramedBatches frames) {
+    this.frames = frames;
     this.site = site;
     this.tap = tap;
     this.simulation = simulation;
@@ -327,8 +334,9 @@ public final class ClusterNode {
     featureLevel = nodeConfig.featureLevel();
     RunningNode.Wrappers wrappers =
         new RunningNode.Wrappers(
-            rpcWrapper,
-            server -> new CutRounds(serverWrapper.apply(server), this),
+            (rpc, loop) -> rpcWrapper.apply(frames.client(rpc, loop, process), loop),
+            (server, loop) ->
+                new CutRounds(serverWrapper.apply(frames.server(server, loop, process)), this),
             wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     ControllerRole controller =

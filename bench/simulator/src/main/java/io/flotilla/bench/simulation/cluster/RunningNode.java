@@ -27,12 +27,12 @@ public record RunningNode(Seams seams, Node node, ControllerRole controller, Dat
    * What a simulation puts between a node and the network.
    *
    * @param rpc wraps its calls, and gets its loop
-   * @param server wraps its client port
+   * @param server wraps its client port, and gets its loop
    * @param wire wraps its messages to peers
    */
   public record Wrappers(
       BiFunction<Rpc, EventLoop, Rpc> rpc,
-      UnaryOperator<RpcServer> server,
+      BiFunction<RpcServer, EventLoop, RpcServer> server,
       UnaryOperator<Wire> wire) {}
 
   /** The seams of {@code process}, at the addresses of {@code config}. */
@@ -51,7 +51,7 @@ public record RunningNode(Seams seams, Node node, ControllerRole controller, Dat
         plain.readLoop(),
         plain.disk(),
         wrappers.rpc().apply(plain.rpc(), plain.loop()),
-        wrappers.server().apply(plain.server()),
+        wrappers.server().apply(plain.server(), plain.loop()),
         wire,
         plain.random(),
         meter);

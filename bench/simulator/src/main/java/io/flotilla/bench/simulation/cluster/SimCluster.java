@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.cluster;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.rpc.Rpc;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.ClientSeams;
@@ -37,6 +38,7 @@ public final class SimCluster {
   private final ClusterConfig config;
   private final String site;
   private final List<Tap> taps = new ArrayList<>();
+  private final FramedBatches frames = new FramedBatches();
   private final List<ClusterNode> nodes = new ArrayList<>();
   private final FlotillaClient operator;
   private boolean hasReachedLatestLevel;
@@ -51,7 +53,7 @@ public final class SimCluster {
     this.simulation = simulation;
     this.config = config;
     for (int id = 1; id <= config.nodes(); id++) {
-      nodes.add(new ClusterNode(simulation, config, site, id, this::sent));
+      nodes.add(new ClusterNode(simulation, config, site, id, this::sent, frames));
     }
     this.operator = client(site + "operator", Duration.ofSeconds(10));
   }
@@ -78,6 +80,10 @@ public final class SimCluster {
     return config;
   }
 
+  public FramedBatches frames() {
+    return frames;
+  }
+
   public List<ClusterNode> nodes() {
     return nodes;
   }
@@ -95,10 +101,11 @@ public final class SimCluster {
   /** The same, with {@code wrapper} around its network. */
   public FlotillaClient client(String name, Duration deadline, UnaryOperator<Rpc> wrapper) {
     SimNode machine = simulation.node(name);
+    EventLoop loop = machine.loop("client");
     return FlotillaClient.over(
         new ClientSeams(
-            machine.loop("client"),
-            wrapper.apply(simulation.network().rpc(machine)),
+            loop,
+            wrapper.apply(frames.client(simulation.network().rpc(machine), loop, machine)),
             machine.random("client")),
         ClientConfig.of(addresses()).withDeadline(deadline));
   }

@@ -35,7 +35,8 @@ public enum Feature {
   INTERRUPTED_COPIES(20),
   CUTS(35),
   REDIS(25),
-  LARGE_VALUES(20);
+  LARGE_VALUES(20),
+  FRAMES(60);
 
   private final int percent;
 
@@ -75,6 +76,7 @@ public enum Feature {
       case WRONG_CLOCK -> new WrongClock(random);
       case SESSION_EXPIRY -> new ShortSessions(random);
       case OLD_LEVEL -> new OldLevel(random);
+      case FRAMES -> new Frames(random);
       case REDIS -> new RedisClients(random);
       case CUTS -> new CutTakers(random);
       case RANGES -> new Ranges(random);

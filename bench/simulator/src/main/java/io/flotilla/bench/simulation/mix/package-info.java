@@ -15,6 +15,7 @@
  * ├ Users, UserGate                          a client with few rights; its login
  * ├ Placement, WrongClock, OldLevel          features of the nodes
  * ├ Quota, Compactions, LargeValues          features of their disks
+ * ├ Frames                                   sends the batches as plain frames
  * └ ShortSessions, TightLimits               other settings
  * MixedLoad                                  the calls of all features on the same keys
  * ├ MixedClient, MixedKeys                   one process; the keys, values and lifetimes

@@ -1,0 +1,38 @@
+package io.flotilla.base.frames;
+
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.runtime.EventLoop;
+
+/** The caller's side of a stream. It becomes ready when the server has accepted it. */
+final class OpenedStream extends FramedStream {
+  private final Frame request;
+  private final Runnable onGreeted;
+
+  /**
+   * @param request the {@code OPEN}, which is sent only to a server that speaks frames
+   */
+  OpenedStream(
+      ByteStream socket, EventLoop loop, FrameLimits limits, Frame request, Runnable onGreeted) {
+    super(socket, loop, limits, Frame.WELCOME);
+    this.request = request;
+    this.onGreeted = onGreeted;
+    socket.write(Frame.HELLO);
+  }
+
+  @Override
+  void greeted() {
+    write(request);
+    keepAlive();
+    onGreeted.run();
+  }
+
+  @Override
+  boolean shakeHands(Frame frame) {
+    if (frame.kind() != Frame.Kind.ACCEPT) {
+      return false;
+    }
+    open();
+    onWritable();
+    return true;
+  }
+}

@@ -1,0 +1,73 @@
+package io.flotilla.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.grpc.SocketPort;
+import io.flotilla.base.port.LoginLimits;
+import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.port.PortGuard;
+import io.flotilla.base.port.PortLimits;
+import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.HostPort;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.tls.Tls;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+
+/** Real sockets keep the contract of streams of bytes. */
+final class SocketStreamTest extends ByteStreamContract {
+  private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+  private final NetworkLoop loop = new NetworkLoop("sockets", fatal::add);
+  private final GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT, loop);
+  private final List<SocketPort> ports = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    rpc.close();
+    ports.forEach(SocketPort::close);
+    loop.close();
+    assertThat(fatal).isEmpty();
+  }
+
+  /** The name makes the dialer look it up. */
+  @Override
+  protected String listen(ByteStream.Acceptor acceptor) throws IOException {
+    SocketPort port =
+        SocketPort.open(
+            new HostPort("127.0.0.1", 0),
+            loop,
+            Tls.NONE,
+            new PortGuard(LoginLimits.DEFAULT, rejection -> {}),
+            new PortBudget(new PortLimits(8, 64 << 20)),
+            acceptor);
+    ports.add(port);
+    return "localhost:" + port.port();
+  }
+
+  @Override
+  protected String deadAddress() {
+    return GrpcWorld.deadAddress();
+  }
+
+  @Override
+  protected ByteStream.Dialer dialer() {
+    return rpc::dial;
+  }
+
+  @Override
+  protected EventLoop loop() {
+    return loop;
+  }
+
+  @Override
+  protected void await(BooleanSupplier condition) {
+    RealTime.await(condition);
+  }
+}
