@@ -18,6 +18,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -44,7 +46,7 @@ public final class TransactionRows {
   private final ShardRows rows;
   private final LockIndex locks = new LockIndex();
   private final TreeMap<TransactionId, Decision> decisions = new TreeMap<>();
-  private final TreeMap<Integer, Long> lockBytes = new TreeMap<>();
+  private final Map<Integer, Long> lockBytes = new LinkedHashMap<>();
 
   /** The sizes of the locks that count for more than the minimum. */
   private final TreeMap<Lock.Id, Integer> largeLocks = new TreeMap<>();

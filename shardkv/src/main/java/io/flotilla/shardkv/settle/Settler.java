@@ -14,6 +14,7 @@ import io.flotilla.shardkv.rules.txn.Verdict;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,17 +30,20 @@ public final class Settler {
   /** Failed steps are repeated, and finished decisions forgotten, at this interval. */
   private static final long TICK_NANOS = 50_000_000;
 
+  /** So many finished decisions of a group are forgotten before the next tick. */
+  private static final int FORGETS_A_BATCH = 32;
+
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** The progress of one decision. */
   private static final class Push {
-    private final int gid;
+    private final Progress group;
     private final Decision decision;
     private final List<Decision.Participant> missing;
     private int running;
 
-    Push(int gid, Decision decision) {
-      this.gid = gid;
+    Push(Progress group, Decision decision) {
+      this.group = group;
       this.decision = decision;
       this.missing = new ArrayList<>(decision.participants());
     }
@@ -47,9 +51,18 @@ public final class Settler {
 
   /** What a leader remembers about the rows of its group. */
   private static final class Progress {
-    private final TreeMap<TransactionId, Push> pushes = new TreeMap<>();
+    private final int gid;
+    private final Map<TransactionId, Push> pushes = new LinkedHashMap<>();
+
+    /** The pushes whose last lock was resolved since the last tick or batch of forgets. */
+    private final List<Push> finished = new ArrayList<>();
+
     private final TreeMap<Lock.Id, Long> firstSeenNanos = new TreeMap<>();
     private final TreeSet<Lock.Id> ending = new TreeSet<>();
+
+    Progress(int gid) {
+      this.gid = gid;
+    }
   }
 
   private final EventLoop loop;
@@ -103,8 +116,7 @@ public final class Settler {
     Progress progress = groups.get(gid);
     Optional<TransactionRows> rows = rows(gid);
     if (progress != null && rows.isPresent()) {
-      progress.pushes.keySet().removeIf(id -> rows.get().decision(id).isEmpty());
-      progress.pushes.values().forEach(this::advance);
+      advanceAll(progress, rows.get());
     }
     sender.hurry();
   }
@@ -125,10 +137,10 @@ public final class Settler {
 
   private void pushNew() {
     for (int gid : changed) {
-      Progress progress = groups.computeIfAbsent(gid, any -> new Progress());
+      Progress progress = groups.computeIfAbsent(gid, Progress::new);
       for (Decision decision : rows(gid).map(TransactionRows::decisions).orElse(List.of())) {
         if (!progress.pushes.containsKey(decision.id())) {
-          Push push = new Push(gid, decision);
+          Push push = new Push(progress, decision);
           progress.pushes.put(decision.id(), push);
           advance(push);
         }
@@ -154,8 +166,7 @@ public final class Settler {
     for (Map.Entry<Integer, Progress> group : groups.entrySet()) {
       TransactionRows rows = rows(group.getKey()).orElseThrow();
       Progress progress = group.getValue();
-      progress.pushes.keySet().removeIf(id -> rows.decision(id).isEmpty());
-      progress.pushes.values().forEach(this::advance);
+      advanceAll(progress, rows);
       progress.firstSeenNanos.keySet().removeIf(id -> rows.index().get(id).isEmpty());
       rows.locks().forEach(lock -> endIfOld(progress, lock));
       locks += rows.locks().size();
@@ -167,17 +178,23 @@ public final class Settler {
     tickLater();
   }
 
+  private void advanceAll(Progress progress, TransactionRows rows) {
+    progress.pushes.keySet().removeIf(id -> rows.decision(id).isEmpty());
+    progress.pushes.values().forEach(this::advance);
+    progress.finished.clear();
+  }
+
   private void advance(Push push) {
     if (push.running > 0) {
       return;
     }
-    if (service.isDraining(push.gid)) {
+    if (service.isDraining(push.group.gid)) {
       sender.urge();
     }
     // SAFETY forget-after-all-have-resolved: a lock without its decision would be released
     if (push.missing.isEmpty()) {
       push.running++;
-      sender.add(new Step.Forget(push.decision.id()), reply -> push.running--);
+      sender.add(new Step.Forget(push.decision.id()), reply -> forgotten(push, reply));
     }
     for (Decision.Participant participant : push.missing) {
       push.running++;
@@ -191,8 +208,22 @@ public final class Settler {
     if (reply.isPresent()) {
       push.missing.remove(participant);
     }
-    if (push.missing.isEmpty() && service.isDraining(push.gid)) {
-      advance(push);
+    if (push.missing.isEmpty()) {
+      List<Push> finished = push.group.finished;
+      finished.add(push);
+      if (finished.size() >= FORGETS_A_BATCH || service.isDraining(push.group.gid)) {
+        finished.forEach(this::advance);
+        finished.clear();
+      }
+    }
+  }
+
+  private void forgotten(Push push, Optional<Verdict> reply) {
+    push.running--;
+    if (reply.isPresent()) {
+      push.group.pushes.remove(push.decision.id(), push);
+      // A repeated decide of a failed transaction may have stored its decision again.
+      review(push.group.gid);
     }
   }
 

@@ -44,6 +44,23 @@ final class TransactionCostTest {
     assertWithin(cost(2_000, 64, this::putInTwoGroups), new Cost(620, 950, 20, 2_300, 107_000, 64));
   }
 
+  /** Home's leader looks at all its decisions in each round, so they must not pile up. */
+  @Test
+  void aBusyGroupForgetsItsDecisionsSoon() {
+    int[] most = {0};
+    simulation.afterEveryEvent(
+        () -> {
+          for (OpenGroup group : cluster.nodes().get(0).operations().orElseThrow().groups()) {
+            most[0] = Math.max(most[0], group.machine().transactions().decisions().size());
+          }
+        });
+    run(200, 64, this::putInTwoGroups);
+    simulation.runFor(SECOND / 10);
+    most[0] = 0;
+    run(1_000, 64, this::putInTwoGroups);
+    assertThat(most[0]).isBetween(1, 80);
+  }
+
   @Test
   void transfersAddOnlyTheirReadsAndConflicts() {
     assertWithin(cost(2_000, 64, this::transfer), new Cost(1_200, 2_900, 20, 2_600, 146_000, 113));
