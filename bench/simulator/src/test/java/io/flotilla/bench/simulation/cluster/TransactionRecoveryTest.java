@@ -159,7 +159,7 @@ final class TransactionRecoveryTest {
         .forEach(
             left ->
                 scene.nodes(5, 6).forEach(right -> world.simulation.network().oneWay(left, right)));
-    scene.moveTo(0, 2);
+    moveShardOfA();
     world.simulation.network().heal();
     world.run(appendTo("x", A, B));
     assertThat(scene.await(SECOND, world.client.get(A))).contains(bytes("x"));
@@ -169,10 +169,16 @@ final class TransactionRecoveryTest {
   void aLockMovesWithItsShard() {
     world.separateGroups();
     world.run(appendTo("x", A, B));
-    scene.moveTo(0, 2);
+    moveShardOfA();
     assertThat(world.leaderOf(2).transactions().locks()).hasSize(1);
     world.simulation.network().heal();
     assertThat(world.text(A)).isEqualTo("x");
     world.awaitNoRows();
+  }
+
+  /** The query leads the operator past nodes that are cut off, where a move would time out. */
+  private void moveShardOfA() {
+    scene.await(scene.operator().admin().query(-1));
+    scene.moveTo(0, 2);
   }
 }
