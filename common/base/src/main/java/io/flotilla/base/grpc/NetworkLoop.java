@@ -85,7 +85,8 @@ public final class NetworkLoop implements EventLoop, AutoCloseable {
 
   private static IoHandlerFactory io() {
     return Epoll.isAvailable()
-        ? EpollIoHandler.newFactory(SOCKETS_PER_TURN, DefaultSelectStrategyFactory.INSTANCE)
+        ? LastingEpoll.over(
+            EpollIoHandler.newFactory(SOCKETS_PER_TURN, DefaultSelectStrategyFactory.INSTANCE))
         : NioIoHandler.newFactory();
   }
 

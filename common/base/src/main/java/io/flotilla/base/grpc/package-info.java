@@ -18,6 +18,7 @@
  * GrpcWire, WireLink            the peer port; the queue for one peer
  * SocketPort                    a listening port for streams of bytes
  * NetworkLoop                   an event loop that also serves sockets
+ * ├ LastingEpoll                keeps a half-closed socket in epoll
  * ├ HandoverLoop                moves a client's loop to a new thread
  * ├ BlockWatchdog               detects the blocked continuation that requires it
  * └ DeferredFuture              keeps continuations out of the loop's tasks

@@ -43,6 +43,7 @@ public final class SocketStream implements ByteStream {
   private Optional<Listener> listener = Optional.empty();
   private Optional<Origin> origin = Optional.empty();
   private boolean isClosing;
+  private boolean hasInputEnded;
 
   /** A stream whose {@link #handler} must be added to a pipeline before it can {@link #begin}. */
   public SocketStream(CallerMemory account, Runnable onLoggedIn) {
@@ -87,8 +88,7 @@ public final class SocketStream implements ByteStream {
 
   @Override
   public void pause(boolean isPaused) {
-    // After the end of the input, Netty has taken the socket out of epoll and fails to add it
-    // again.
+    // Reading on after the end of the input would only find that end again.
     if (!((DuplexChannel) channel()).isInputShutdown()) {
       channel().config().setAutoRead(!isPaused);
     }
@@ -100,10 +100,13 @@ public final class SocketStream implements ByteStream {
       return;
     }
     isClosing = true;
-    Future<?> deadline =
-        channel().eventLoop().schedule(this::abort, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    var unused = channel().closeFuture().addListener(closed -> deadline.cancel(false));
-    unused = context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> abort());
+    // A side that has ended its input waits for these bytes, and only the budget limits its time.
+    if (!hasInputEnded) {
+      Future<?> deadline =
+          channel().eventLoop().schedule(this::abort, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+      var unused = channel().closeFuture().addListener(closed -> deadline.cancel(false));
+    }
+    var unused = context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> abort());
   }
 
   @Override
@@ -169,6 +172,7 @@ public final class SocketStream implements ByteStream {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof ChannelInputShutdownEvent
           || (event instanceof SslCloseCompletionEvent notice && notice.isSuccess())) {
+        hasInputEnded = true;
         listener.ifPresentOrElse(Listener::onEnd, SocketStream.this::close);
       }
     }

@@ -14,17 +14,16 @@ import io.flotilla.shardkv.redis.resp.Request;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,9 +71,12 @@ final class RedisSocketsTest {
       assertThat(client.call("STRLEN ada/k")).isEqualTo(":1");
       assertThat(client.call("RESET")).isEqualTo("+RESET");
       assertThat(client.call("STRLEN ada/k")).startsWith("-NOAUTH");
+      Path audit = secure.layout().nodeDir(1).resolve("logs/audit.log");
+      await(
+          () ->
+              client.call("PING").startsWith("-NOAUTH")
+                  && Files.readString(audit).contains("password of user:ada"));
     }
-    Path audit = secure.layout().nodeDir(1).resolve("logs/audit.log");
-    await(() -> Files.readString(audit).contains("password of user:ada"));
   }
 
   @Test
@@ -119,6 +121,20 @@ final class RedisSocketsTest {
     }
   }
 
+  /** The node has executed all commands, and seen the end, before the client reads a byte. */
+  @Test
+  void clientThatHasStoppedSendingGetsRepliesThatDoNotFitTheSocket() throws Exception {
+    try (Client client = new Client(plain, Tls.NONE);
+        Client other = new Client(plain, Tls.NONE)) {
+      other.call("SETRANGE large 999999 x");
+      client.send("GET large\r\n".repeat(20) + "APPEND large y\r\n");
+      client.socket.shutdownOutput();
+      await(() -> other.call("STRLEN large").equals(":1000001"));
+
+      assertThat(client.lines.lines().map(String::length).toList()).hasSize(2 * 20 + 1);
+    }
+  }
+
   /** The replies are far more than the sockets' buffers hold. */
   @Test
   void clientMayWriteItsWholePipelineBeforeItReads() throws IOException {
@@ -130,27 +146,35 @@ final class RedisSocketsTest {
 
   @Test
   void pipelineThatNeverReadsIsStoppedAndOthersAreServed() throws Exception {
-    String echo = ReplyWriter.encode(Request.of("ECHO", "v".repeat(1 << 20))).toString(ISO_8859_1);
-    long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-    AtomicLong sentMib = new AtomicLong();
-    try (Client greedy = new Client(plain, Tls.NONE);
+    ByteBuffer echo =
+        ReplyWriter.encode(Request.of("ECHO", "v".repeat(1 << 20))).asReadOnlyByteBuffer();
+    long bytesMax = Runtime.getRuntime().maxMemory() / 4 + (64 << 20);
+    HostPort address = HostPort.parse(plain.layout().redis().get(0));
+    try (SocketChannel greedy =
+            SocketChannel.open(new InetSocketAddress(address.host(), address.port()));
         Client other = new Client(plain, Tls.NONE)) {
-      var unused =
-          CompletableFuture.runAsync(
-              () -> {
-                while (sentMib.get() < heapMib && greedy.trySend(echo)) {
-                  sentMib.incrementAndGet();
-                }
-              });
-      List<Long> seen = new ArrayList<>();
-      await(
-          () -> {
-            seen.add(sentMib.get());
-            return seen.size() > 10 && seen.get(seen.size() - 10) == sentMib.get();
-          });
-
-      assertThat(sentMib.get()).isLessThan(heapMib / 4 + 64);
+      greedy.configureBlocking(false);
+      long sent = 0;
+      // Each answer to the other client shows that the node's loop could have read on.
+      for (int refusals = 0; refusals < 20; ) {
+        int written = tryWrite(greedy, echo.hasRemaining() ? echo : echo.rewind());
+        sent += written;
+        assertThat(sent).isLessThan(bytesMax);
+        refusals = written > 0 ? 0 : refusals + 1;
+        if (written == 0) {
+          assertThat(other.call("PING")).isEqualTo("+PONG");
+        }
+      }
       assertThat(other.call("INCR served")).isEqualTo(":1");
+    }
+  }
+
+  /** The node may also close a connection that holds too much. */
+  private static int tryWrite(SocketChannel channel, ByteBuffer bytes) {
+    try {
+      return channel.write(bytes);
+    } catch (IOException closed) {
+      return 0;
     }
   }
 
@@ -176,11 +200,11 @@ final class RedisSocketsTest {
         .out();
   }
 
+  /** Each try waits for an answer of the node, so the loop needs no pause. */
   private static void await(Callable<Boolean> condition) throws Exception {
     Instant deadline = Instant.now().plus(WAIT_MAX);
     while (!condition.call()) {
       assertThat(Instant.now()).isBefore(deadline);
-      Thread.sleep(50);
     }
   }
 
@@ -199,15 +223,6 @@ final class RedisSocketsTest {
 
     void send(String text) throws IOException {
       socket.getOutputStream().write(text.getBytes(ISO_8859_1));
-    }
-
-    boolean trySend(String text) {
-      try {
-        send(text);
-        return true;
-      } catch (IOException closed) {
-        return false;
-      }
     }
 
     String call(String command) throws IOException {
