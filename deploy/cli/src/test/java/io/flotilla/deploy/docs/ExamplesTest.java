@@ -78,8 +78,11 @@ final class ExamplesTest {
     Path work = Files.createDirectory(home.resolve("work"));
     Files.createSymbolicLink(work.resolve("cluster"), temp.resolve("cluster"));
     try (Programs programs = new Programs(page, home.resolve("bin"), cluster, examples);
-        Terminal terminal = new Terminal(work, programs)) {
+        Terminal terminal = new Terminal(work, programs, cluster.redisPort())) {
       for (Block block : Block.in(page).stream().filter(Block::isRun).toList()) {
+        if (block.code().contains("$ redis-cli") && !terminal.hasRedisCli()) {
+          continue;
+        }
         if (block.isTranscript()) {
           for (Step step : Step.in(block)) {
             terminal.type(step);

@@ -28,7 +28,7 @@ final class Terminal implements AutoCloseable {
   /** A reader who types a version takes the one that was really printed. */
   private final Map<String, String> realVersions = new HashMap<>();
 
-  Terminal(Path directory, Programs programs) throws IOException {
+  Terminal(Path directory, Programs programs, int redisPort) throws IOException {
     this.directory = directory;
     ProcessBuilder builder = new ProcessBuilder("bash").directory(directory.toFile());
     builder.environment().merge("PATH", programs.bin().toString(), (path, bin) -> bin + ":" + path);
@@ -37,6 +37,17 @@ final class Terminal implements AutoCloseable {
     exitCodes = bash.inputReader(UTF_8);
     // The process id on a page must never reach the real kill.
     keyboard.write("set -o pipefail; kill() { '" + programs.bin().resolve("kill") + "'; }\n");
+    // Nor must a page's port be used. Each call begins with -p and a port of the playground.
+    keyboard.write(
+        "redis-cli() { command redis-cli --no-raw -p $(($2 - 7401 + "
+            + redisPort
+            + ")) \"${@:3}\"; }\n");
+  }
+
+  boolean hasRedisCli() throws IOException {
+    keyboard.write("type -P redis-cli >/dev/null; echo $?\n");
+    keyboard.flush();
+    return "0".equals(exitCodes.readLine());
   }
 
   void type(Step step) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.playground;
 
+import io.flotilla.base.rpc.HostPort;
 import io.flotilla.client.ClientConfig;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
@@ -20,7 +21,7 @@ public final class ExampleCluster implements AutoCloseable {
 
   /** Returns when the cluster serves. */
   public ExampleCluster(Path directory) throws IOException {
-    Layout layout = new Layout(4, 3, 3, 8, directory.toAbsolutePath(), Ports.base(4));
+    Layout layout = new Layout(4, 3, 3, 8, directory.toAbsolutePath(), Ports.base(4)).withRedis();
     playground = new Playground(layout, new InProcessServers(layout, Shell.real()), false);
     try {
       playground.start(line -> {});
@@ -34,6 +35,11 @@ public final class ExampleCluster implements AutoCloseable {
 
   public List<String> endpoints() {
     return playground.layout().endpoints();
+  }
+
+  /** The port of the single face of node 1. The other nodes have the next ones. */
+  public int redisPort() {
+    return HostPort.parse(playground.layout().redis().get(0)).port();
   }
 
   /** Crashes the node that leads a group, until {@link #reset}. */
