@@ -33,6 +33,7 @@ assert sorted(one.scan_iter("python/*")) == [b"python/a", b"python/b"]
 # Otherwise redis-py 4.3 cannot refresh its topology once the first node that it lists has died.
 many = redis.RedisCluster("127.0.0.1", cluster, dynamic_startup_nodes=False)
 assert many.mget_nonatomic("python/a", "python/b") == [b"\0\xff", b"1"]
+assert set(many.scan_iter("python/*")) == {b"python/a", b"python/b"}
 
 with ThreadPoolExecutor() as threads:
     counters = [threads.submit(count, "python", one), threads.submit(count, "python-cluster", many)]

@@ -211,6 +211,15 @@ public final class FlotillaClient implements KeyValueStore {
     return observed("transact", own -> core.transactions.transact(own, transaction.request()));
   }
 
+  /**
+   * A transaction with writes that has one more condition. {@code check} starts on the loop while
+   * all keys are locked, once for each try. Not for applications.
+   */
+  public CompletableFuture<TransactionResult> transactIf(
+      Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
+    return core.transactions.transact(options, transaction.request(), Optional.of(check));
+  }
+
   @Override
   public CompletableFuture<Long> count(Range range) {
     return observed("count", own -> core.scans.count(own, range.request()));

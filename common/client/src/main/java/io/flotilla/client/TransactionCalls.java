@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Starts the transactions of a client, and knows those that are running. */
 final class TransactionCalls {
@@ -35,6 +36,14 @@ final class TransactionCalls {
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
+    return transact(options, request, Optional.empty());
+  }
+
+  /** See {@link TransactionRun#checkWith}. */
+  CompletableFuture<TransactionResult> transact(
+      CallOptions options,
+      TransactRequest request,
+      Optional<Supplier<CompletableFuture<Boolean>>> check) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();
     try {
@@ -58,6 +67,7 @@ final class TransactionCalls {
               admission.leave(bytes);
             });
     run.traceIn(options.trace());
+    check.ifPresent(run::checkWith);
     inbox.add(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return flushes.track(options, result);

@@ -19,6 +19,7 @@ import io.flotilla.v1.TransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -61,7 +62,7 @@ final class CommitTry {
   void start() {
     ShardRouter router = run.context.router();
     int gid = router.ownerOf(parts.home());
-    if (earlierTries == 0 && parts.byOwner(router::ownerOf).size() == 1) {
+    if (earlierTries == 0 && run.check.isEmpty() && parts.byOwner(router::ownerOf).size() == 1) {
       atHome.addAll(parts.shards());
       commitInOneGroup();
       return;
@@ -69,7 +70,7 @@ final class CommitTry {
     for (int shard : parts.shards()) {
       boolean isNear = earlierTries == 0 ? router.ownerOf(shard) == gid : shard == parts.home();
       // A recorded answer holds no values, so reads come with votes.
-      (isNear && !parts.isReadIn(shard) ? atHome : toPrepare).add(shard);
+      (isNear && !parts.isReadIn(shard) && run.check.isEmpty() ? atHome : toPrepare).add(shard);
     }
     if (router.knowsLeader(gid)) {
       takeId();
@@ -129,7 +130,7 @@ final class CommitTry {
 
   private void prepareNext() {
     if (asked == toPrepare.size()) {
-      decide();
+      run.check.ifPresentOrElse(check -> decideAfter(check.get()), this::decide);
       return;
     }
     List<Integer> shards =
@@ -179,6 +180,25 @@ final class CommitTry {
     if (run.admits(rows)) {
       prepareNext();
     }
+  }
+
+  /** If the locks time out meanwhile, home has aborted this try, whatever the check says. */
+  private void decideAfter(CompletableFuture<Boolean> check) {
+    var unused =
+        check.whenComplete(
+            (holds, failure) ->
+                run.context
+                    .seams()
+                    .loop()
+                    .execute(
+                        () -> {
+                          if (!Boolean.TRUE.equals(holds)) {
+                            decide.setVotes(TransactionOutcome.TOOK_OTHERWISE);
+                          }
+                          if (!run.isOver()) {
+                            decide();
+                          }
+                        }));
   }
 
   private void decide() {

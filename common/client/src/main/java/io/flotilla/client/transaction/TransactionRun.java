@@ -53,6 +53,9 @@ public final class TransactionRun {
   /** The id that the caller gave to all tries together, of this and other coordinators. */
   final Optional<OpId> callerId;
 
+  /** A condition beside the compares, which is asked while all keys are locked. */
+  Optional<Supplier<CompletableFuture<Boolean>>> check = Optional.empty();
+
   private final TransactRequest request;
   private final long priority;
   private final long deadlineNanos;
@@ -88,6 +91,11 @@ public final class TransactionRun {
   /** Makes its requests count for an observed call. Call this before it starts. */
   public void traceIn(Optional<CallTrace> given) {
     trace = given;
+  }
+
+  /** Sets the {@link #check}. Call this before it starts. */
+  public void checkWith(Supplier<CompletableFuture<Boolean>> condition) {
+    check = Optional.of(condition);
   }
 
   public boolean isOver() {

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.TransactionResult;
 import io.flotilla.client.atomically.KeyPriorities;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -42,6 +44,7 @@ final class Commit {
   private final List<Job> jobs;
   private final List<ByteString> keys;
   private final Listener listener;
+  private final HeldValues held;
   private KeyPriorities priorities;
   private long readNanos;
 
@@ -53,6 +56,7 @@ final class Commit {
     this.jobs = jobs;
     this.keys = jobs.get(0).keys();
     this.listener = listener;
+    this.held = new HeldValues(jobs.get(0).memory());
     this.priorities = new KeyPriorities(store.client(), 0);
   }
 
@@ -87,8 +91,10 @@ final class Commit {
     List<CompletableFuture<Outcome>> gets = new ArrayList<>(keys.size());
     for (ByteString key : keys) {
       gets.add(
-          inTime.call(
-              key, needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key)));
+          held.counting(
+              inTime.call(
+                  key,
+                  needsValues ? Requests.get(key, ReadLevel.LINEARIZABLE) : Requests.exists(key))));
     }
     store.when(
         Store.all(gets),
@@ -99,7 +105,8 @@ final class Commit {
           }
           run(stored, jobs.size());
         },
-        failure -> fail(jobs.size(), failure));
+        // The other jobs may be of connections that have room.
+        failure -> fail(held.isRefused() ? 1 : jobs.size(), failure));
   }
 
   /** Runs up to {@code count} jobs, and commits them. */
@@ -132,7 +139,20 @@ final class Commit {
       commit(compares, writes, replies);
       return;
     }
-    answer(replies);
+    answerReads(replies);
+  }
+
+  /** Nothing was written, so an EXEC can still fail if an absent key has come and gone. */
+  private void answerReads(List<Reply> replies) {
+    Optional<WatchedKeys> absent = jobs.get(0).absent();
+    if (absent.isEmpty() || replies.get(0).equals(Reply.NIL_ARRAY)) {
+      answer(replies);
+      return;
+    }
+    store.when(
+        absent.get().haveStayedAbsent(inTime()),
+        have -> answer(have ? replies : List.of(Reply.NIL_ARRAY)),
+        failure -> fail(1, failure));
   }
 
   private boolean mustWait(Job job, Rows rows) {
@@ -149,20 +169,38 @@ final class Commit {
       store.when(Shortcuts.write(inTime(), writes.get(0)), any -> answer(replies), failed);
     } else {
       store.when(
-          inTime().client().transact(priorities.pass(Transaction.when(compares).then(writes))),
+          transact(priorities.pass(Transaction.when(compares).then(writes)), !writes.isEmpty()),
           result -> {
-            if (result.succeeded()) {
-              answer(replies);
-            } else {
+            if (!result.succeeded()) {
               retry();
+            } else if (writes.isEmpty()) {
+              answerReads(replies);
+            } else {
+              answer(replies);
             }
           },
           failed);
     }
   }
 
-  private void retry() {
+  private CompletableFuture<TransactionResult> transact(Transaction transaction, boolean writes) {
+    Optional<WatchedKeys> absent = jobs.get(0).absent().filter(any -> writes);
+    // SAFETY redis-absent-keys-are-checked-under-lock: one could come and go before the commit
+    if (absent.isPresent()) {
+      return inTime()
+          .client()
+          .transactIf(transaction, () -> absent.get().haveStayedAbsent(inTime()));
+    }
+    return inTime().client().transact(transaction);
+  }
+
+  private void release() {
     priorities.end();
+    held.release();
+  }
+
+  private void retry() {
+    release();
     if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
       fail(1, new FlotillaException(Code.BUSY, "other writers keep changing the keys"));
       return;
@@ -175,7 +213,7 @@ final class Commit {
   }
 
   private void answer(List<Reply> replies) {
-    priorities.end();
+    release();
     for (int i = 0; i < replies.size(); i++) {
       jobs.get(i).done().accept(replies.get(i));
     }
@@ -184,7 +222,7 @@ final class Commit {
 
   /** Fails the first {@code count} jobs. */
   private void fail(int count, FlotillaException failure) {
-    priorities.end();
+    release();
     // A full disk or a standby refuses only some commands. Neither code leaves an outcome open.
     if (count > 1 && (failure.code() == Code.NO_SPACE || failure.code() == Code.RESERVED)) {
       listener.ended(jobs, true);

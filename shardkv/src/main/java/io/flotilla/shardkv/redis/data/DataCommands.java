@@ -1,14 +1,16 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataSession;
+import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -58,9 +60,10 @@ public final class DataCommands {
   /**
    * Opens the session of a connection.
    *
-   * @param hasSlot the slots that KEYS, DBSIZE and RANDOMKEY cover
+   * @param masters present on the cluster face
+   * @param memory the connection's account, for the values that its commands read
    */
-  public DataSession open(IntPredicate hasSlot) {
-    return new Session(store, queues, new Keyspace(store, cursors, hasSlot));
+  public DataSession open(Optional<Masters> masters, CallerMemory memory) {
+    return new Session(store, queues, new Keyspace(store, cursors, masters, memory), memory);
   }
 }

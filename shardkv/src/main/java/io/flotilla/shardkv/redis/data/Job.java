@@ -1,12 +1,14 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +18,8 @@ import java.util.function.Consumer;
  * @param deadlineNanos when it must have its reply
  * @param mayOverlap whether it is an increment that follows no command of its connection on the
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
+ * @param absent the watched keys of an EXEC, if some of them were absent
+ * @param memory the account of its connection
  */
 record Job(
     Rule rule,
@@ -23,6 +27,8 @@ record Job(
     List<ByteString> keys,
     long deadlineNanos,
     boolean mayOverlap,
+    Optional<WatchedKeys> absent,
+    CallerMemory memory,
     Consumer<Reply> done) {
   String name() {
     return rule.command().name();

@@ -26,9 +26,11 @@ final class KeyQueues {
     this.store = store;
   }
 
-  /** Executes a job. One without exactly one key starts at once, and may conflict with others. */
+  /**
+   * Executes a job. One that cannot share a commit starts at once, and may conflict with others.
+   */
   void add(Job job) {
-    if (job.keys().size() == 1) {
+    if (job.keys().size() == 1 && job.absent().isEmpty()) {
       queues.computeIfAbsent(job.keys().get(0), KeyQueue::new).add(job);
     } else {
       new Commit(store, List.of(job), (rest, areRefused) -> {}).start();

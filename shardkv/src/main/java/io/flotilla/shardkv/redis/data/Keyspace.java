@@ -2,10 +2,12 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.KeyValue;
@@ -13,15 +15,14 @@ import io.flotilla.v1.ScanRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 
 /**
  * The commands that look at all keys. Owned by the loop.
  *
- * <p>Clients of a Redis Cluster ask each node and join the answers, so there KEYS, DBSIZE and
- * RANDOMKEY cover only the slots of this node. SCAN always covers all slots. Otherwise it would
- * miss a slot that moves to a node that the client has already scanned.
+ * <p>Clients of a Redis Cluster ask each node and join the answers, so there these commands cover
+ * only the slots of this node. SCAN also covers those that have recently changed their master.
  */
 final class Keyspace {
   private static final int PAGE_KEYS = 1_000;
@@ -36,12 +37,14 @@ final class Keyspace {
 
   private final Store store;
   private final Cursors cursors;
-  private final IntPredicate hasSlot;
+  private final Optional<Masters> masters;
+  private final CallerMemory memory;
 
-  Keyspace(Store store, Cursors cursors, IntPredicate hasSlot) {
+  Keyspace(Store store, Cursors cursors, Optional<Masters> masters, CallerMemory memory) {
     this.store = store;
     this.cursors = cursors;
-    this.hasSlot = hasSlot;
+    this.masters = masters;
+    this.memory = memory;
   }
 
   void execute(Request request, Access access, Consumer<Reply> done) {
@@ -56,7 +59,7 @@ final class Keyspace {
       switch (request.keyword(0)) {
         case "scan" -> {
           ScanCommand scan = new ScanCommand(store, cursors, shardCount(), request, done);
-          ifAllowed(access, scan.prefix(), done, scan::start);
+          ifAllowed(access, scan.prefix(), done, () -> scan.start(masters));
         }
         case "keys" -> {
           Glob glob = new Glob(request.word(1));
@@ -79,26 +82,29 @@ final class Keyspace {
 
   private void keys(Glob glob, Consumer<Reply> done) {
     List<Reply> found = new ArrayList<>();
-    long[] bytes = {0};
-    walk(ScanRequest.newBuilder().setPrefix(glob.prefix()).setLimit(PAGE_KEYS), done)
+    HeldValues held = new HeldValues(memory);
+    Consumer<Reply> end = held.releasing(done);
+    walk(ScanRequest.newBuilder().setPrefix(glob.prefix()).setLimit(PAGE_KEYS), end)
         .start(
             ownShards(glob.prefix()),
             ByteString.EMPTY,
             (shard, page) -> {
-              for (KeyValue row : page.getRowsList()) {
-                if (glob.matches(row.getKey())) {
-                  found.add(Reply.of(row.getKey()));
-                  bytes[0] += KEY_BYTES + row.getKey().size();
-                }
-              }
-              return bytes[0] <= KEYS_BYTES_MAX;
+              List<ByteString> keys =
+                  page.getRowsList().stream().map(KeyValue::getKey).filter(glob::matches).toList();
+              keys.forEach(key -> found.add(Reply.of(key)));
+              return held.add(keys.stream().mapToLong(key -> KEY_BYTES + key.size()).sum())
+                  && held.bytes() <= KEYS_BYTES_MAX;
             },
-            () ->
-                done.accept(
-                    bytes[0] <= KEYS_BYTES_MAX
-                        ? new Reply.Array(found)
-                        : Reply.error(
-                            "the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN")));
+            () -> {
+              if (held.isRefused()) {
+                end.accept(Failures.of(CallerMemory.FULL));
+              } else if (held.bytes() > KEYS_BYTES_MAX) {
+                end.accept(
+                    Reply.error("the keys take over " + KEYS_BYTES_MAX + " bytes; use SCAN"));
+              } else {
+                end.accept(new Reply.Array(found));
+              }
+            });
   }
 
   private void dbsize(Consumer<Reply> done) {
@@ -149,7 +155,9 @@ final class Keyspace {
 
   private List<Integer> ownShards(ByteString prefix) {
     return KeySlot.shardsOf(prefix, shardCount()).stream()
-        .filter(shard -> hasSlot.test(shard * (KeySlot.SLOTS / shardCount())))
+        .filter(
+            shard ->
+                masters.isEmpty() || masters.get().hasSlot(shard * (KeySlot.SLOTS / shardCount())))
         .toList();
   }
 

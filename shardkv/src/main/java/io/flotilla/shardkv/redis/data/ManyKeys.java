@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.request.Requests;
@@ -27,16 +28,17 @@ final class ManyKeys {
   private final Rule rule;
   private final Request request;
   private final Consumer<Reply> done;
+  private final HeldValues held;
   private final List<Reply> values = new ArrayList<>();
   private int position = 1;
   private long found;
-  private long valueBytes;
 
-  ManyKeys(Store store, Rule rule, Request request, Consumer<Reply> done) {
+  ManyKeys(Store store, Rule rule, Request request, CallerMemory memory, Consumer<Reply> done) {
     this.store = store;
     this.rule = rule;
     this.request = request;
-    this.done = done;
+    this.held = new HeldValues(memory);
+    this.done = held.releasing(done);
   }
 
   static boolean serves(Command command) {
@@ -44,7 +46,7 @@ final class ManyKeys {
   }
 
   void next() {
-    if (valueBytes > VALUE_BYTES_MAX) {
+    if (held.bytes() > VALUE_BYTES_MAX) {
       done.accept(Reply.error("MGET returns at most " + VALUE_BYTES_MAX + " bytes"));
     } else if (position == request.size()) {
       done.accept(rule.needs() == Rule.Needs.HEAD ? Reply.of(found) : new Reply.Array(values));
@@ -52,7 +54,11 @@ final class ManyKeys {
       int from = position;
       position = Math.min(request.size(), from + CALLS_AT_ONCE);
       store.when(
-          Store.all(request.words().subList(from, position).stream().map(this::call).toList()),
+          Store.all(
+              request.words().subList(from, position).stream()
+                  .map(this::call)
+                  .map(held::counting)
+                  .toList()),
           outcomes -> {
             outcomes.forEach(this::take);
             next();
@@ -75,7 +81,6 @@ final class ManyKeys {
   private void take(Outcome outcome) {
     GetResponse got = outcome.getGet();
     found += got.getFound() || outcome.getDelete().getExisted() ? 1 : 0;
-    valueBytes += got.getValue().size();
     values.add(got.getFound() ? Reply.of(got.getValue()) : Reply.NIL);
   }
 

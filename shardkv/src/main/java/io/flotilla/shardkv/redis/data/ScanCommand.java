@@ -3,14 +3,19 @@ package io.flotilla.shardkv.redis.data;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.Masters;
+import io.flotilla.shardkv.redis.Masters.Share;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** One call of SCAN. Owned by the loop. */
 final class ScanCommand {
@@ -20,13 +25,17 @@ final class ScanCommand {
   /** A call ends after this many shards, even if they had no keys. */
   private static final int SHARDS_MAX = 256;
 
+  private static final Pattern TAG = Pattern.compile("^[^{]*+\\{[^}]++}");
+
   private final Store store;
   private final Cursors cursors;
   private final int shardCount;
   private final Consumer<Reply> done;
-  private final long cursor;
   private final List<Reply> found = new ArrayList<>();
+  private long cursor;
+  private Optional<Share> share = Optional.empty();
   private Glob glob = Glob.ALL;
+  private boolean hasTag;
   private int count = COUNT_DEFAULT;
   private boolean wantsStrings = true;
   private int seenKeys;
@@ -49,7 +58,10 @@ final class ScanCommand {
     for (int i = 2; i < request.size(); i += 2) {
       ByteString argument = SetCommand.argument(request, i + 1);
       switch (request.keyword(i)) {
-        case "match" -> glob = new Glob(argument);
+        case "match" -> {
+          glob = new Glob(argument);
+          hasTag = TAG.matcher(argument.toString(StandardCharsets.ISO_8859_1)).find();
+        }
         case "count" -> count = (int) Math.max(0, Math.min(Counters.integer(argument), COUNT_MAX));
         case "type" -> wantsStrings = request.keyword(i + 1).equals("string");
         default -> throw CommandError.syntax();
@@ -64,12 +76,26 @@ final class ScanCommand {
     return glob.prefix();
   }
 
-  void start() {
-    if (wantsStrings) {
-      cursors.keyOf(cursor, shardCount).ifPresentOrElse(this::readAfter, this::findKey);
-    } else {
+  /** Jedis sends a pattern with a tag to one node only, so such a scan covers all shards. */
+  void start(Optional<Masters> masters) {
+    if (!wantsStrings) {
       answer();
+    } else if (Cursors.isOfPart(cursor)) {
+      // Only a whole scan is sure to cover the rest of a part that is not known.
+      Optional<Cursors.Part> part = cursors.partOf(cursor);
+      cursor = part.map(Cursors.Part::cursor).orElse(0L);
+      resume(part.map(Cursors.Part::share));
+    } else if (cursor == 0 && masters.isPresent() && !hasTag) {
+      masters.get().beginScan(own -> resume(Optional.of(own)));
+    } else {
+      resume(Optional.empty());
     }
+  }
+
+  private void resume(Optional<Share> own) {
+    share = own;
+    share.ifPresent(Share::renew);
+    cursors.keyOf(cursor, shardCount).ifPresentOrElse(this::readAfter, this::findKey);
   }
 
   /** If the cursor's key is gone, the shard is read again from its beginning. */
@@ -93,7 +119,9 @@ final class ScanCommand {
   private void readAfter(ByteString key) {
     int first = Cursors.shardOf(cursor, shardCount);
     List<Integer> shards =
-        KeySlot.shardsOf(prefix(), shardCount).stream().filter(shard -> shard >= first).toList();
+        KeySlot.shardsOf(prefix(), shardCount).stream()
+            .filter(shard -> shard >= first && (share.isEmpty() || share.get().covers(shard)))
+            .toList();
     walk(count)
         .start(
             shards,
@@ -125,6 +153,9 @@ final class ScanCommand {
   }
 
   private void answer() {
+    if (nextCursor != 0 && share.isPresent()) {
+      nextCursor = cursors.issue(new Cursors.Part(share.get(), nextCursor), store.random());
+    }
     done.accept(Reply.array(Reply.of(Long.toString(nextCursor)), new Reply.Array(found)));
   }
 }

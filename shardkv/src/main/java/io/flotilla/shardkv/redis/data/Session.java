@@ -2,12 +2,12 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataSession;
-import io.flotilla.shardkv.redis.Failures;
 import io.flotilla.shardkv.redis.data.CommandOrder.Mode;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
@@ -27,6 +27,7 @@ final class Session implements DataSession {
   private final Store store;
   private final KeyQueues queues;
   private final Keyspace keyspace;
+  private final CallerMemory memory;
   private final CommandOrder order;
   private WatchedKeys watched;
   private Optional<Multi> multi = Optional.empty();
@@ -34,10 +35,11 @@ final class Session implements DataSession {
   /** The memory of the transactions between their EXEC and its reply. */
   private long runningBytes;
 
-  Session(Store store, KeyQueues queues, Keyspace keyspace) {
+  Session(Store store, KeyQueues queues, Keyspace keyspace, CallerMemory memory) {
     this.store = store;
     this.queues = queues;
     this.keyspace = keyspace;
+    this.memory = memory;
     this.order = new CommandOrder(store.loop());
     this.watched = new WatchedKeys(store);
   }
@@ -88,17 +90,30 @@ final class Session implements DataSession {
     if (keys.size() <= TransactionLimits.KEYS_MAX) {
       Mode mode = keys.size() == 1 ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
       boolean mayOverlap = Shortcuts.isIncrement(rule) && order.isIdle(keys.get(0));
-      add(mode, keys, done, reply -> start(rule, request, keys, mayOverlap, reply));
+      add(
+          mode,
+          keys,
+          done,
+          reply ->
+              queues.add(
+                  new Job(
+                      rule,
+                      request,
+                      keys,
+                      store.newDeadlineNanos(),
+                      mayOverlap,
+                      Optional.empty(),
+                      memory,
+                      reply)));
     } else if (ManyKeys.serves(rule.command())) {
-      add(Mode.ALONE, List.of(), done, reply -> new ManyKeys(store, rule, request, reply).next());
+      add(
+          Mode.ALONE,
+          List.of(),
+          done,
+          reply -> new ManyKeys(store, rule, request, memory, reply).next());
     } else {
       done.accept(Multi.TOO_MANY_KEYS);
     }
-  }
-
-  private void start(
-      Rule rule, Request request, List<ByteString> keys, boolean mayOverlap, Consumer<Reply> done) {
-    queues.add(new Job(rule, request, keys, store.newDeadlineNanos(), mayOverlap, done));
   }
 
   private void add(
@@ -168,16 +183,16 @@ final class Session implements DataSession {
         keys,
         completed,
         reply ->
-            store.when(
-                guards.haveStayedAbsent(),
-                have -> {
-                  if (have) {
-                    start(rule, request, keys, /* mayOverlap= */ false, reply);
-                  } else {
-                    reply.accept(Reply.NIL_ARRAY);
-                  }
-                },
-                failure -> reply.accept(Failures.of(failure))));
+            queues.add(
+                new Job(
+                    rule,
+                    request,
+                    keys,
+                    store.newDeadlineNanos(),
+                    /* mayOverlap= */ false,
+                    Optional.of(guards).filter(WatchedKeys::hasAbsentKeys),
+                    memory,
+                    reply)));
   }
 
   private Reply forget() {

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.request.Requests;
 import io.flotilla.shardkv.redis.Failures;
@@ -21,11 +22,14 @@ import java.util.function.Consumer;
  * The keys that a connection watches for its next EXEC. Owned by the loop.
  *
  * <p>The commit compares their versions. An absent key has none, so it is remembered by the counter
- * of its shard, and the shard's history shows whether the key has come and gone since.
+ * of its shard, and the shard's history shows whether the key has come and gone since. An EXEC that
+ * writes looks at that history while it locks its keys, and one that only reads does so afterwards.
  */
 final class WatchedKeys {
   /** The state of the key is not known, so it counts as changed. */
   private static final long UNKNOWN = 0;
+
+  private static final ByteString ZEROS = ByteString.copyFrom(new byte[64]);
 
   private final Store store;
 
@@ -57,7 +61,7 @@ final class WatchedKeys {
 
   void read(List<ByteString> keys, Consumer<Reply> done) {
     store.when(
-        Store.all(keys.stream().map(this::mark).toList()),
+        Store.all(keys.stream().map(key -> mark(store, key)).toList()),
         found -> {
           for (int i = 0; i < keys.size(); i++) {
             marks.put(keys.get(i), found.get(i));
@@ -67,7 +71,7 @@ final class WatchedKeys {
         failure -> done.accept(Failures.of(failure)));
   }
 
-  private CompletableFuture<Long> mark(ByteString key) {
+  private static CompletableFuture<Long> mark(Store store, ByteString key) {
     LookRequest.Builder look =
         LookRequest.newBuilder().setPart(Transaction.when(Transaction.absent(key)).request());
     return store
@@ -87,19 +91,42 @@ final class WatchedKeys {
     isSpoiled = true;
   }
 
-  /** Whether each key that was absent has stayed so until some moment of this call. */
-  CompletableFuture<Boolean> haveStayedAbsent() {
+  boolean hasAbsentKeys() {
+    return marks.values().stream().anyMatch(mark -> mark < 0);
+  }
+
+  /**
+   * Whether each key that was absent has stayed so until some moment of this call. If not, or if
+   * that cannot be found out, the keys count as changed from then on.
+   */
+  CompletableFuture<Boolean> haveStayedAbsent(Store inTime) {
     List<CompletableFuture<Boolean>> checks = new ArrayList<>();
     marks.forEach(
         (key, before) -> {
           if (before < 0) {
-            checks.add(mark(key).thenCompose(now -> hasStayedAbsent(key, before, now)));
+            checks.add(
+                mark(inTime, neighbourOf(key))
+                    .thenCompose(now -> hasStayedAbsent(inTime, key, before, now)));
           }
         });
-    return Store.all(checks).thenApply(results -> !results.contains(false));
+    return Store.all(checks)
+        .handle(
+            (results, failure) -> {
+              isSpoiled |= failure != null || results.contains(false);
+              return !isSpoiled;
+            });
   }
 
-  private CompletableFuture<Boolean> hasStayedAbsent(ByteString key, long before, long now) {
+  /**
+   * An unused key of the same slot, which shows the shard's counter while EXEC locks the watched
+   * one. Leading zeros do not change a key's slot.
+   */
+  private static ByteString neighbourOf(ByteString key) {
+    return ZEROS.concat(KeySlot.keyIn(KeySlot.slot(key)));
+  }
+
+  private static CompletableFuture<Boolean> hasStayedAbsent(
+      Store store, ByteString key, long before, long now) {
     // SAFETY redis-absent-keys-have-a-history: the key may have been set and deleted again
     if (now < 0 && now != before) {
       return store.client().isUnchanged(key, ~before, ~now);

@@ -10,6 +10,7 @@
  * one key from all connections. A {@code Commit} reads their rows, runs them, and writes if the
  * rows are unchanged, unless {@code Shortcuts} has a native operation that does the same.
  *
- * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}.
+ * <p>{@code Keyspace} serves the commands without keys, by a {@code ShardWalk}. {@code HeldValues}
+ * counts what a command has read against its connection's budget.
  */
 package io.flotilla.shardkv.redis.data;

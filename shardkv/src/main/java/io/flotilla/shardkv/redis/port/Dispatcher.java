@@ -10,6 +10,7 @@ import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataSession;
 import io.flotilla.shardkv.redis.Failures;
+import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.redis.data.DataCommands;
 import io.flotilla.shardkv.redis.port.ReplyQueue.Place;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -50,7 +51,7 @@ final class Dispatcher {
     this.onResumed = onResumed;
     this.onQuit = onQuit;
     this.login = new Login(stream, face.logins());
-    this.session = face.data().open(slot -> face.topology().map(t -> t.hasSlot(slot)).orElse(true));
+    this.session = face.data().open(face.topology().map(Masters.class::cast), stream.memory());
     this.connection = new ConnectionCommands(face, login, id);
     isWaiting = true;
     login.reset(

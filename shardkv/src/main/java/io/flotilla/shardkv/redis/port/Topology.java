@@ -1,9 +1,12 @@
 package io.flotilla.shardkv.redis.port;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.KeySlot;
@@ -13,15 +16,18 @@ import io.flotilla.internal.v1.RedisNode;
 import io.flotilla.internal.v1.RedisNodeRequest;
 import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.redis.Masters;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Knows which node a cluster client should ask for a slot. The shard map has neither leaders nor
@@ -31,8 +37,10 @@ import java.util.TreeMap;
  * nodes that have just answered, and a node that cannot name the leader serves the client itself.
  * Owned by the loop.
  */
-final class Topology {
+final class Topology implements Masters {
   private static final String DESCRIBE = "flotilla.internal.v1.RedisCluster/Describe";
+  private static final ByteString FOR_SCAN =
+      RedisNodeRequest.newBuilder().setForScan(true).build().toByteString();
   private static final long SURVEY_NANOS_MAX = 500_000_000;
 
   /** A client asks again at once after a failure, and should soon learn of a new leader. */
@@ -48,8 +56,10 @@ final class Topology {
   private final Operations operations;
   private final RedisNode self;
   private final List<Runnable> waiting = new ArrayList<>();
+  private final List<Consumer<Share>> beginning = new ArrayList<>();
   private final TreeMap<Integer, RedisNode> nodes = new TreeMap<>();
   private final TreeMap<Integer, Claim> claims = new TreeMap<>();
+  private final ToldMasters told = new ToldMasters();
   private OptionalLong surveyedNanos = OptionalLong.empty();
   private boolean isWithdrawn;
 
@@ -65,15 +75,23 @@ final class Topology {
 
   void bind() {
     new LoopServer(loop, seams.server())
-        .bind(
-            DESCRIBE,
-            (call, reply) -> {
-              if (isWithdrawn) {
-                reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node is stopping"));
-              } else {
-                reply.answer(describe().toByteString());
-              }
-            });
+        .bind(DESCRIBE, (call, reply) -> serve(call.request(), reply));
+  }
+
+  private void serve(ByteString bytes, RpcReply reply) {
+    try {
+      RedisNodeRequest request = RedisNodeRequest.parseFrom(bytes);
+      if (request.getMastersCount() > 0) {
+        told.add(request.getMastersList(), loop.nanoTime());
+      }
+      if (isWithdrawn) {
+        reply.fail(new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node is stopping"));
+      } else {
+        reply.answer(describe(request.getForScan()).toByteString());
+      }
+    } catch (InvalidProtocolBufferException malformed) {
+      reply.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, "malformed request"));
+    }
   }
 
   /** Makes the other nodes stop sending clients here. */
@@ -102,8 +120,93 @@ final class Topology {
   void refresh(Runnable then) {
     waiting.add(then);
     if (waiting.size() == 1) {
-      loop.execute(() -> new Survey().start());
+      loop.execute(
+          () -> new Survey(false, survey -> takeAll(waiting).forEach(Runnable::run)).start());
     }
+  }
+
+  /** A survey that is under way may be older than the client's scan of the previous master. */
+  @Override
+  public void beginScan(Consumer<Share> then) {
+    beginning.add(then);
+    if (beginning.size() == 1) {
+      loop.execute(
+          () -> {
+            List<Consumer<Share>> scans = takeAll(beginning);
+            new Survey(
+                    true,
+                    survey -> {
+                      Share share = share(survey);
+                      scans.forEach(scan -> scan.accept(share));
+                    })
+                .start();
+          });
+    }
+  }
+
+  private static <T> List<T> takeAll(List<T> queue) {
+    List<T> taken = List.copyOf(queue);
+    queue.clear();
+    return taken;
+  }
+
+  private Share share(Survey survey) {
+    List<Integer> masters = tellMasters();
+    BitSet others = new BitSet();
+    // A silent node may have left any shard to this one.
+    for (int shard = 0; shard < masters.size() && survey.isComplete; shard++) {
+      others.set(shard, masters.get(shard) != self.getNode());
+      for (RedisNode node : survey.answers) {
+        // SAFETY redis-scans-cover-moved-shards: their new master may have been scanned already
+        if (shard < node.getToldMastersCount()
+            && node.getToldMasters(shard) != masters.get(shard)) {
+          others.clear(shard);
+        }
+      }
+    }
+    return new Share() {
+      @Override
+      public boolean covers(int shard) {
+        return !others.get(shard);
+      }
+
+      @Override
+      public void renew() {
+        tell(masters);
+      }
+    };
+  }
+
+  /** The master of each shard. A client may rely on it from now on. */
+  private List<Integer> tellMasters() {
+    List<ShardEntry> shards =
+        operations.map().map(ShardMap::shards).orElse(List.of(ShardEntry.NONE));
+    return tell(shards.stream().map(shard -> masterOf(shard.owner()).getNode()).toList());
+  }
+
+  /** The other nodes get a copy, because this one forgets its record when it restarts. */
+  private List<Integer> tell(List<Integer> masters) {
+    long now = loop.nanoTime();
+    if (told.isNews(masters, now)) {
+      ByteString copy = RedisNodeRequest.newBuilder().addAllMasters(masters).build().toByteString();
+      for (String address : otherNodes()) {
+        seams
+            .rpc()
+            .ask(address, DESCRIBE, copy, SURVEY_NANOS_MAX, Replies.of(any -> {}, any -> {}));
+      }
+    }
+    return told.add(masters, now);
+  }
+
+  /** The client addresses of the other nodes that have replicas. */
+  private Collection<String> otherNodes() {
+    TreeMap<Integer, String> others = new TreeMap<>();
+    for (GroupMembers group :
+        operations.map().map(map -> map.groups().values()).orElse(List.of())) {
+      group.nodes().forEach(node -> others.put(node.node(), node.client()));
+    }
+    others.remove(self.getNode());
+    return others.values();
   }
 
   /**
@@ -120,17 +223,18 @@ final class Topology {
     return leaderOf(entryOf(slot).owner()).filter(leader -> leader.getNode() != self.getNode());
   }
 
-  /** Whether {@link #ranges} gives the slot to this node. */
-  boolean hasSlot(int slot) {
+  @Override
+  public boolean hasSlot(int slot) {
     return masterOf(entryOf(slot).owner()).getNode() == self.getNode();
   }
 
   /** All slots, without a hole, because some libraries refuse to work with one. */
   List<Range> ranges() {
-    int step = KeySlot.SLOTS / operations.map().map(ShardMap::shardCount).orElse(1);
+    List<Integer> masters = tellMasters();
+    int step = KeySlot.SLOTS / masters.size();
     List<Range> ranges = new ArrayList<>();
     for (int slot = 0; slot < KeySlot.SLOTS; slot += step) {
-      RedisNode master = masterOf(entryOf(slot).owner());
+      RedisNode master = Objects.requireNonNull(nodes.get(masters.get(slot / step)));
       boolean continues =
           slot > 0 && ranges.get(ranges.size() - 1).master.getNode() == master.getNode();
       int first = continues ? ranges.remove(ranges.size() - 1).first : slot;
@@ -172,8 +276,11 @@ final class Topology {
         .orElse(ShardEntry.NONE);
   }
 
-  private RedisNode describe() {
+  private RedisNode describe(boolean isForScan) {
     RedisNode.Builder node = self.toBuilder();
+    if (isForScan) {
+      node.addAllToldMasters(told.recent(loop.nanoTime()));
+    }
     for (OpenGroup group : operations.groups()) {
       GroupStatus status = group.raft().status();
       if (status.isLeader()) {
@@ -185,18 +292,23 @@ final class Topology {
 
   private final class Survey {
     private final List<RedisNode> answers = new ArrayList<>();
+    private final boolean isForScan;
+    private final Consumer<Survey> then;
     private int open = 1;
 
+    /** Whether each node has answered, or has no cluster face. */
+    private boolean isComplete = true;
+
+    Survey(boolean isForScan, Consumer<Survey> then) {
+      this.isForScan = isForScan;
+      this.then = then;
+    }
+
     void start() {
-      TreeMap<Integer, String> others = new TreeMap<>();
-      for (GroupMembers group :
-          operations.map().map(map -> map.groups().values()).orElse(List.of())) {
-        group.nodes().forEach(node -> others.put(node.node(), node.client()));
-      }
-      others.remove(self.getNode());
+      Collection<String> others = otherNodes();
       open += others.size();
-      others.values().forEach(this::ask);
-      ended(Optional.of(describe()));
+      others.forEach(this::ask);
+      ended(Optional.of(describe(isForScan)));
     }
 
     private void ask(String address) {
@@ -205,12 +317,17 @@ final class Topology {
           .ask(
               address,
               DESCRIBE,
-              RedisNodeRequest.getDefaultInstance().toByteString(),
+              isForScan ? FOR_SCAN : ByteString.EMPTY,
               SURVEY_NANOS_MAX,
               Replies.parsing(
                   RedisNode.parser(),
                   node -> loop.execute(() -> ended(Optional.of(node))),
-                  failure -> loop.execute(() -> ended(Optional.empty()))));
+                  failure -> loop.execute(() -> failed(failure))));
+    }
+
+    private void failed(RpcFailure failure) {
+      isComplete &= failure.code() == RpcFailure.Code.UNIMPLEMENTED;
+      ended(Optional.empty());
     }
 
     private void ended(Optional<RedisNode> answer) {
@@ -222,9 +339,7 @@ final class Topology {
       claims.clear();
       answers.forEach(this::adopt);
       surveyedNanos = OptionalLong.of(loop.nanoTime());
-      List<Runnable> ready = List.copyOf(waiting);
-      waiting.clear();
-      ready.forEach(Runnable::run);
+      then.accept(this);
     }
 
     private void adopt(RedisNode node) {

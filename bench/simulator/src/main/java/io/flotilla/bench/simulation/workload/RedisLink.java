@@ -33,16 +33,21 @@ public final class RedisLink {
   /**
    * Connects the machine of this name to a node that {@linkplain ClusterNode#serveRedis serves}.
    */
-  public RedisLink(Simulation simulation, String machine, int node) {
+  public RedisLink(Simulation simulation, String machine, int node, boolean isCluster) {
     this.simulation = simulation;
     SimNode process = simulation.node(machine);
     this.stream =
         SimByteStream.connect(
             simulation.network().rpc(process),
-            ClusterNode.redisAddress(node, false),
+            ClusterNode.redisAddress(node, isCluster),
             process.loop("redis"),
             process.random("redis"),
             new Receiver());
+  }
+
+  /** The node whose host a text names, such as a redirection. */
+  static int nodeIn(String text) {
+    return Integer.parseInt(text.replaceFirst(".*node(\\d+).*", "$1"));
   }
 
   /** Sends requests in one write. {@code then} gets their replies, in an event of its own. */

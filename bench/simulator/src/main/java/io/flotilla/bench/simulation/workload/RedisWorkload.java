@@ -2,7 +2,6 @@ package io.flotilla.bench.simulation.workload;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
-import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.workload.RedisSteps.Step;
 import io.flotilla.client.FlotillaClient;
@@ -18,9 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,14 +26,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Clients of the Redis port, at any node. They send pipelines and transactions on a few keys, which
- * a client of the library writes too, and they scan keys that always exist.
+ * Clients of the Redis port, at either face of any node. They send pipelines and transactions on a
+ * few keys, which a client of the library writes too. They also follow keys with a TTL, and scan
+ * keys that always exist.
  */
 public final class RedisWorkload {
   private static final long MILLI = 1_000_000L;
   private static final int CALLERS = 6;
-  private static final int SCANNED_KEYS = 40;
-  private static final String SCANNED_PREFIX = "redis-scanned";
   private static final int PIPELINE_STEPS_MAX = 8;
 
   /** Callers start together at this interval, so that their commands conflict. */
@@ -57,6 +53,7 @@ public final class RedisWorkload {
   private final Map<String, Long> reached = new TreeMap<>();
   private long endNanos;
   private int busy;
+  private int deadlines;
 
   public RedisWorkload(SimCluster cluster, RandomGenerator random) {
     this.cluster = cluster;
@@ -65,7 +62,15 @@ public final class RedisWorkload {
     this.steps = new RedisSteps(random);
     this.history = new RedisHistory(simulation);
     this.library = cluster.client("redis-library", Duration.ofSeconds(4));
-    Stream.of("redis watch aborts", "redis watch of a passing key", "redis scan")
+    Stream.of(
+            "redis watch aborts",
+            "redis watch of a passing key",
+            "redis scan",
+            "redis scan of all masters",
+            "redis masters share a scan",
+            "redis key expired",
+            "redis redirection",
+            "redis cluster face answers")
         .forEach(situation -> reached.put(situation, 0L));
   }
 
@@ -74,7 +79,7 @@ public final class RedisWorkload {
     Map<ByteString, ByteString> rows = new LinkedHashMap<>();
     Stream.concat(
             Stream.of(RedisSteps.PLACES.get(0)),
-            IntStream.range(0, SCANNED_KEYS).mapToObj(number -> SCANNED_PREFIX + number))
+            IntStream.range(0, RedisScan.KEYS).mapToObj(number -> RedisScan.PREFIX + number))
         .forEach(key -> rows.put(ByteString.copyFromUtf8(key), ByteString.EMPTY));
     return library.putAll(rows);
   }
@@ -123,6 +128,14 @@ public final class RedisWorkload {
     return reached;
   }
 
+  private void reach(String situation, boolean isReached) {
+    reached.merge(situation, isReached ? 1L : 0, Long::sum);
+  }
+
+  private int lives() {
+    return cluster.nodes().stream().mapToInt(node -> node.process().lives()).sum();
+  }
+
   private void await(BooleanSupplier condition) {
     Check.that(simulation.runUntil(condition, CALM_NANOS_MAX), "liveness: a Redis client hangs");
   }
@@ -134,18 +147,26 @@ public final class RedisWorkload {
   private final class Caller {
     private final String name;
     private final long timeoutNanos;
-    private final Set<ByteString> scanned = new TreeSet<>(KeyOrder.UNSIGNED);
-    private String cursor = "0";
+    private Optional<RedisScan> scan = Optional.empty();
+    private int livesAtScan;
+    private Optional<RedisDeadline> expiring = Optional.empty();
+    private Optional<Integer> redirection = Optional.empty();
+    private int node = 1 + random.nextInt(cluster.nodes().size());
+    private boolean isCluster;
     private RedisLink link;
 
+    /** It begins on the single face. */
     Caller(String name, long timeoutNanos) {
       this.timeoutNanos = timeoutNanos;
       this.name = name;
-      this.link = connect();
+      this.link = new RedisLink(simulation, name, node, false);
     }
 
-    private RedisLink connect() {
-      return new RedisLink(simulation, name, 1 + random.nextInt(cluster.nodes().size()));
+    private void connect(int other, boolean isClusterFace) {
+      link.close();
+      node = other;
+      isCluster = isClusterFace;
+      link = new RedisLink(simulation, name, node, isCluster);
     }
 
     void rest() {
@@ -163,15 +184,18 @@ public final class RedisWorkload {
 
     private void act() {
       if (link.isClosed() || random.nextInt(6) == 0) {
-        link.close();
-        link = connect();
+        connect(1 + random.nextInt(cluster.nodes().size()), random.nextInt(3) == 0);
+      } else {
+        redirection.ifPresent(master -> connect(master, true));
       }
-      switch (random.nextInt(12)) {
+      redirection = Optional.empty();
+      switch (random.nextInt(15)) {
         case 0, 1 -> checkAndSet(true);
         case 2 -> checkAndSet(false);
         case 3 -> watchPassingKey();
         case 4, 5 -> scan(random.nextInt(1, 16));
         case 6 -> appendByLibrary();
+        case 7, 8, 9 -> followDeadline();
         default -> {
           String hot = steps.lists(1).get(0);
           int count = random.nextInt(PIPELINE_STEPS_MAX) + 1;
@@ -197,6 +221,8 @@ public final class RedisWorkload {
           requests,
           replies -> {
             answered.addAll(replies);
+            replies.forEach(this::noteRedirection);
+            reach("redis cluster face answers", isCluster && areAnswers(replies));
             then.accept(replies);
           });
       simulation.at(
@@ -207,6 +233,13 @@ public final class RedisWorkload {
               used.close();
             }
           });
+    }
+
+    private void noteRedirection(Reply reply) {
+      if (reply instanceof Reply.Failure failure && failure.line().startsWith("MOVED ")) {
+        redirection = Optional.of(RedisLink.nodeIn(failure.line()));
+        reach("redis redirection", true);
+      }
     }
 
     /** With WATCH, it reads two lists and extends one, which invites write skew. */
@@ -224,8 +257,7 @@ public final class RedisWorkload {
             send(
                 List.of(steps.extend(RedisSteps.reads(keys, read.get(1)), isWatched)),
                 replies -> {
-                  reached.merge(
-                      "redis watch aborts", replies.contains(Reply.NIL_ARRAY) ? 1L : 0, Long::sum);
+                  reach("redis watch aborts", replies.contains(Reply.NIL_ARRAY));
                   done();
                 });
           });
@@ -240,43 +272,94 @@ public final class RedisWorkload {
               Request.of("SET", key, name),
               Request.of("DEL", key),
               Request.of("MULTI"),
+              Request.of(random.nextBoolean() ? "INCR" : "GET", "{" + key + "}done"),
               Request.of("EXEC")),
           replies -> {
             if (areAnswers(replies)) {
               Check.that(replies.contains(Reply.NIL_ARRAY), "redis: WATCH has missed %s", key);
-              reached.merge("redis watch of a passing key", 1L, Long::sum);
+              reach("redis watch of a passing key", true);
             }
             done();
           });
     }
 
-    /** A scan goes on at any later beat, and so on any node. */
+    /** A scan goes on at any later beat. */
     private void scan(int pages) {
-      String count = Integer.toString(1 << random.nextInt(4));
+      if (scan.isPresent()) {
+        scanPage(scan.get(), pages);
+      } else if (isCluster) {
+        livesAtScan = lives();
+        ask(
+            List.of(Request.of("CLUSTER", "SLOTS")),
+            replies -> {
+              scan = areAnswers(replies) ? Optional.of(RedisScan.ofMasters(replies.get(0))) : scan;
+              done();
+            });
+      } else {
+        scan = Optional.of(new RedisScan());
+        scanPage(scan.get(), pages);
+      }
+    }
+
+    private void scanPage(RedisScan running, int pages) {
+      Optional<Integer> master = running.master();
+      if (master.isPresent() != isCluster || master.orElse(node) != node) {
+        connect(master.orElse(node), master.isPresent());
+      }
       ask(
-          List.of(Request.of("SCAN", cursor, "MATCH", SCANNED_PREFIX + "*", "COUNT", count)),
+          List.of(running.next(1 << random.nextInt(5))),
           replies -> {
             if (areAnswers(replies)) {
-              takePage(RedisSteps.items(replies.get(0)));
+              running.take(replies.get(0));
             }
-            if (areAnswers(replies) && pages > 1) {
-              scan(pages - 1);
+            if (running.isOver()) {
+              scanned(running);
+            }
+            if (areAnswers(replies) && pages > 1 && scan.isPresent()) {
+              scanPage(running, pages - 1);
             } else {
               done();
             }
           });
     }
 
-    private void takePage(List<Reply> page) {
-      cursor = RedisSteps.bytes(page.get(0)).orElseThrow().toStringUtf8();
-      RedisSteps.items(page.get(1))
-          .forEach(key -> scanned.add(RedisSteps.bytes(key).orElseThrow()));
-      if (cursor.equals("0")) {
-        Check.that(
-            scanned.size() == SCANNED_KEYS, "redis: SCAN has found only %d keys", scanned.size());
-        scanned.clear();
-        reached.merge("redis scan", 1L, Long::sum);
+    /** A node that restarts forgets what it has told, and the network may have lost the copies. */
+    private void scanned(RedisScan over) {
+      scan = Optional.empty();
+      if (!isCluster || livesAtScan == lives()) {
+        over.judge();
+        reach(isCluster ? "redis scan of all masters" : "redis scan", true);
+        reach("redis masters share a scan", isCluster && !over.hasRepeats());
       }
+    }
+
+    private void followDeadline() {
+      if (expiring.isEmpty()) {
+        RedisDeadline key = new RedisDeadline(random, "redis-ttl" + ++deadlines);
+        ask(
+            List.of(key.create()),
+            replies -> {
+              expiring = Optional.of(key).filter(any -> areAnswers(replies));
+              if (expiring.isPresent()) {
+                followDeadline();
+              } else {
+                done();
+              }
+            });
+        return;
+      }
+      RedisDeadline key = expiring.get();
+      ask(
+          key.next(),
+          replies -> {
+            Reply look = replies.get(replies.size() - 1);
+            if (areAnswers(List.of(look))) {
+              key.take(look);
+            }
+            reach("redis key expired", key.hasExpired());
+            expiring = expiring.filter(any -> !key.isOver());
+            done();
+          });
     }
 
     private void appendByLibrary() {

@@ -6,18 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.sim.SimNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -161,6 +164,35 @@ class RedisCommandsTest {
   }
 
   @Test
+  void execThatOnlyReadsSeesAnAbsentKeyComeAndGo() {
+    for (String reads : List.of("PING", "GET other")) {
+      ask("WATCH k");
+      redis.ask(other, "SET k v; DEL k");
+      assertThat(ask("MULTI; " + reads + "; EXEC")).isEqualTo("OK; QUEUED; nil");
+    }
+  }
+
+  /** An EXEC that succeeds came before the SET, so a read after the SET must show its write. */
+  @Test
+  void absentKeyCannotComeAndGoWhileExecRuns() {
+    SimNode slow = redis.scene.node(4);
+    RedisLink watcher = redis.connect(4);
+    Set<String> outcomes = new TreeSet<>();
+    for (long delay = 0; delay < 12 * MILLI; delay += MILLI / 2) {
+      redis.ask(watcher, "DEL {k}done; WATCH k");
+      redis.ask(other, "SET {k}neighbour v");
+      CompletableFuture<List<String>> exec = redis.send(watcher, "MULTI; SET {k}done 1; EXEC");
+      redis.scene.pass(delay);
+      slow.pause(60 * MILLI);
+      redis.ask(other, "SET k v; DEL k");
+      String seen = redis.ask(other, "GET {k}done");
+      outcomes.add(redis.scene.await(exec).get(2) + " " + seen);
+    }
+
+    assertThat(outcomes).containsExactly("[OK] 1", "nil nil");
+  }
+
+  @Test
   void watchOfAnAbsentKeyIgnoresItsNeighboursAndAMove() {
     ask("WATCH {t}k");
     redis.ask(other, "SET {t}neighbour 1");
@@ -216,7 +248,7 @@ class RedisCommandsTest {
   }
 
   @Test
-  void commandsOnAllKeysKeepToTheCallersRightsAndTheNodesSlots() {
+  void commandsOnAllKeysKeepToTheCallersRights() {
     ask("MSET own:1 v own:2 v other v");
     Access limited =
         new Access() {
@@ -246,15 +278,41 @@ class RedisCommandsTest {
             return Optional.empty();
           }
         };
-    IntPredicate all = slot -> true;
+    CallerMemory all = CallerMemory.UNLIMITED;
 
     for (String denied :
         List.of("KEYS o*", "SCAN 0", "SCAN 0 MATCH own?1", "DBSIZE", "RANDOMKEY")) {
       assertThat(redis.execute(denied, limited, all)).isEqualTo("NOPERM denied");
     }
     assertThat(redis.execute("KEYS own:*", limited, all)).contains("own:1", "own:2");
-    assertThat(redis.execute("DBSIZE", Access.FULL, slot -> false)).isEqualTo("0");
-    assertThat(redis.execute("SCAN 0", Access.FULL, slot -> false)).contains("other");
+  }
+
+  @Test
+  void valuesThatACommandHasReadCountAgainstItsConnection() {
+    ask("SETRANGE a 59999 x; SETRANGE b 59999 x; MSET" + each(30, " %03000d v"));
+    long[] held = {0};
+    CallerMemory memory =
+        new CallerMemory() {
+          @Override
+          public boolean hasRoom(long bytes) {
+            return held[0] + bytes <= 80_000;
+          }
+
+          @Override
+          public boolean add(long bytes) {
+            held[0] += bytes;
+            return true;
+          }
+        };
+
+    assertThat(redis.execute("MGET a" + each(200, " k%d"), Access.FULL, memory))
+        .hasSizeGreaterThan(60_000);
+    for (String large : List.of("MGET a b" + each(200, " k%d"), "RENAME a b", "KEYS *")) {
+      assertThat(redis.execute(large, Access.FULL, memory))
+          .startsWith("TRYAGAIN this node has no more room");
+      assertThat(held[0]).isZero();
+    }
+    assertThat(ask("EXISTS a b")).isEqualTo("2");
   }
 
   private String ask(String commands) {

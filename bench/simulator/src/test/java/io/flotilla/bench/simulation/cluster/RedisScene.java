@@ -2,6 +2,7 @@ package io.flotilla.bench.simulation.cluster;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.bench.simulation.workload.RedisLink;
@@ -16,9 +17,9 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,7 +51,11 @@ final class RedisScene {
   }
 
   RedisLink connect(int node) {
-    return new RedisLink(simulation, "redis" + ++links, node);
+    return new RedisLink(simulation, "redis" + ++links, node, false);
+  }
+
+  RedisLink connectToCluster(int node) {
+    return new RedisLink(simulation, "redis" + ++links, node, true);
   }
 
   /** Sends one pipeline, whose commands are separated by semicolons, and awaits its replies. */
@@ -67,13 +72,17 @@ final class RedisScene {
   }
 
   /** Executes a command without a connection, whose caller would always have all rights. */
-  String execute(String text, Access access, IntPredicate hasSlot) {
+  String execute(String text, Access access, CallerMemory memory) {
     SimNode machine = simulation.node("commands");
     EventLoop loop = machine.loop("commands");
     RandomGenerator random = machine.random("commands");
     ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(machine), random);
     Request request = Request.of(text.split(" "));
-    Command command = Command.keyless(request.keyword(0), -1, Command.Kind.READ);
+    Command command =
+        DataCommands.table().stream()
+            .filter(each -> each.name().equals(request.keyword(0)))
+            .findFirst()
+            .orElseThrow();
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     try (FlotillaClient client =
         FlotillaClient.over(seams, ClientConfig.of(List.of(ClusterNode.clientAddress(1))))) {
@@ -84,7 +93,7 @@ final class RedisScene {
               scene::shards,
               scene.cluster()::trueMillis,
               random)
-          .open(hasSlot)
+          .open(Optional.empty(), memory)
           .execute(command, request, access, reply::complete);
       return text(scene.await(reply));
     }

@@ -1,0 +1,75 @@
+package io.flotilla.bench.simulation.workload;
+
+import io.flotilla.base.check.Check;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.Request;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * One key with a TTL, which is rewritten and renamed until it is gone. Whatever the clocks do, it
+ * must keep its deadline, have one name at a time, and never return.
+ */
+final class RedisDeadline {
+  private static final Reply ABSENT = Reply.of(-2);
+  private static final int TTL_MILLIS_MAX = 1_500;
+
+  private final RandomGenerator random;
+  private final List<String> names;
+  private OptionalLong deadline = OptionalLong.empty();
+  private int absences;
+
+  /** Half of the keys have both names in one slot. */
+  RedisDeadline(RandomGenerator random, String name) {
+    this.random = random;
+    String stem = random.nextBoolean() ? "{" + name + "}" : name;
+    this.names = List.of(stem + "a", stem + "b");
+  }
+
+  Request create() {
+    return Request.of(
+        "SET", names.get(0), "v", "PX", Integer.toString(1 + random.nextInt(TTL_MILLIS_MAX)));
+  }
+
+  /** A change that keeps the deadline, and then a look at both names. */
+  List<Request> next() {
+    int from = random.nextInt(2);
+    Request change =
+        random.nextBoolean()
+            ? Request.of("RENAME", names.get(from), names.get(1 - from))
+            : Request.of("SET", names.get(from), "w", "XX", "KEEPTTL");
+    List<Request> look =
+        RedisSteps.multi(names.stream().map(name -> Request.of("PEXPIRETIME", name)));
+    return Stream.concat(Stream.of(change), look.stream()).toList();
+  }
+
+  /** Judges the last reply to {@link #next}, which is no error. */
+  void take(Reply look) {
+    List<Reply> present =
+        RedisSteps.items(look).stream().filter(each -> !each.equals(ABSENT)).toList();
+    if (present.isEmpty()) {
+      absences++;
+      return;
+    }
+    long millis = ((Reply.Int) present.get(0)).value();
+    Check.that(absences == 0, "redis: %s has returned after its expiry", names);
+    Check.that(
+        present.size() == 1 && millis > 0 && millis == deadline.orElse(millis),
+        "redis: %s had the deadline %s, and has %s now",
+        names,
+        deadline,
+        present);
+    deadline = OptionalLong.of(millis);
+  }
+
+  /** Whether it was seen alive, and then twice as gone. */
+  boolean hasExpired() {
+    return isOver() && deadline.isPresent();
+  }
+
+  boolean isOver() {
+    return absences > 1;
+  }
+}
