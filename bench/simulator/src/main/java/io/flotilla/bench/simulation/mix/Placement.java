@@ -1,16 +1,22 @@
 package io.flotilla.bench.simulation.mix;
 
+import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.cluster.ClusterConfig;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.shardctrler.placement.PlacementConfig;
+import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.v1.SetPlacementRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Automatic placement beside the mover. It replaces a silent node after a few seconds, and may add
- * groups for a few kilobytes.
+ * groups for a few kilobytes. The last node runs in the process of the first, if no group begins on
+ * both.
  */
 record Placement(RandomGenerator random) implements Activity {
   private static final long SECOND = 1_000_000_000L;
@@ -29,7 +35,33 @@ record Placement(RandomGenerator random) implements Activity {
   }
 
   @Override
+  public void install(Run run) {
+    sibling(run).ifPresent(node -> node.configureMore(config -> config.withProcess(1)));
+  }
+
+  /** Below feature level 4, the controller ignores processes. */
+  private static Optional<ClusterNode> sibling(Run run) {
+    int last = run.cluster.config().nodes();
+    boolean areApart =
+        IntStream.rangeClosed(1, run.cluster.config().groups())
+            .mapToObj(run.cluster::replicasOf)
+            .noneMatch(nodes -> nodes.contains(1) && nodes.contains(last));
+    return Optional.of(run.cluster.nodes().get(last - 1))
+        .filter(any -> areApart && !run.has(Feature.OLD_LEVEL));
+  }
+
+  @Override
   public void prepare(Run run) {
+    sibling(run)
+        .ifPresent(
+            node ->
+                run.await(
+                    "the sibling has registered",
+                    () ->
+                        run.truth
+                            .controller()
+                            .filter(state -> state.processOf(node.id()) == 1)
+                            .isPresent()));
     run.await(enable(run, true));
   }
 
@@ -48,8 +80,23 @@ record Placement(RandomGenerator random) implements Activity {
 
   @Override
   public void judge(Run run, ReferenceModel model) {
+    run.reached("placement beside a sibling", sibling(run).isPresent() ? 1 : 0);
+    sibling(run)
+        .ifPresent(
+            node -> run.truth.controller().ifPresent(state -> requireApart(state, node.id())));
     run.reached(
         "placement step",
         run.cluster.nodes().stream().mapToLong(ClusterNode::placementSteps).sum());
+  }
+
+  private static void requireApart(ControllerState state, int sibling) {
+    Stream.concat(state.group(0).stream(), state.map().groups().values().stream())
+        .filter(group -> !state.replacements().live().containsKey(group.gid()))
+        .forEach(
+            group ->
+                Check.that(
+                    !group.isOn(1) || !group.isOn(sibling),
+                    "placement: group %d has two replicas in one process",
+                    group.gid()));
   }
 }
