@@ -73,6 +73,9 @@ final class Driver {
   /** One load on one store. */
   record Trial(Store store, Load load) {}
 
+  /** A turn, and whether the compilers were quiet in it. */
+  private record Watched(LoadReport report, boolean isQuiet) {}
+
   /** Servers that have run a workload. A new one needs other code, which is not compiled yet. */
   private record Served(List<ProcessHandle> servers, Workload workload) {
     Served(Store store, Load load) {
@@ -95,20 +98,46 @@ final class Driver {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /** Warms the stores up, and then lets the trials take turns, backwards in every other round. */
+  /**
+   * Warms the stores up, and then lets the trials take turns, backwards in every other round. A
+   * turn with busy compilers is repeated, as long as that does not double the number of turns.
+   */
   Results compare(List<Trial> trials) throws Exception {
     for (Store store : trials.stream().map(Trial::store).distinct().toList()) {
       warm(store, trials.stream().filter(t -> t.store().equals(store)).map(Trial::load).toList());
     }
     Map<Trial, Turns> all = new LinkedHashMap<>();
+    int repeats = scale < 1 ? 0 : rounds * trials.size();
+    int disturbed = 0;
     for (int round = 1; round <= rounds; round++) {
       Text.say("round %d of %d", round, rounds);
       for (Trial trial : round % 2 == 1 ? trials : Lists.reverse(trials)) {
-        LoadReport report = turn(trial.store(), trial.load(), TURN_SECONDS);
-        all.computeIfAbsent(trial, first -> new Turns(new ArrayList<>())).reports().add(report);
+        Watched turn = watchedTurn(trial);
+        for (; !turn.isQuiet() && repeats > 0; repeats--) {
+          turn = watchedTurn(trial);
+        }
+        disturbed += turn.isQuiet() ? 0 : 1;
+        all.computeIfAbsent(trial, first -> new Turns(new ArrayList<>()))
+            .reports()
+            .add(turn.report());
       }
     }
+    if (disturbed > 0) {
+      remarks.add(
+          Text.line("Compilers were busy in %d of %d turns.", disturbed, rounds * trials.size()));
+    }
     return new Results(all);
+  }
+
+  /** Warm code is compiled again when a pause or another load takes it down a new path. */
+  private Watched watchedTurn(Trial trial) throws Exception {
+    List<ProcessHandle> processes = new ArrayList<>(trial.store().servers());
+    processes.add(ProcessHandle.current());
+    long start = System.nanoTime();
+    double before = Linux.compilerSeconds(processes);
+    LoadReport report = turn(trial.store(), trial.load(), TURN_SECONDS);
+    double cores = (Linux.compilerSeconds(processes) - before) / secondsSince(start);
+    return new Watched(report, cores <= QUIET_CORES);
   }
 
   /** Writes the keys, and runs the loads until the compilers of servers and client are quiet. */
