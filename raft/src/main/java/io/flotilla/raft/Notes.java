@@ -20,7 +20,7 @@ public interface Notes {
   /**
    * Adds a note to the next frame for {@code node}.
    *
-   * @param waitNanos how long it may wait for that frame; it leaves together with earlier notes
+   * @param waitNanos how long it may wait for that frame
    */
   void send(int node, ByteString note, long waitNanos);
 

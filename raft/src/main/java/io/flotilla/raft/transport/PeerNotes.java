@@ -1,8 +1,8 @@
 package io.flotilla.raft.transport;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.LogPosition;
@@ -25,10 +25,14 @@ public final class PeerNotes implements Notes {
   /** Notes stop waiting at this size, so that they cannot make a frame too large. */
   private static final int WAITING_BYTES_MAX = 256 << 10;
 
-  private static final class Waiting {
+  private final class Waiting {
     private final List<ByteString> notes = new ArrayList<>();
-    private Optional<Timeout> alarm = Optional.empty();
+    private final Alarm alarm;
     private int bytes;
+
+    Waiting(int node) {
+      this.alarm = new Alarm(loop, () -> sendNow(List.of(node)));
+    }
   }
 
   private final EventLoop loop;
@@ -53,15 +57,15 @@ public final class PeerNotes implements Notes {
     if (isClosed) {
       return;
     }
-    Waiting waiting = byNode.computeIfAbsent(node, any -> new Waiting());
+    Waiting waiting = byNode.computeIfAbsent(node, Waiting::new);
     waiting.notes.add(note);
     waiting.bytes += note.size();
     if (waiting.bytes >= WAITING_BYTES_MAX) {
       sendNow(List.of(node));
     } else if (waitNanos == 0) {
       hurry();
-    } else if (waiting.alarm.isEmpty()) {
-      waiting.alarm = Optional.of(loop.schedule(waitNanos, () -> sendNow(List.of(node))));
+    } else {
+      waiting.alarm.ringWithin(waitNanos);
     }
   }
 
@@ -96,7 +100,7 @@ public final class PeerNotes implements Notes {
     if (waiting == null) {
       return;
     }
-    waiting.alarm.ifPresent(Timeout::cancel);
+    waiting.alarm.cancel();
     for (ByteString note : waiting.notes) {
       Entry carrier = new Entry(1, 1, Entry.Kind.COMMAND, note);
       frame.add(

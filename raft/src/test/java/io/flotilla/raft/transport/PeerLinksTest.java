@@ -65,6 +65,17 @@ class PeerLinksTest {
   }
 
   @Test
+  void aNoteThatCannotWaitLongTakesEarlierOnesAlong() {
+    notes.send(2, NOTE, 50 * MILLI);
+    notes.send(2, NOTE, MILLI);
+    notes.send(2, NOTE, 50 * MILLI);
+    simulation.runFor(5 * MILLI);
+    assertThat(Frame.parse(wire.sent.get(0)).orElseThrow().notes()).hasSize(3);
+    simulation.runFor(100 * MILLI);
+    assertThat(wire.sent).hasSize(1);
+  }
+
+  @Test
   void notesDoNotMakeAFrameOutgrowTheWire() {
     for (int i = 0; i < 100; i++) {
       notes.send(2, ByteString.copyFrom(new byte[64 << 10]), MILLI);

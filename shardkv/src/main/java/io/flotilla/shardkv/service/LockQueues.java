@@ -98,6 +98,11 @@ public final class LockQueues {
     }
   }
 
+  /** Whether calls wait in the queue of a shard. */
+  public boolean waitIn(int gid, int shard) {
+    return queued.containsKey(new Place(gid, shard));
+  }
+
   /** Whether a transaction's call may wait for a lock. */
   static boolean mayWait(PendingOperation operation) {
     Operation request = operation.request();

@@ -41,12 +41,23 @@ public final class LockedReads {
   /** Each read is filed under the shard of its first remaining lock. */
   private final TreeMap<Integer, List<Waiter>> byShard = new TreeMap<>();
 
+  private Runnable onWait = () -> {};
   private int waiting;
   private boolean isReviewing;
 
   LockedReads(EventLoop loop, Meter meter) {
     this.loop = loop;
     this.meter = meter;
+  }
+
+  /** Sets the only listener that runs when a read begins to wait. */
+  public void onWait(Runnable listener) {
+    onWait = listener;
+  }
+
+  /** Whether reads wait for a lock in {@code shard}. */
+  public boolean waitIn(int shard) {
+    return byShard.containsKey(shard);
   }
 
   /** Calls {@code then} once; at once if there are no locks. */
@@ -57,6 +68,7 @@ public final class LockedReads {
       then.accept(Ending.BUSY);
     } else {
       waiting++;
+      onWait.run();
       meter.count("flotilla_txn_lock_waits_total", 1);
       check(
           new Waiter(

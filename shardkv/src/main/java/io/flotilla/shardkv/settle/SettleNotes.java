@@ -44,7 +44,10 @@ final class SettleNotes {
     long id = node.seams().random().nextLong();
     Runnable giveUp = () -> answered(id, SettleResponse.getDefaultInstance());
     asked.put(id, new Asked(then, node.seams().loop().schedule(ANSWER_NANOS, giveUp)));
-    send(peer, SettleNote.newBuilder().setId(id).setRequest(request), request.getMayWait());
+    notes.send(
+        peer,
+        SettleNote.newBuilder().setId(id).setRequest(request).build().toByteString(),
+        request.getMayWait() ? SettleService.SHORT_WAIT_NANOS : 0);
   }
 
   /** Ends the wait of all notes. */
@@ -67,12 +70,10 @@ final class SettleNotes {
 
   /** Only a cut waits for the news that a lock is gone. */
   private void respond(int peer, SettleNote note, SettleResponse response) {
-    boolean mayWait = !service.isDraining(note.getRequest().getGid());
-    send(peer, SettleNote.newBuilder().setId(note.getId()).setResponse(response), mayWait);
-  }
-
-  private void send(int peer, SettleNote.Builder note, boolean mayWait) {
-    notes.send(peer, note.build().toByteString(), mayWait ? SettleService.WAIT_NANOS : 0);
+    notes.send(
+        peer,
+        SettleNote.newBuilder().setId(note.getId()).setResponse(response).build().toByteString(),
+        service.isDraining(note.getRequest().getGid()) ? 0 : SettleService.LONG_WAIT_NANOS);
   }
 
   private void answered(long id, SettleResponse response) {

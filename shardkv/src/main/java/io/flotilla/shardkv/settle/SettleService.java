@@ -4,8 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.Alarm;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.Timeout;
 import io.flotilla.internal.v1.SettleRequest;
 import io.flotilla.internal.v1.SettleResponse;
 import io.flotilla.raft.ProposeResult;
@@ -36,23 +36,26 @@ final class SettleService {
   /** The most steps in one request, and in one log entry. */
   static final int STEPS_MAX = 256;
 
-  /** The longest time for which steps wait for a frame, and then for a write. */
-  static final long WAIT_NANOS = 1_000_000;
+  /** The longest wait for other traffic, if nobody but a cut can be waiting for the result. */
+  static final long LONG_WAIT_NANOS = 5_000_000;
+
+  /** The same if a caller may be waiting for one of the locks. */
+  static final long SHORT_WAIT_NANOS = 1_000_000;
 
   private record Request(int steps, Consumer<SettleResponse> then) {}
 
   /** The steps of the requests for one group, in their order. */
   private record Batch(List<Step> steps, List<Request> requests) {}
 
-  private final EventLoop loop;
   private final Operations operations;
   private final TreeMap<Integer, Batch> batches = new TreeMap<>();
-  private Optional<Timeout> alarm = Optional.empty();
+  private final Alarm alarm;
 
   SettleService(EventLoop loop, Operations operations) {
-    this.loop = loop;
     this.operations = operations;
+    this.alarm = new Alarm(loop, this::flush);
     operations.beforeWrite(this::flush);
+    operations.lockedReads().onWait(this::readWaits);
   }
 
   void serve(Call call, RpcReply reply) throws InvalidProtocolBufferException {
@@ -79,8 +82,24 @@ final class SettleService {
     batch.requests().add(new Request(steps.size(), then));
     if (!mayWait || isDraining(gid)) {
       flush();
-    } else if (alarm.isEmpty()) {
-      alarm = Optional.of(loop.schedule(WAIT_NANOS, this::flush));
+    } else {
+      alarm.ringWithin(isAwaited(gid, steps) ? SHORT_WAIT_NANOS : LONG_WAIT_NANOS);
+    }
+  }
+
+  private boolean isAwaited(int gid, List<Step> steps) {
+    for (Step step : steps) {
+      if (operations.lockedReads().waitIn(step.shard())
+          || operations.locks().waitIn(gid, step.shard())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void readWaits() {
+    if (!batches.isEmpty()) {
+      alarm.ringWithin(SHORT_WAIT_NANOS);
     }
   }
 
@@ -91,10 +110,7 @@ final class SettleService {
 
   /** Proposes all steps that wait. */
   void flush() {
-    if (alarm.isPresent()) {
-      alarm.get().cancel();
-      alarm = Optional.empty();
-    }
+    alarm.cancel();
     while (!batches.isEmpty()) {
       Map.Entry<Integer, Batch> next = batches.pollFirstEntry();
       propose(next.getKey(), next.getValue());

@@ -41,7 +41,7 @@ final class TransactionCostTest {
 
   @Test
   void manyTransactionsSettleInTheRoundsOfOthers() {
-    assertWithin(cost(2_000, 64, this::putInTwoGroups), new Cost(620, 950, 20, 2_300, 107_000, 64));
+    assertWithin(cost(2_000, 64, this::putInTwoGroups), new Cost(540, 790, 20, 2_300, 105_000, 64));
   }
 
   /** Home's leader looks at all its decisions in each round, so they must not pile up. */
@@ -69,7 +69,7 @@ final class TransactionCostTest {
   @Test
   void aThousandTransactionsOnOneKeyTakeTheirTurnsWithoutWaitingForTraffic() {
     assertWithin(
-        cost(1_000, 1_000, this::countAnOrder), new Cost(4_500, 7_000, 20, 3_900, 208_000, 1_500));
+        cost(1_000, 1_000, this::countAnOrder), new Cost(4_500, 7_000, 20, 3_360, 198_000, 1_500));
   }
 
   /** Each caller meets the lock of its last transfer, so no other work brings rounds to share. */
