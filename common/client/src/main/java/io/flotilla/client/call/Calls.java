@@ -2,6 +2,7 @@ package io.flotilla.client.call;
 
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.ClientSeams;
@@ -27,7 +28,9 @@ import java.util.Optional;
  * multiply the load just when it is too high.
  */
 public final class Calls {
+  /** The shortest time between two sweeps, and how often a call that cannot be sent is tried. */
   private static final long SWEEP_NANOS = 20_000_000;
+
   private static final long ATTEMPT_NANOS = 1_000_000_000;
 
   /** Interval between checks of a slow attempt. */
@@ -44,7 +47,8 @@ public final class Calls {
   private final DueHeap<Attempt> awaited = new DueHeap<>();
   private List<PendingCall> waiting = new ArrayList<>();
   private long lastAttempt;
-  private boolean isSweeping;
+  private Optional<Timeout> sweep = Optional.empty();
+  private long sweepNanos;
   private boolean isClosed;
 
   public Calls(
@@ -108,7 +112,7 @@ public final class Calls {
     } else {
       pending.add(call);
       dispatch(call);
-      sweepLater();
+      sweepBy(call.dueNanos());
     }
   }
 
@@ -134,6 +138,7 @@ public final class Calls {
       fail(pending.first(), pending.first().failure("the client was closed"));
     }
     waiting.clear();
+    sweep.ifPresent(Timeout::cancel);
     streams.close();
   }
 
@@ -151,12 +156,12 @@ public final class Calls {
       return;
     }
     if (router.map().isEmpty()) {
-      waiting.add(call);
+      park(call, now);
       return;
     }
     call.place(router.map().get().shardCount());
     if (call.isMutation && !ensureId(call, now)) {
-      waiting.add(call);
+      park(call, now);
       return;
     }
     Optional<Route> route =
@@ -165,7 +170,7 @@ public final class Calls {
       // The next map or sweep resumes the call. A retry timer would never back off, because an
       // unsent call counts no attempts.
       watch.refresh();
-      waiting.add(call);
+      park(call, now);
     } else {
       send(call, route.get(), now);
     }
@@ -192,6 +197,7 @@ public final class Calls {
     Attempt attempt = new Attempt(++lastAttempt, call, route, stream, now + ATTEMPT_NANOS);
     call.attempted(attempt).forEach(old -> old.stream.forget(old));
     awaited.add(attempt);
+    sweepBy(attempt.dueNanos());
     stream.send(attempt);
   }
 
@@ -271,16 +277,29 @@ public final class Calls {
         + streams.failuresOf(group.get());
   }
 
-  private void sweepLater() {
-    if (!isSweeping && !pending.isEmpty()) {
-      isSweeping = true;
-      loop.schedule(SWEEP_NANOS, this::sweep);
+  private void park(PendingCall call, long now) {
+    waiting.add(call);
+    sweepBy(now + SWEEP_NANOS);
+  }
+
+  /** The timer moves only to an earlier time, so a client whose calls succeed rarely sets it. */
+  private void sweepBy(long nanos) {
+    if (sweep.isEmpty() || nanos - sweepNanos < 0) {
+      sweep.ifPresent(Timeout::cancel);
+      sweepNanos = nanos;
+      sweep = Optional.of(loop.schedule(Math.max(0, nanos - loop.nanoTime()), this::sweep));
+    }
+  }
+
+  private void sweepFor(DueHeap<?> heap, long now) {
+    if (!heap.isEmpty()) {
+      sweepBy(now + Math.max(SWEEP_NANOS, heap.first().dueNanos() - now));
     }
   }
 
   /** Fails calls past their deadline and gives up attempts that timed out. */
   private void sweep() {
-    isSweeping = false;
+    sweep = Optional.empty();
     long now = loop.nanoTime();
     while (!pending.isEmpty() && pending.first().isDue(now)) {
       fail(pending.first(), timedOut(pending.first()));
@@ -295,7 +314,8 @@ public final class Calls {
     }
     waiting.removeIf(PendingCall::isDone);
     resume();
-    sweepLater();
+    sweepFor(pending, now);
+    sweepFor(awaited, now);
   }
 
   /** Gives up an attempt. A queued one is never sent; a sent one may still get a response. */
