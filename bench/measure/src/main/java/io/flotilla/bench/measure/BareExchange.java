@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Only the gRPC messages and syncs of a put, without a store, one at a time. The three servers run
- * in this process. This is the lower bound for the latency of a put on this machine.
+ * Only the messages and syncs of a put, without a store, one at a time. The three servers run in
+ * this process. This is the lower bound for the latency of a put on this machine.
  */
 final class BareExchange implements Target, Wire.Listener {
   private static final int MESSAGE_BYTES = 256;

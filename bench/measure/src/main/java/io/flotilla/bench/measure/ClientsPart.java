@@ -2,7 +2,9 @@ package io.flotilla.bench.measure;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.bench.load.Protocol;
+import io.flotilla.bench.load.Target;
 import io.flotilla.bench.load.Workload;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntFunction;
@@ -22,15 +24,32 @@ final class ClientsPart {
     Store library = cluster.connect(lab.site(), "Flotilla, library", Protocol.LIBRARY, count);
     Store unary = cluster.connect(lab.site(), "Flotilla, unary gRPC", Protocol.UNARY, count);
     Store etcd = Peers.etcd(lab, count);
-    List<Store> stores = List.of(library, unary, etcd);
+    Store previous = previous(lab, count);
+    Store bare = BareClient.start(lab.site(), count);
+    List<Store> stores = List.of(library, unary, previous, etcd);
     for (Store store : stores) {
       lab.site().await("all clients are connected", () -> areConnected(store));
     }
     cluster.spreadLeaders();
     Load put = Load.of(Workload.PUT, count);
     Load get = Load.of(Workload.GET, count);
-    Results results = lab.driver.compare(Driver.trials(stores, List.of(put, get)));
+    List<Driver.Trial> trials = Driver.trials(stores, List.of(put, get));
+    trials.add(new Driver.Trial(bare, get));
+    Results results = lab.driver.compare(trials);
     section.add(results.throughput(stores, put, get));
+    Table costs = new Table("CPU of one call", "Flotilla, library, µs", "against", "µs", "ratio");
+    for (Store other : List.of(bare, etcd)) {
+      Load load = other.equals(bare) ? get : put;
+      double ours = results.of(library, load).serverMicros();
+      double theirs = results.of(other, load).serverMicros();
+      costs.row("servers, " + load.workload().word(), ours, other.name(), theirs, ours / theirs);
+    }
+    for (Load load : List.of(get, put)) {
+      double ours = results.of(library, load).clientMicros();
+      double theirs = results.of(previous, load).clientMicros();
+      costs.row("client, " + load.workload().word(), ours, previous.name(), theirs, ours / theirs);
+    }
+    section.add(costs);
     section.headline(
         """
         With {} clients that make one call at a time, nothing can be batched. The library then reaches {} times
@@ -39,6 +58,19 @@ final class ClientsPart {
         count,
         results.times(library, etcd, put),
         results.times(library, etcd, get));
+  }
+
+  /** A cluster of the previous release, called through that release's library. */
+  private static Store previous(Lab lab, int count) throws Exception {
+    Release release = Release.previous(lab);
+    Cluster cluster = new Cluster(lab.site(), "previous", release, false);
+    Class<?> calls = release.load(CrowdCalls.class);
+    List<Target> clients = new ArrayList<>();
+    while (clients.size() < count) {
+      clients.add(
+          lab.site().own(new IsolatedClient(calls, String.join(",", cluster.config.endpoints()))));
+    }
+    return new Store("Flotilla " + release.version(lab.site()), cluster.servers, clients);
   }
 
   /**

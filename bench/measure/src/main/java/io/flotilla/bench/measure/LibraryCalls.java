@@ -7,11 +7,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Calls a cluster through the library of the release that an {@link IsolatedClient} has loaded. */
-public final class LibraryCalls implements Closeable {
+public class LibraryCalls implements Closeable {
   private final FlotillaClient client;
 
   public LibraryCalls(String addresses) {
-    client = FlotillaClient.connect(addresses.split(","));
+    this(FlotillaClient.connect(addresses.split(",")));
+  }
+
+  LibraryCalls(FlotillaClient client) {
+    this.client = client;
   }
 
   public CompletableFuture<Optional<byte[]>> get(byte[] key) {

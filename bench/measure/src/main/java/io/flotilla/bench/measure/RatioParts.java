@@ -1,7 +1,5 @@
 package io.flotilla.bench.measure;
 
-import java.net.URL;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -30,15 +28,9 @@ final class RatioParts {
   }
 
   private static Store withOwnLibrary(Lab lab, Cluster cluster, Release release) throws Exception {
-    URL classes = LibraryCalls.class.getProtectionDomain().getCodeSource().getLocation();
-    // Without the command's set-up, Logback would print every frame.
-    List<Path> classPath =
-        IsolatedClient.classPath(Path.of(classes.toURI()), release.lib()).stream()
-            .filter(jar -> !jar.toString().matches(".*/logback-[^/]*"))
-            .toList();
     IsolatedClient client =
         new IsolatedClient(
-            classPath, LibraryCalls.class.getName(), String.join(",", cluster.config.endpoints()));
+            release.load(LibraryCalls.class), String.join(",", cluster.config.endpoints()));
     return cluster.store.through("Flotilla " + release.version(lab.site()), lab.site().own(client));
   }
 

@@ -1,8 +1,11 @@
 package io.flotilla.bench.measure;
 
 import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -42,6 +45,18 @@ record Release(Path command, Path lib) {
       Files.move(part, checkout);
     }
     return in(checkout);
+  }
+
+  /** Loads {@code calls} anew, so that it uses the library of this release. */
+  Class<?> load(Class<? extends LibraryCalls> calls)
+      throws IOException, ClassNotFoundException, URISyntaxException {
+    URL classes = calls.getProtectionDomain().getCodeSource().getLocation();
+    // Without the command's set-up, Logback would print every frame.
+    List<Path> classPath =
+        IsolatedClient.classPath(Path.of(classes.toURI()), lib).stream()
+            .filter(jar -> !jar.toString().matches(".*/logback-[^/]*"))
+            .toList();
+    return IsolatedClient.load(classPath, calls.getName());
   }
 
   /** The command of a checkout builds it first, if necessary. */

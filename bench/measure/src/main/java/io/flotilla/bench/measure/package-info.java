@@ -13,6 +13,8 @@
  * ├ Cluster, Release                a playground; the release that it runs
  * ├ Peers                           etcd, Redis and RheaKV, with the project bench/measure/peers
  * ├ BareExchange, BareServer        only the messages and syncs of a put
+ * ├ BareLoop, BareClient            only the read and the write of a socket
+ * ├ CrowdCalls                      one of many clients of a Flotilla release
  * ├ RedisLoad                       connections that speak the Redis protocol
  * └ IsolatedClient, LibraryCalls    a client with its own libraries; that of a Flotilla release
  * Growth, Documents, Timing         loads one large store in stages; its rows; times its calls
