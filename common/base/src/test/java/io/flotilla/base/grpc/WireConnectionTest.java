@@ -64,6 +64,15 @@ final class WireConnectionTest {
   }
 
   @Test
+  void aLinkBetweenTwoWiresNeedsNoGrpc() throws Exception {
+    do {
+      wire.send(wire.address(), FRAME);
+    } while (!frames.tryAcquire(100, TimeUnit.MILLISECONDS));
+
+    assertThat(wire.framedConnections()).isOne();
+  }
+
+  @Test
   void reconnectOpensAnotherSocket() throws Exception {
     wire.send(address, FRAME);
     try (Socket first = proxy.accept();

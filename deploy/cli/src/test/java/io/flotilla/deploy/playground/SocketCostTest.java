@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Bounds what a node's loop spends on a call of one of many small clients, over real sockets.
  *
  * <p>A response takes one write, which is one TCP segment. The bound on its bytes leaves no room
- * for another HTTP/2 frame or for uncompressed headers. Allocations have the margin of {@code
- * CountedCostTest}.
+ * for HTTP/2 in the library's stream, nor for another frame or uncompressed headers in a unary
+ * call. Allocations have the margin of {@code CountedCostTest}.
  */
 @EnabledIf("hasSocketStatistics")
 @Tag("process")
@@ -54,8 +54,8 @@ final class SocketCostTest {
       textBlock =
           """
           protocol, TLS,   bytes sent, bytes allocated
-          LIBRARY,  false,         99,            6400
-          LIBRARY,  true,         121,            7500
+          LIBRARY,  false,         85,            5250
+          LIBRARY,  true,         107,            5650
           UNARY,    false,        114,           10500
           """)
   void aCallStaysWithinItsBounds(Protocol protocol, boolean isSecure, double sent, double allocated)
