@@ -50,6 +50,8 @@ final class BackupRulesTest {
     scene.await(world.client.admin().transferLeader(NEIGHBOUR, 2));
     world.separateGroups();
     world.run(appendTo("x", A, B));
+    // The query leads the operator past nodes that are cut off, where a move would time out.
+    scene.await(scene.operator().admin().query(-1));
     scene.cluster().nodes().get(1).stallCheckpoints(5 * SECOND);
     // The checkpoint of the second backup waits for that of the first.
     CompletableFuture<GroupBackup> first = replicas.openBackup(neighbour);

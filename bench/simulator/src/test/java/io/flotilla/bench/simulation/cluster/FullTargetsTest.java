@@ -79,6 +79,8 @@ final class FullTargetsTest {
   @Test
   void aDrainIsRefusedWhileAnotherReplacementOfItsGroupRuns() {
     scene.node(5).pause(30 * SECOND);
+    // The query leads the operator past the paused node, where a change would time out.
+    scene.await(admin.query(-1));
     scene.await(admin.replace(1, 2, 5));
 
     assertThat(failureOf(admin.drain(3))).hasMessageContaining(FULL);
