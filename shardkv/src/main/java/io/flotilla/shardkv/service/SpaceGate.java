@@ -1,8 +1,6 @@
 package io.flotilla.shardkv.service;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.LinkedHashMultiset;
-import com.google.common.collect.Multiset;
 import io.flotilla.base.Meter;
 import io.flotilla.raft.ReadResult;
 import io.flotilla.shardkv.rules.OpId;
@@ -12,6 +10,7 @@ import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.TransactRequest;
 import io.flotilla.v1.Write;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -26,8 +25,8 @@ final class SpaceGate {
   private final Writes.Admission admission;
   private final Meter meter;
 
-  /** The shards of the writes that add data, from their proposal until its result. */
-  private final Multiset<Integer> proposed = LinkedHashMultiset.create();
+  /** By shard, counts the writes that add data, from their proposal until its result. */
+  private int[] proposed = new int[0];
 
   SpaceGate(Shortages shortages, Writes.Admission admission, Meter meter) {
     this.shortages = shortages;
@@ -49,7 +48,7 @@ final class SpaceGate {
     } else if (request.getOp().getSession() == 0) {
       refuse(operation, shortage.get());
       // SAFETY no-space-waits-for-the-log: an earlier attempt of this write may still commit
-    } else if (proposed.contains(request.getShard())) {
+    } else if (hasProposed(request.getShard())) {
       operation.complete(Refusals.busy(shortage.get()));
     } else {
       // An earlier attempt may have been committed by another leader.
@@ -60,15 +59,22 @@ final class SpaceGate {
   /** The write was proposed. */
   void began(Operation request) {
     if (addsData(request)) {
-      proposed.add(request.getShard());
+      if (request.getShard() >= proposed.length) {
+        proposed = Arrays.copyOf(proposed, request.getShardCount());
+      }
+      proposed[request.getShard()]++;
     }
   }
 
   /** The proposal has its result. */
   void ended(Operation request) {
     if (addsData(request)) {
-      proposed.remove(request.getShard());
+      proposed[request.getShard()]--;
     }
+  }
+
+  private boolean hasProposed(int shard) {
+    return shard < proposed.length && proposed[shard] > 0;
   }
 
   private void confirmed(

@@ -1,7 +1,7 @@
 package io.flotilla.client.session;
 
 import io.flotilla.v1.OpId;
-import java.util.TreeMap;
+import java.util.Arrays;
 
 /**
  * Assigns operation ids, so that servers recognise retries. Owned by the loop.
@@ -19,7 +19,9 @@ public final class Session {
   private final long id;
   private final long renewAtNanos;
   private final long retireAtNanos;
-  private final TreeMap<Integer, Sequence> sequences = new TreeMap<>();
+
+  /** By shard; null for one that was not written to. */
+  private Sequence[] sequences = new Sequence[0];
 
   /**
    * @param renewAtNanos when the client should open a new session
@@ -40,13 +42,12 @@ public final class Session {
   }
 
   boolean hasCapacity(int shard) {
-    Sequence sequence = sequences.get(shard);
-    return sequence == null || sequence.outstanding() < OUTSTANDING_MAX;
+    return sequence(shard).outstanding() < OUTSTANDING_MAX;
   }
 
   /** The next sequence number for {@code shard}, whose window must not be full. */
   public long begin(int shard) {
-    return sequences.computeIfAbsent(shard, ignored -> new Sequence()).begin();
+    return sequence(shard).begin();
   }
 
   /** The caller of this operation has its final answer: no retry will ever be sent. */
@@ -61,6 +62,12 @@ public final class Session {
   }
 
   private Sequence sequence(int shard) {
-    return sequences.computeIfAbsent(shard, ignored -> new Sequence());
+    if (shard >= sequences.length) {
+      sequences = Arrays.copyOf(sequences, Math.max(1, 2 * Integer.highestOneBit(shard)));
+    }
+    if (sequences[shard] == null) {
+      sequences[shard] = new Sequence();
+    }
+    return sequences[shard];
   }
 }
