@@ -72,7 +72,7 @@ final class Applier<R> {
   /** Starts a prefetch if needed; returns whether the next step must wait for it. */
   private boolean mustFetch() {
     if (committed.element().index() > fetched) {
-      List<Entry> commands = new ArrayList<>();
+      List<Entry> commands = new ArrayList<>(Math.min(committed.size(), ENTRIES_PER_FETCH));
       int count = 0;
       long bytes = 0;
       for (Entry entry : committed) {
@@ -96,22 +96,19 @@ final class Applier<R> {
   }
 
   private void applyStep() {
-    List<Entry> commands = new ArrayList<>();
-    LogPosition last = applied;
-    long end = Math.min(fetched, applied.index() + ENTRIES_PER_STEP);
+    List<Entry> commands = new ArrayList<>(Math.min(committed.size(), ENTRIES_PER_STEP));
+    Entry last = committed.element();
+    long end = Math.min(fetched, last.index() - 1 + ENTRIES_PER_STEP);
     while (!committed.isEmpty() && committed.element().index() <= end) {
-      Entry entry = committed.remove();
-      bytesApplied += entry.sizeBytes();
-      last = entry.position();
-      if (entry.kind() == Entry.Kind.COMMAND) {
-        commands.add(entry);
+      last = committed.remove();
+      bytesApplied += last.sizeBytes();
+      if (last.kind() == Entry.Kind.COMMAND) {
+        commands.add(last);
       }
     }
-    machine.apply(
-        new ApplyBatch<>(
-            commands, last, (command, result) -> proposals.complete(command.position(), result)));
+    machine.apply(new ApplyBatch<>(commands, last.position(), proposals::complete));
     // Only now: a callback may read under the lease, and would miss the rest of the batch.
-    applied = last;
+    applied = last.position();
   }
 
   /** Whether no entry is queued and applying is not suspended. */

@@ -1,5 +1,6 @@
 package io.flotilla.raft.replica;
 
+import io.flotilla.raft.Entry;
 import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.ProposeResult;
 import io.flotilla.raft.RaftGroup.ProposeCallback;
@@ -21,19 +22,19 @@ final class Proposals<R> {
     waiting.add(new Waiting<>(position, callback));
   }
 
-  /** The entry at {@code position} was applied with {@code result}. */
-  void complete(LogPosition position, R result) {
-    while (!waiting.isEmpty() && waiting.peek().position().index() < position.index()) {
+  /** An entry was applied with {@code result}. */
+  void complete(Entry entry, R result) {
+    while (!waiting.isEmpty() && waiting.peek().position().index() < entry.index()) {
       waiting.poll().callback().onResult(new ProposeResult.Unknown<>());
     }
-    if (waiting.isEmpty() || waiting.peek().position().index() > position.index()) {
+    if (waiting.isEmpty() || waiting.peek().position().index() > entry.index()) {
       return;
     }
     Waiting<R> head = waiting.remove();
     head.callback()
         .onResult(
-            head.position().equals(position)
-                ? new ProposeResult.Applied<>(position, result)
+            head.position().term() == entry.term()
+                ? new ProposeResult.Applied<>(head.position(), result)
                 : new ProposeResult.Unknown<>());
   }
 

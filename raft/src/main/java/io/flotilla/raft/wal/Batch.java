@@ -16,6 +16,7 @@ import java.util.List;
  */
 final class Batch {
   private static final int FIRST_BUFFER_BYTES = 64 << 10;
+  private static final byte[] ZEROS = new byte[BatchHeader.ALIGN];
 
   private final int maxBytes;
   private final List<Piece> pieces = new ArrayList<>();
@@ -160,7 +161,7 @@ final class Batch {
     out.position(end);
     Check.that(out.position() == headerBytes() + bodyBytes, "batch of another length");
     while (out.position() < length + zeros) {
-      out.put((byte) 0);
+      out.put(ZEROS, 0, Math.min(ZEROS.length, length + zeros - out.position()));
     }
     BatchHeader.seal(out, length, groups.size(), pieces.size(), number, place);
     return out.flip();

@@ -1,6 +1,7 @@
 package io.flotilla.shardkv.group;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.flotilla.internal.v1.DigestStep;
@@ -120,8 +121,13 @@ public final class KvCommandCodec {
       return Optional.empty();
     }
     byte tag = bytes.byteAt(1);
-    ByteString body = bytes.substring(2);
     try {
+      if (ChangeCodec.hasTag(tag)) {
+        CodedInputStream in = bytes.newCodedInput();
+        in.skipRawBytes(HEAD_BYTES);
+        return ChangeCodec.decode(tag, in);
+      }
+      ByteString body = bytes.substring(HEAD_BYTES);
       if (ExpiryCodec.hasTag(tag)) {
         return ExpiryCodec.decode(tag, body);
       }
@@ -143,7 +149,7 @@ public final class KvCommandCodec {
               ? Optional.of(new KvCommand.Digest(step.getRun(), step.getFrom()))
               : Optional.empty();
         }
-        default -> ChangeCodec.decode(tag, body.newCodedInput());
+        default -> Optional.empty();
       };
     } catch (InvalidProtocolBufferException e) {
       return Optional.empty();

@@ -29,17 +29,13 @@ final class Prefetch {
   private final KvStore store;
   private final CommandQueue queue;
   private final Runnable then;
-  private final List<RowKey> rows = new ArrayList<>();
+  private final ArrayList<RowKey> rows = new ArrayList<>();
 
   /** The rows that plain puts replace. Their values are not needed. */
-  private final List<RowKey> replaced = new ArrayList<>();
+  private final ArrayList<RowKey> replaced = new ArrayList<>();
 
   /** Pending read-aheads, plus one for the row fetch. */
   private int missing = 1;
-
-  /** The compiler would drop a read whose result is not stored. */
-  @SuppressWarnings("UnusedVariable")
-  private long touched;
 
   /**
    * @param queue holds the commands until they are applied
@@ -54,11 +50,13 @@ final class Prefetch {
 
   /** Starts the reads for {@code commands}; false if there is nothing to wait for. */
   boolean begin(List<Entry> commands) {
+    // Decoding has its own loop, so that the cache misses on the shards' states overlap.
     List<KvCommand> decoded = new ArrayList<>(commands.size());
     for (Entry command : commands) {
       queue.add(command).ifPresent(decoded::add);
     }
-    touchStates(decoded);
+    rows.ensureCapacity(decoded.size());
+    replaced.ensureCapacity(decoded.size());
     for (KvCommand command : decoded) {
       need(command.bare());
     }
@@ -69,16 +67,6 @@ final class Prefetch {
   boolean begin(Part part) {
     need(part);
     return fetchRows();
-  }
-
-  /** Brings the shards' states into the processor's cache. In a short loop, the misses overlap. */
-  private void touchStates(List<KvCommand> commands) {
-    for (int i = 0; i < commands.size(); i++) {
-      if (commands.get(i) instanceof KvCommand.Mutate operation) {
-        ShardState state = states.get(operation.shard());
-        touched += state.rowEpoch() + state.tally().counter() + state.tally().sessions();
-      }
-    }
   }
 
   private boolean fetchRows() {

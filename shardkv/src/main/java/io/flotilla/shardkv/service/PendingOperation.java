@@ -56,7 +56,8 @@ public final class PendingOperation {
       refusal = outcome.getRefusal().getCode();
     }
     stats.finished(this);
-    caller.answer(outcome.toBuilder().setCall(request.getCall()).build());
+    boolean isNumbered = outcome.getCall() == request.getCall();
+    caller.answer(isNumbered ? outcome : outcome.toBuilder().setCall(request.getCall()).build());
   }
 
   /** Whether the deadline has passed or the client has gone. */

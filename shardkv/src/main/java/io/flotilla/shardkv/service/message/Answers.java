@@ -109,6 +109,6 @@ public final class Answers {
         OperationTable.isWrite(operation) && OperationTable.writeOf(operation).gives(answer)
             ? OperationTable.writeOf(operation)
             : OperationTable.firstThatGives(answer);
-    return write.outcome(answer);
+    return write.outcome(operation.getCall(), answer);
   }
 }

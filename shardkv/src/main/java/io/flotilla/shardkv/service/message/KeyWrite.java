@@ -46,7 +46,9 @@ public record KeyWrite(
     return answer.kind() == done || answer.kind() == notDone;
   }
 
-  Outcome outcome(Answer answer) {
-    return response.set(Outcome.newBuilder(), answer.kind() == done, answer.version()).build();
+  Outcome outcome(long call, Answer answer) {
+    return response
+        .set(Outcome.newBuilder().setCall(call), answer.kind() == done, answer.version())
+        .build();
   }
 }

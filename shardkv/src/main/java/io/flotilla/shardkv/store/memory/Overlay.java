@@ -127,7 +127,7 @@ public final class Overlay {
     }
     for (int i = 0; i < hashes.length; i++) {
       // The compiler would drop a read whose result is not stored.
-      hashes[i] = found[i] == RowPages.NONE ? 0 : pages.touch(found[i]);
+      hashes[i] = found[i] == RowPages.NONE ? 0 : pages.touch(found[i], rows.get(i).kind());
     }
     List<RowKey> unknown = new ArrayList<>();
     for (int i = 0; i < hashes.length; i++) {

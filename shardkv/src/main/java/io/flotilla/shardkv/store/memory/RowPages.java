@@ -143,10 +143,11 @@ final class RowPages {
   }
 
   /** Brings the start of a record into the processor's cache. The result means nothing. */
-  int touch(int address) {
+  int touch(int address, RowKind kind) {
     byte[] page = page(address);
     int sum = 0;
-    for (int offset = 0; offset <= TOUCHED_BYTES; offset += CACHE_LINE_BYTES) {
+    int last = kind == RowKind.DATA ? TOUCHED_BYTES : CACHE_LINE_BYTES;
+    for (int offset = 0; offset <= last; offset += CACHE_LINE_BYTES) {
       sum += page[Math.min(at(address) + offset, page.length - 1)];
     }
     return sum;

@@ -84,7 +84,7 @@ final class RowTable {
 
   /** Estimated bytes on the heap, without the records themselves. */
   long bytes() {
-    return (long) count * Integer.BYTES + (long) ordered.size() * ORDERED_BYTES;
+    return (long) count * Integer.BYTES + (isWalked ? (long) ordered.size() * ORDERED_BYTES : 0);
   }
 
   long rows() {
