@@ -246,6 +246,11 @@ public final class RaftCore {
     }
   }
 
+  /** The bytes of the entries that are committed and not applied. */
+  public long unappliedBytes() {
+    return log.unappliedBytes();
+  }
+
   /** The state machine has applied everything up to {@code position}. */
   public void applied(LogPosition position) {
     log.applied(position);

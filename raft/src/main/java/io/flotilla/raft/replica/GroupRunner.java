@@ -30,6 +30,12 @@ import java.util.function.Consumer;
  */
 public final class GroupRunner<R>
     implements Comparable<GroupRunner<?>>, LogBudget.Member, SnapshotReplica.Owner {
+  /** A follower counts as busy in a turn that brings it this many entries. */
+  private static final int BUSY_ENTRIES = 4;
+
+  /** A busy follower applies its entries when they have this size. */
+  private static final int GATHERED_BYTES = 96 << 10;
+
   private final GroupId id;
   private final RaftCore core;
   private final StateMachine<R> machine;
@@ -48,6 +54,9 @@ public final class GroupRunner<R>
   private long reportedAppliedBytes;
   private boolean isSuspect;
   private boolean isDirty;
+
+  /** Whether a tick has found entries that were not applied since. */
+  private boolean isOverdue;
 
   /**
    * Creates the replica around its core and state machine.
@@ -279,7 +288,8 @@ public final class GroupRunner<R>
     handle.tick();
     stalls.tick(core, applier, snapshots);
     // No event signals that another group's checkpoint has freed memory, so poll.
-    if (core.hasReady() || applier.hasBacklog()) {
+    isOverdue = applier.hasBacklog();
+    if (core.hasReady() || isOverdue) {
       wake();
     }
   }
@@ -353,7 +363,9 @@ public final class GroupRunner<R>
     }
     ready.snapshotsTo().forEach(this::sendSnapshot);
     ready.chunks().forEach(snapshots::onChunk);
-    apply(budget);
+    if (!gathers(ready)) {
+      apply(budget);
+    }
     handle.ended(ready);
     if (ready.statusChanged()) {
       if (!core.status().isLeader()) {
@@ -397,7 +409,23 @@ public final class GroupRunner<R>
     return id.compareTo(other.id);
   }
 
+  /**
+   * Whether a busy follower leaves its committed entries for a later turn. Applied together, they
+   * share the cache misses on the code, and on the state of their shards and sessions. They wait at
+   * most until the next tick.
+   */
+  private boolean gathers(Ready ready) {
+    return ready.entries().size() >= BUSY_ENTRIES
+        && core.unappliedBytes() < GATHERED_BYTES
+        && !isOverdue
+        && !core.isLeader()
+        && !ready.statusChanged()
+        && !core.hasReady()
+        && reads.backlog() == 0;
+  }
+
   private void apply(TurnBudget budget) {
+    isOverdue = false;
     if (applier.applySome(budget)) {
       core.applied(applier.applied());
       checkpoints.maybeStart();
