@@ -1,7 +1,5 @@
 package io.flotilla.raft.host;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.flotilla.raft.core.message.Message.ReadReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,10 +8,12 @@ import io.flotilla.raft.GroupStatus;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.raft.RaftGroup;
 import io.flotilla.raft.ReadResult;
+import io.flotilla.raft.core.message.Message.ReadReply;
 import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
