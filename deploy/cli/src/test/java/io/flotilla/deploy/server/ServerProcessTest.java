@@ -84,6 +84,24 @@ final class ServerProcessTest {
     started("node.count=2").close();
   }
 
+  @Test
+  void certsMakesTheMissingCertificatesOfARaisedCount() throws Exception {
+    Path certs = dir.resolve("certs");
+    CommandResult.run("certs", "ca", "--dir=" + certs).succeeded();
+    CommandResult.run("certs", "node", "1", "127.0.0.1", "--dir=" + certs).succeeded();
+    String first = Files.readString(certs.resolve("node1.crt"));
+
+    CommandResult.run("certs", "node", "1", "127.0.0.1", "--count=2", "--dir=" + certs).succeeded();
+
+    assertThat(certs.resolve("node1.crt")).hasContent(first);
+    started(
+            "node.count=2",
+            "tls.ca=" + certs.resolve("ca.crt"),
+            "tls.cert=" + certs.resolve("node{id}.crt"),
+            "tls.key=" + certs.resolve("node{id}.key"))
+        .close();
+  }
+
   private ServerProcess started(String... more) throws Exception {
     List<String> settings = new ArrayList<>(List.of(more));
     settings.add("node.dir=" + dir.resolve("data"));

@@ -130,7 +130,7 @@ public enum Keys {
       "limits.watch-history",
       Kind.SIZE,
       "32MiB",
-      "The recent changes that a node keeps for watches. At most a sixteenth of the heap is used."),
+      "The recent changes that a process keeps for watches. At most a sixteenth of the heap is used."),
   CHECKPOINT_LOG(
       "limits.checkpoint-log",
       Kind.SIZE,

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param raft how its groups behave
  * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
- * @param watchHistoryBytes memory for the recent changes that watches read
+ * @param watchHistoryBytes its process's memory for the recent changes that watches read
  * @param feedHistory the bounds of the changes that its process keeps on disk
  * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log

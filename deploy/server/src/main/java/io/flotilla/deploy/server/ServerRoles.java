@@ -25,6 +25,9 @@ final class ServerRoles {
   /** The heap size divided by this caps the history for watches. */
   private static final int HISTORY_SHARE = 16;
 
+  /** A node's part of the history must still hold several of the largest changes. */
+  private static final long HISTORY_PART_MIN = 8 << 20;
+
   private ServerRoles() {}
 
   static List<NodeRole> roles(
@@ -56,11 +59,15 @@ final class ServerRoles {
   private static DataRole dataRole(ServerConfig config) {
     int nodes = config.process().nodes().size();
     long heap = Runtime.getRuntime().maxMemory() / nodes;
+    long history =
+        Math.max(
+            config.watchHistoryBytes() / nodes,
+            Math.min(config.watchHistoryBytes(), HISTORY_PART_MIN));
     DataRole role =
         new DataRole(
             MoveSizes.DEFAULT,
             StoreSizes.of(heap / TABLE_SHARE).compressing(config.compresses()),
-            Math.min(config.watchHistoryBytes(), heap / HISTORY_SHARE),
+            Math.min(history, heap / HISTORY_SHARE),
             new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
     role.keepHistory(
         new HistoryLimits(config.feedHistory().bytes() / nodes, config.feedHistory().age()));
