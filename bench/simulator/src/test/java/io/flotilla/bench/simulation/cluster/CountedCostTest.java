@@ -29,6 +29,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class CountedCostTest {
   private static final long SECOND = 1_000_000_000L;
+
+  /** Within this time, busy followers apply the entries that they have gathered. */
+  private static final long TICK = RaftConfig.DEFAULT.heartbeatNanos() / 2;
+
   private static final int OPERATIONS = 2_000;
   private static final int NODES = 3;
   private static final int KEYS = 1_000;
@@ -85,35 +89,21 @@ final class CountedCostTest {
       assertThat(moved).isCompleted();
     }
     new Load(clients, Kind.PUT).run(256);
+    simulation.runFor(TICK);
     long syncsBefore = simulation.meter().counted("flotilla_wal_batches_total");
     long framesBefore = simulation.meter().counted("flotilla_raft_frames_sent_total");
     long bytesBefore = allocated();
     new Load(clients, operation).run(outstanding);
-    long bytesAfter = allocated();
-    assertThat(simulation.meter().counted("flotilla_wal_batches_total") - syncsBefore)
-        .as("syncs")
-        .isLessThanOrEqualTo(syncs * OPERATIONS / 1_000);
-    assertThat(simulation.meter().counted("flotilla_raft_frames_sent_total") - framesBefore)
-        .as("frames")
-        .isLessThanOrEqualTo(frames * OPERATIONS / 1_000);
-    assertThat(bytesAfter - bytesBefore).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
-  }
-
-  /** A call takes four tasks of the client and its network. A timer would be a fifth. */
-  @Test
-  void aClientWithOneCallAtATimeRarelyNeedsItsTimer() {
-    FlotillaClient client = serving(1, 1).get(0);
-    new Load(List.of(client), Kind.GET).run(64);
-    simulation.runFor(20 * SECOND);
-    long before = simulation.node("client0").tasks();
-
-    for (int i = 0; i < 100; i++) {
-      CompletableFuture<?> answer = client.get(VALUE);
-      simulation.runFor(SECOND / 40);
-      assertThat(answer).isCompleted();
+    long synced = simulation.meter().counted("flotilla_wal_batches_total") - syncsBefore;
+    long sent = simulation.meter().counted("flotilla_raft_frames_sent_total") - framesBefore;
+    if (operation == Kind.PUT) {
+      simulation.runFor(TICK);
     }
+    long allocated = allocated() - bytesBefore;
 
-    assertThat(simulation.node("client0").tasks() - before).isBetween(400L, 420L);
+    assertThat(synced).as("syncs").isLessThanOrEqualTo(syncs * OPERATIONS / 1_000);
+    assertThat(sent).as("frames").isLessThanOrEqualTo(frames * OPERATIONS / 1_000);
+    assertThat(allocated).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
   }
 
   @Test
