@@ -200,7 +200,10 @@ final class LostControllerTest {
     rebuild(List.of(1, 2, 3, 4));
     kill(List.of(7));
 
-    scene.await(scene.operator().admin().pin(shard));
+    // The query leads the client past the dead nodes, where a change would time out.
+    AdminClient admin = scene.cluster().client("patient", Duration.ofMinutes(1)).admin();
+    scene.await(admin.query(-1));
+    scene.await(admin.pin(shard));
     assertThat(state().rebuilds()).isEqualTo(2);
   }
 
