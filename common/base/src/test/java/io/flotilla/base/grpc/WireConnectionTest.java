@@ -74,18 +74,22 @@ final class WireConnectionTest {
 
   @Test
   void reconnectOpensAnotherSocket() throws Exception {
-    wire.send(address, FRAME);
-    try (Socket first = proxy.accept();
-        Socket port = peerPort()) {
-      awaitFrameThrough(first, port);
+    List<Socket> sockets = new CopyOnWriteArrayList<>();
+    Thread acceptor = new Thread(() -> forwardAll(sockets));
+    acceptor.setDaemon(true);
+    acceptor.start();
+    awaitFrame();
+    int before = sockets.size();
 
-      wire.reconnect(address);
-      wire.send(address, FRAME);
+    wire.reconnect(address);
 
-      try (Socket second = proxy.accept();
-          Socket again = peerPort()) {
-        awaitFrameThrough(second, again);
-      }
+    for (int tries = 0; sockets.size() == before; tries++) {
+      assertThat(tries).isLessThan(20);
+      awaitFrame();
+    }
+    awaitFrame();
+    for (Socket socket : sockets) {
+      socket.close();
     }
   }
 
@@ -126,9 +130,28 @@ final class WireConnectionTest {
   }
 
   private void awaitFrameThrough(Socket sender, Socket port) throws InterruptedException {
-    frames.drainPermits();
     copy(sender, port);
     copy(port, sender);
+    awaitFrame();
+  }
+
+  /** On a slow machine, a probe may open one more connection. */
+  private void forwardAll(List<Socket> sockets) {
+    try {
+      while (true) {
+        Socket sender = proxy.accept();
+        Socket port = peerPort();
+        sockets.addAll(List.of(sender, port));
+        copy(sender, port);
+        copy(port, sender);
+      }
+    } catch (IOException closed) {
+      // The test is over.
+    }
+  }
+
+  private void awaitFrame() throws InterruptedException {
+    frames.drainPermits();
     for (int tries = 0; !frames.tryAcquire(100, TimeUnit.MILLISECONDS); tries++) {
       assertThat(tries).isLessThan(10 * WAIT_SECONDS);
       wire.send(address, FRAME);

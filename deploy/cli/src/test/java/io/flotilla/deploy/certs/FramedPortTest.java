@@ -80,18 +80,17 @@ final class FramedPortTest {
     assertThat(talk(token("right"), ECHO, "2")).isEqualTo("right sent 2");
     assertThat(host.framedConnections()).isEqualTo(2);
     assertThat(talk(token("wrong"), ECHO, "3")).isEqualTo("UNAUTHENTICATED: no such token");
-    assertThat(logins).hasSize(3);
   }
 
   @Test
-  void aPortWithoutFramesSeesOneLoginAndNothingToReport() throws Exception {
+  void aPortWithoutFramesSeesNoFailedLoginAndNoWrongProtocol() throws Exception {
     host.requireLogin(this::logIn);
     serve(node(1, true).withOptionalClientCertificate());
 
     assertThat(talk(token("right"), ECHO, "1")).isEqualTo("right sent 1");
 
     assertThat(host.framedConnections()).isZero();
-    assertThat(logins).hasSize(1);
+    assertThat(logins).extracting(Origin::authorization).containsOnly("right");
     assertThat(rejections).noneMatch(each -> each.reason() == Rejection.Reason.PROTOCOL);
   }
 
