@@ -57,15 +57,15 @@ final class CountedCostTest {
       textBlock =
           """
           groups, leading nodes, clients, outstanding, operation, syncs of 1000, frames of 1000, bytes of one
-               1,             3,       1,          64,       PUT,            60,             83,        15000
+               1,             3,       1,          64,       PUT,            60,             83,        13500
                1,             3,       1,          64,       GET,             0,             83,         4700
-               8,             2,       1,          64,       PUT,           160,            215,        21000
+               8,             2,       1,          64,       PUT,           160,            215,        18000
                8,             2,       1,          64,       GET,             0,            205,         6400
-              64,             3,       1,         256,       PUT,            62,             90,        21200
+              64,             3,       1,         256,       PUT,            62,             90,        18500
               64,             3,       1,         256,       GET,             0,             98,         6700
-             256,             3,       1,         256,       PUT,            60,             95,        28800
+             256,             3,       1,         256,       PUT,            60,             95,        26000
              256,             3,       1,         256,       GET,             0,             95,        11200
-               4,             3,     100,         100,       PUT,           320,           2880,        44600
+               4,             3,     100,         100,       PUT,           320,           2880,        42000
                4,             3,     100,         100,       GET,             0,            715,        13000
           """)
   void staysWithinItsBounds(
