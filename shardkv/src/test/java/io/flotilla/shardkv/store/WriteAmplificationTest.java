@@ -25,10 +25,11 @@ final class WriteAmplificationTest {
   private final List<SortedFileStore> stores = new ArrayList<>();
   private long index;
 
+  /** A run must be so long that one merge more or less does not decide it. */
   @ParameterizedTest
-  @CsvSource({"512, 1, 1.3", "16384, 3, 3.0", "16384, 8, 4.8"})
-  void overwritesStayWithinTheirBound(int valueBytes, int timesMemory, double bound)
-      throws Exception {
+  @CsvSource({"512, 1, 6, 1.3", "16384, 3, 18, 3.0", "16384, 8, 6, 4.8"})
+  void overwritesStayWithinTheirBound(
+      int valueBytes, int timesMemory, int timesWritten, double bound) throws Exception {
     StoreSeams seams = world.seams(StoreSizes.of(MEMORY_BYTES));
     for (int i = 0; i < STORES; i++) {
       stores.add(SortedFileStore.open(seams, "s" + i));
@@ -41,7 +42,7 @@ final class WriteAmplificationTest {
 
     long before = world.disk().written();
     SplittableRandom random = new SplittableRandom(1);
-    int puts = 6 * MEMORY_BYTES / valueBytes;
+    int puts = timesWritten * MEMORY_BYTES / valueBytes;
     for (int i = 0; i < puts; i++) {
       put(random.nextInt(keys), world.noise(valueBytes));
     }
