@@ -16,10 +16,7 @@ final class Arrivals {
   private int count;
   private List<Segment> ofPage = List.of();
 
-  /**
-   * All changes are listed, and later ones are in a page that lists its segments in {@code
-   * segmentsOfPage}.
-   */
+  /** Begins the next page, after {@link #list}. Its segments are added to the given list. */
   void turnTo(List<Segment> segmentsOfPage) {
     ofPage = segmentsOfPage;
   }
