@@ -106,6 +106,23 @@ final class CountedCostTest {
     assertThat(allocated).as("bytes").isLessThanOrEqualTo(bytes * OPERATIONS);
   }
 
+  /** A call takes four tasks of the client and its network. A timer would be a fifth. */
+  @Test
+  void aClientWithOneCallAtATimeRarelyNeedsItsTimer() {
+    FlotillaClient client = serving(1, 1).get(0);
+    new Load(List.of(client), Kind.GET).run(64);
+    simulation.runFor(20 * SECOND);
+    long before = simulation.node("client0").tasks();
+
+    for (int i = 0; i < 100; i++) {
+      CompletableFuture<?> answer = client.get(VALUE);
+      simulation.runFor(SECOND / 40);
+      assertThat(answer).isCompleted();
+    }
+
+    assertThat(simulation.node("client0").tasks() - before).isBetween(400L, 420L);
+  }
+
   @Test
   void idleGroupsAllocateLittle() {
     serving(256, 0);
