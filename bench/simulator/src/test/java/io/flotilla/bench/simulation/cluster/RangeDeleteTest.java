@@ -44,7 +44,13 @@ final class RangeDeleteTest {
     fill(B, 3_500);
     fill(bytes("plain/"), 100);
     scene.await(client.put(A, A));
-    CompletableFuture<?> move = scene.operator().admin().move(1, LEFT);
+    // The answer is lost if the call has gone to the node that is killed below.
+    CompletableFuture<?> move =
+        scene
+            .operator()
+            .admin()
+            .move(1, LEFT)
+            .exceptionallyCompose(lost -> scene.operator().admin().move(1, LEFT));
 
     CompletableFuture<Long> deleted = client.deleteRange(Range.prefix(B));
     scene.until("a step is applied", () -> world.leaderOf(RIGHT).shard(1).tally().rows() < 3_000);
