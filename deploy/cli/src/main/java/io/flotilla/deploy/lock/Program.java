@@ -1,5 +1,6 @@
 package io.flotilla.deploy.lock;
 
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.view.Reasons;
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
 /** The program that runs under a lock, with the streams of this process. Thread-safe. */
 final class Program {
   private static final String LOCALE = "LC_ALL";
+  private static final int LOOK_MILLIS = 10;
+  private static final int LOOKS_MAX = 1_000;
 
   private final ProcessBuilder builder;
   private Optional<Process> process = Optional.empty();
@@ -73,7 +76,19 @@ final class Program {
         .completeOnTimeout(null, grace.toNanos(), TimeUnit.NANOSECONDS)
         .join();
     Stream.concat(family(program).stream(), family.stream())
-        .forEach(ProcessHandle::destroyForcibly);
+        .filter(ProcessHandle::destroyForcibly)
+        .toList()
+        .forEach(Program::awaitDeath);
+  }
+
+  /**
+   * A killed process still exists until the system has ended it. {@link ProcessHandle#onExit} would
+   * also wait for a zombie, which runs nothing and has no command.
+   */
+  private static void awaitDeath(ProcessHandle killed) {
+    for (int look = 0; look < LOOKS_MAX && killed.info().command().isPresent(); look++) {
+      Await.pause(LOOK_MILLIS);
+    }
   }
 
   private synchronized Optional<ProcessHandle> stop() {
