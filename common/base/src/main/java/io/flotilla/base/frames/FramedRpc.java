@@ -1,5 +1,6 @@
 package io.flotilla.base.frames;
 
+import io.flotilla.base.rpc.ForwardingRpc;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.ByteStream;
 import io.flotilla.base.rpc.Rpc;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
  * Opens the streams of some methods as frames where that works, and leaves all else to gRPC. Such
  * streams must be opened and used on the loop.
  */
-public final class FramedRpc implements Rpc {
+public final class FramedRpc implements ForwardingRpc {
   /** For so long after a fallback, further streams to that address use gRPC at once. */
   private static final long FALLBACK_NANOS = 60_000_000_000L;
 
@@ -56,15 +57,8 @@ public final class FramedRpc implements Rpc {
   }
 
   @Override
-  public void ask(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    grpc.ask(address, method, request, timeoutNanos, reply);
-  }
-
-  @Override
-  public void askWhenConnected(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    grpc.askWhenConnected(address, method, request, timeoutNanos, reply);
+  public Rpc inner() {
+    return grpc;
   }
 
   @Override

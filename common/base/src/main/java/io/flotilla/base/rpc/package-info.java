@@ -4,6 +4,7 @@
  *
  * <pre>
  * Rpc, RpcStream                call another process; a stream of frames
+ * ├ ForwardingRpc               changes only how streams are opened
  * ├ Replies                     a caller's callbacks and futures
  * ├ Backoff                     delays between attempts
  * └ GroupCalls, Leaders         find and call the leader of a group

@@ -70,19 +70,15 @@ public final class ServerNode implements AutoCloseable {
   private final SharedDisks disks;
   private final Consumer<String> onDeath;
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final MethodRouter router;
   private final PrometheusMeter meter = new PrometheusMeter(registry);
-  private final LocalUsers users;
-  private final Logins logins;
   private final CompletableFuture<String> accepted = new CompletableFuture<>();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final Monitoring monitoring;
   private final EventLog events;
   private final SecurityWatch security;
   private final NetworkLoop loop;
-  private final GrpcServerHost clientPort;
+  private final ClientPorts clients;
   private final LateWire wire;
-  private final RedisPorts redis;
   private Optional<Node> running = Optional.empty();
   private boolean isClosed;
   private volatile boolean isServing;
@@ -115,39 +111,9 @@ public final class ServerNode implements AutoCloseable {
     this.events = monitoring.events();
     this.security = open(new SecurityWatch(config, tls, meter, events));
     this.loop = open(new NetworkLoop(nameOf("loop"), this::fatal));
-    this.users = new LocalUsers(loop, config.users());
-    Logins unaudited =
-        new Authenticator(
-            loop,
-            users,
-            new PasswordChecks(loop, loop("passwords"), Secrets::matches, config.users()),
-            new RequestRates(loop, meter, config.users()),
-            System::currentTimeMillis,
-            meter);
-    this.logins =
-        new AuditedLogins(
-            unaudited, name -> users.table().find(name).isPresent(), security.audit());
-    this.redis = new RedisPorts(config.redis(), logins);
-    AccessGuard guard =
-        new AccessGuard(
-            loop,
-            new MethodRights(
-                new RequestRates(loop, meter, config.users()),
-                new KeyRights(OperationRights::admit, OperationRights::checkKeys)));
-    users.onChange(guard::recheck);
-    this.router = new MethodRouter(guard);
-    router.bind(
-        MethodRights.SELF,
-        (call, reply) -> reply.answer(users.table().listing(call.access().name()).toByteString()));
-    this.clientPort =
-        new GrpcServerHost(
-            config.listen().client().host(),
-            config.listen().client().port(),
-            RpcLimits.DEFAULT,
-            loop);
-    // Load balancers and gRPC clients use the health service to avoid a node, as others use
-    // /readyz.
-    monitoring.onReadiness(clientPort::serving);
+    this.clients = new ClientPorts(config, loop, loop("passwords"), meter, security);
+    // Load balancers and gRPC clients use the health service as others use /readyz.
+    monitoring.onReadiness(clients.grpc::serving);
     this.wire = new LateWire(config.listen().peer(), loop, this::fatal);
   }
 
@@ -187,7 +153,7 @@ public final class ServerNode implements AutoCloseable {
   /** Opens the admin port of the process. It closes with this node, which closes if this fails. */
   synchronized void openAdmin(PrometheusRegistry metrics, AdminPort.Health health)
       throws IOException {
-    AdminLogin login = new AdminLogin(tls, logins, this::areUsersCurrent);
+    AdminLogin login = clients.adminLogin(tls);
     AdminPort.Protection protection =
         new AdminPort.Protection(tls, security.guard("admin"), login, config.adminHosts());
     try {
@@ -211,15 +177,15 @@ public final class ServerNode implements AutoCloseable {
     }
     isClosed = true;
     monitoring.notServing("stopping");
-    redis.close();
+    clients.redis.close();
     if (isServing) {
       events.info(Kind.NODE, "node %d is stopping", config.node());
-      running.ifPresent(node -> stop(redis::drain));
+      running.ifPresent(node -> stop(clients.redis::drain));
     }
     isServing = false;
     running.ifPresent(node -> stop(node::retire));
     running = Optional.empty();
-    closeQuietly(clientPort);
+    closeQuietly(clients.grpc);
     closeQuietly(wire);
     for (int i = opened.size() - 1; i >= 0; i--) {
       closeQuietly(opened.get(i));
@@ -231,7 +197,7 @@ public final class ServerNode implements AutoCloseable {
   /** Stops without transferring leaderships or finishing calls, so the others see a crash. */
   public synchronized void kill() {
     monitoring.killed();
-    clientPort.kill();
+    clients.grpc.kill();
     running.ifPresent(
         node ->
             stop(
@@ -286,7 +252,7 @@ public final class ServerNode implements AutoCloseable {
             new LoopPool(loop("reads"), readers()),
             disk,
             open(new GrpcRpc(RpcLimits.DEFAULT, loop, tls)).withFrames(ClientSeams.BATCH),
-            router,
+            clients.router,
             wire,
             new SplittableRandom(new SecureRandom().nextLong()),
             meter);
@@ -308,7 +274,7 @@ public final class ServerNode implements AutoCloseable {
             .withQuota(
                 new DiskQuota(config.dir().toAbsolutePath().toString(), DiskQuota.MARGIN_BYTES));
     Node node =
-        new Node(seams, told, ServerRoles.roles(config, monitoring, users, redis), new Listener());
+        new Node(seams, told, ServerRoles.roles(config, monitoring, clients.users, clients.redis), new Listener());
     running = Optional.of(node);
     node.start();
   }
@@ -316,33 +282,18 @@ public final class ServerNode implements AutoCloseable {
   private void openPorts() throws IOException {
     security.start(loop, registry, isNew);
     wire.open(tls, security.guard("peer"));
-    clientPort.limit(security.guard("client"));
-    PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
-    clientPort.limit(budget);
-    clientPort.acceptFrames(ClientSeams.BATCH);
     SystemMetrics.gauge(
         registry,
         "flotilla_port_framed_connections",
         "Open connections of clients and peers that carry plain frames instead of gRPC.",
-        () -> clientPort.framedConnections() + wire.framedConnections());
-    clientPort.requireLogin(logins);
-    clientPort.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
-    router.connect(clientPort, new AuditedCalls(security.audit()));
-    if (config.listen().hasReflection()) {
-      clientPort.reflect();
-    }
-    clientPort.open();
-    redis.open(loop, tls, security, budget);
+        () -> clients.grpc.framedConnections() + wire.framedConnections());
+    clients.open(tls, registry);
     LOG.info(
         "node {} listens: clients {}, peers {}, admin {}",
         config.node(),
         config.listen().client(),
         config.listen().peer(),
         config.listen().admin());
-  }
-
-  private CompletableFuture<Boolean> areUsersCurrent() {
-    return CompletableFuture.supplyAsync(() -> users.checkCurrent().isEmpty(), loop::execute);
   }
 
   private List<ThreadEventLoop> readers() {
@@ -405,7 +356,7 @@ public final class ServerNode implements AutoCloseable {
     @Override
     public void waiting() {
       isNew = true;
-      users.assumeNoUsers();
+      clients.users.assumeNoUsers();
       monitoring.notServing("not initialized: it waits for flotilla init, or for its cluster");
       LOG.info("node {} belongs to no cluster yet and waits to be initialized", config.node());
       accepted.complete("");
@@ -428,7 +379,7 @@ public final class ServerNode implements AutoCloseable {
     private void warnWithoutUsers() {
       if (config.requiresTls()
           && !config.listen().client().isLoopback()
-          && users.table().isEmpty()) {
+          && clients.users.table().isEmpty()) {
         noticed(
             "node "
                 + config.node()

@@ -90,21 +90,7 @@ final class Session implements DataSession {
     if (keys.size() <= TransactionLimits.KEYS_MAX) {
       Mode mode = keys.size() == 1 ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
       boolean mayOverlap = Shortcuts.isIncrement(rule) && order.isIdle(keys.get(0));
-      add(
-          mode,
-          keys,
-          done,
-          reply ->
-              queues.add(
-                  new Job(
-                      rule,
-                      request,
-                      keys,
-                      store.newDeadlineNanos(),
-                      mayOverlap,
-                      Optional.empty(),
-                      memory,
-                      reply)));
+      add(mode, keys, done, job(rule, request, keys, mayOverlap, Optional.empty()));
     } else if (ManyKeys.serves(rule.command())) {
       add(
           Mode.ALONE,
@@ -182,17 +168,27 @@ final class Session implements DataSession {
         Mode.AFTER_ITS_KEYS,
         keys,
         completed,
-        reply ->
-            queues.add(
-                new Job(
-                    rule,
-                    request,
-                    keys,
-                    store.newDeadlineNanos(),
-                    /* mayOverlap= */ false,
-                    Optional.of(guards).filter(WatchedKeys::hasAbsentKeys),
-                    memory,
-                    reply)));
+        job(rule, request, keys, /* mayOverlap= */ false, Optional.of(guards)));
+  }
+
+  /** The deadline and the absent keys are taken when the job starts, after any earlier WATCH. */
+  private Consumer<Consumer<Reply>> job(
+      Rule rule,
+      Request request,
+      List<ByteString> keys,
+      boolean mayOverlap,
+      Optional<WatchedKeys> guards) {
+    return reply ->
+        queues.add(
+            new Job(
+                rule,
+                request,
+                keys,
+                store.newDeadlineNanos(),
+                mayOverlap,
+                guards.filter(WatchedKeys::hasAbsentKeys),
+                memory,
+                reply));
   }
 
   private Reply forget() {

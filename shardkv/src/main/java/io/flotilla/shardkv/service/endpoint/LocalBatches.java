@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.service.endpoint;
 
+import io.flotilla.base.rpc.ForwardingRpc;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
@@ -9,25 +10,13 @@ import io.flotilla.base.rpc.StreamHandler;
 
 /**
  * The network of a client that runs on a node's loop. Its batches for that node need no socket, and
- * everything else goes to {@code network}. Owned by the loop.
+ * everything else goes to {@code inner}. Owned by the loop.
  */
-record LocalBatches(Rpc network, String self, StreamHandler batches) implements Rpc {
-  @Override
-  public void ask(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    network.ask(address, method, request, timeoutNanos, reply);
-  }
-
-  @Override
-  public void askWhenConnected(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    network.askWhenConnected(address, method, request, timeoutNanos, reply);
-  }
-
+record LocalBatches(Rpc inner, String self, StreamHandler batches) implements ForwardingRpc {
   @Override
   public RpcStream open(String address, String method, RpcStream.Listener listener) {
     if (!address.equals(self) || !method.equals(KvService.BATCH)) {
-      return network.open(address, method, listener);
+      return inner.open(address, method, listener);
     }
     return new End(batches.accept(new End(listener)));
   }

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.base.rpc.ForwardingRpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Rpc;
@@ -10,27 +11,15 @@ import io.flotilla.v1.Operation;
 import java.util.function.Consumer;
 
 /** Passes each batched operation of a client to an interceptor, which may change or delay it. */
-public record InterceptedRpc(Rpc rpc, Interceptor interceptor) implements Rpc {
+public record InterceptedRpc(Rpc inner, Interceptor interceptor) implements ForwardingRpc {
   /** Calls {@code send} once, now or later. */
   public interface Interceptor {
     void intercept(Operation operation, Consumer<Operation> send);
   }
 
   @Override
-  public void ask(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    rpc.ask(address, method, request, timeoutNanos, reply);
-  }
-
-  @Override
-  public void askWhenConnected(
-      String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
-    rpc.askWhenConnected(address, method, request, timeoutNanos, reply);
-  }
-
-  @Override
   public RpcStream open(String address, String method, RpcStream.Listener listener) {
-    RpcStream stream = rpc.open(address, method, listener);
+    RpcStream stream = inner.open(address, method, listener);
     return method.equals("flotilla.v1.Kv/Batch") ? new Batches(stream, interceptor) : stream;
   }
 

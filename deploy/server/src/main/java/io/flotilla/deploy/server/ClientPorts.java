@@ -1,0 +1,137 @@
+package io.flotilla.deploy.server;
+
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.GrpcServerHost;
+import io.flotilla.base.grpc.NetworkLoop;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.port.PortBudget;
+import io.flotilla.base.rpc.Logins;
+import io.flotilla.base.runtime.DiskException;
+import io.flotilla.base.runtime.FileDisk;
+import io.flotilla.base.runtime.LoopPool;
+import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.tls.Tls;
+import io.flotilla.client.ClientSeams;
+import io.flotilla.client.Secrets;
+import io.flotilla.deploy.audit.AuditedCalls;
+import io.flotilla.deploy.audit.AuditedLogins;
+import io.flotilla.deploy.config.ServerConfig;
+import io.flotilla.deploy.events.Event.Kind;
+import io.flotilla.deploy.events.EventLog;
+import io.flotilla.deploy.health.MonitorClient;
+import io.flotilla.deploy.health.NodeReports;
+import io.flotilla.raft.host.DiskQuota;
+import io.flotilla.raft.host.Node;
+import io.flotilla.raft.host.NodeConfig;
+import io.flotilla.raft.host.NodeListener;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.raft.wal.WalConfig;
+import io.flotilla.shardctrler.access.AccessGuard;
+import io.flotilla.shardctrler.access.KeyRights;
+import io.flotilla.shardctrler.access.MethodRights;
+import io.flotilla.shardctrler.users.Authenticator;
+import io.flotilla.shardctrler.users.LocalUsers;
+import io.flotilla.shardctrler.users.PasswordChecks;
+import io.flotilla.shardctrler.users.RequestRates;
+import io.flotilla.shardkv.service.message.OperationRights;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.Meter;
+
+/**
+ * The ports on which a node serves clients, with the logins and rights that they share. The thread
+ * that starts the node owns it.
+ */
+final class ClientPorts {
+  final LocalUsers users;
+  final Logins logins;
+  final MethodRouter router;
+  final GrpcServerHost grpc;
+  final RedisPorts redis;
+
+  private final ServerConfig config;
+  private final NetworkLoop loop;
+  private final SecurityWatch security;
+
+  /**
+   * @param passwords the loop that checks passwords, which is slow on purpose
+   */
+  ClientPorts(
+      ServerConfig config,
+      NetworkLoop loop,
+      EventLoop passwords,
+      Meter meter,
+      SecurityWatch security) {
+    this.config = config;
+    this.loop = loop;
+    this.security = security;
+    this.users = new LocalUsers(loop, config.users());
+    Logins unaudited =
+        new Authenticator(
+            loop,
+            users,
+            new PasswordChecks(loop, passwords, Secrets::matches, config.users()),
+            new RequestRates(loop, meter, config.users()),
+            System::currentTimeMillis,
+            meter);
+    this.logins =
+        new AuditedLogins(
+            unaudited, name -> users.table().find(name).isPresent(), security.audit());
+    this.redis = new RedisPorts(config.redis(), logins);
+    AccessGuard guard =
+        new AccessGuard(
+            loop,
+            new MethodRights(
+                new RequestRates(loop, meter, config.users()),
+                new KeyRights(OperationRights::admit, OperationRights::checkKeys)));
+    users.onChange(guard::recheck);
+    this.router = new MethodRouter(guard);
+    router.bind(
+        MethodRights.SELF,
+        (call, reply) -> reply.answer(users.table().listing(call.access().name()).toByteString()));
+    this.grpc =
+        new GrpcServerHost(
+            config.listen().client().host(),
+            config.listen().client().port(),
+            RpcLimits.DEFAULT,
+            loop);
+  }
+
+  void open(Tls tls, PrometheusRegistry registry) throws IOException {
+    grpc.limit(security.guard("client"));
+    PortBudget budget = ClientBudget.start(loop, registry, config.process().nodes().size());
+    grpc.limit(budget);
+    grpc.acceptFrames(ClientSeams.BATCH);
+    grpc.requireLogin(logins);
+    grpc.secure(tls.withOptionalClientCertificate(), NodeCalls.reserved());
+    router.connect(grpc, new AuditedCalls(security.audit()));
+    if (config.listen().hasReflection()) {
+      grpc.reflect();
+    }
+    grpc.open();
+    redis.open(loop, tls, security, budget);
+  }
+
+  /** The login of the admin port, which has the same users. */
+  AdminLogin adminLogin(Tls tls) {
+    return new AdminLogin(
+        tls,
+        logins,
+        () -> CompletableFuture.supplyAsync(() -> users.checkCurrent().isEmpty(), loop::execute));
+  }
+}
