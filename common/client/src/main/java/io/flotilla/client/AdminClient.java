@@ -238,8 +238,9 @@ public final class AdminClient {
         ChangeResponse::parseFrom);
   }
 
-  /** Gives all later moves an epoch above {@code epoch}. Not for applications. */
-  public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
+  /** Gives all later moves an epoch above {@code epoch}. */
+  @Internal
+public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
     RaiseEpochsRequest request = RaiseEpochsRequest.newBuilder().setAbove(epoch).build();
     return start("flotilla.v1.Controller/RaiseEpochs", request, ChangeResponse::parseFrom, true);
   }

@@ -189,9 +189,9 @@ public final class FlotillaClient implements KeyValueStore {
 
   /**
    * Whether the history shows that {@code key} has not changed between two positions of its shard.
-   * Not for applications.
    */
-  public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
+  @Internal
+public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
     return new ChangeCheck(core.watchers, key, after, upTo, options.deadlineNanos()).start();
   }
 
@@ -213,9 +213,10 @@ public final class FlotillaClient implements KeyValueStore {
 
   /**
    * A transaction with writes that has one more condition. {@code check} starts on the loop while
-   * all keys are locked, once for each try. Not for applications.
+   * all keys are locked, once for each try.
    */
-  public CompletableFuture<TransactionResult> transactIf(
+  @Internal
+public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
     return core.transactions.transact(options, transaction.request(), Optional.of(check));
   }
@@ -297,9 +298,10 @@ public final class FlotillaClient implements KeyValueStore {
 
   /**
    * Opens a view for {@code flotilla ctl backup}. It needs the backup right, and the views of
-   * applications cannot take its place on the nodes. Not for applications.
+   * applications cannot take its place on the nodes.
    */
-  public CompletableFuture<BackupView> backupView() {
+  @Internal
+public CompletableFuture<BackupView> backupView() {
     return options.deliver(
         core.views.open(
             new PinRequest("", /* isBackup= */ true),
@@ -330,8 +332,9 @@ public final class FlotillaClient implements KeyValueStore {
     return core.replicas;
   }
 
-  /** Makes a restore or a mirror the only writer of the cluster. Not for applications. */
-  public Reservations reservations() {
+  /** Makes a restore or a mirror the only writer of the cluster. */
+  @Internal
+public Reservations reservations() {
     CallOptions parts = options.forParts();
     return new Reservations(
         (slot, request) -> core.keys.call(parts, slot, () -> request, outcome -> outcome),

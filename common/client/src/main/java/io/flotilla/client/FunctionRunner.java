@@ -17,12 +17,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs the functions of {@link KeyValueStore#atomically} with the deadline, back-off and executor
- * of one store. Not for applications.
+ * of one store.
  *
  * <p>A wrapper may forward nothing but the abstract methods. So it is asked for the runner in a
  * {@link KeyValueStore#call}, whose result it passes on whatever its type. To a store that does not
  * know this question, it is a harmless read.
  */
+@Internal
 public abstract class FunctionRunner {
   private static final ByteString KEY = ByteString.copyFromUtf8("atomically");
 

@@ -1,5 +1,6 @@
 package io.flotilla.client.coordination;
 
+import io.flotilla.client.Internal;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
@@ -32,11 +33,10 @@ public final class Coordination {
   private final Duration ttl;
 
   /**
-   * Public for other client implementations and for test fakes.
-   *
    * @param store must not refuse calls for the application's load, or that load would end leases
    */
-  public Coordination(KeyValueStore store, Tasks tasks) {
+  @Internal
+public Coordination(KeyValueStore store, Tasks tasks) {
     this(store, tasks, TTL_DEFAULT);
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.client.watch;
 
+import io.flotilla.client.Internal;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
@@ -56,8 +57,9 @@ public final class WatchToken {
     return Arrays.copyOfRange(flat().positions, from, from + count);
   }
 
-  /** Whether a change came before this token of a scan. Not for applications. */
-  public boolean includes(ByteString key, long version) {
+  /** Whether a change came before this token of a scan. */
+  @Internal
+public boolean includes(ByteString key, long version) {
     long[] positions = base.positions;
     return version <= positions[KeySlot.shard(key, positions.length)];
   }

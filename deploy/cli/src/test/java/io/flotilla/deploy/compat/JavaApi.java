@@ -1,5 +1,6 @@
 package io.flotilla.deploy.compat;
 
+import java.lang.reflect.AnnotatedElement;
 import com.google.common.reflect.ClassPath;
 import com.google.common.reflect.TypeToken;
 import java.io.IOException;
@@ -16,11 +17,12 @@ final class JavaApi {
   private static final List<String> PACKAGES =
       List.of(
           "io.flotilla.client",
+          "io.flotilla.client.blocking",
           "io.flotilla.base.shard",
           "io.flotilla.raft",
           "io.flotilla.raft.host");
 
-  /** The types of watches, and what else the example of docs/understand/raft.md needs. */
+  /** The client's types in other packages, and what the example of docs/understand/raft.md needs. */
   private static final List<String> TYPES =
       List.of(
           "io.flotilla.base.Meter",
@@ -28,6 +30,15 @@ final class JavaApi {
           "io.flotilla.base.runtime.DiskException",
           "io.flotilla.base.runtime.DiskFile",
           "io.flotilla.base.runtime.EventLoop",
+          "io.flotilla.client.coordination.Coordination",
+          "io.flotilla.client.coordination.HeldLock",
+          "io.flotilla.client.coordination.KeptLease",
+          "io.flotilla.client.coordination.PrefixCache",
+          "io.flotilla.client.cut.Cut",
+          "io.flotilla.client.feed.Feed",
+          "io.flotilla.client.feed.FeedChange",
+          "io.flotilla.client.feed.FeedEvent",
+          "io.flotilla.client.feed.FeedSpec",
           "io.flotilla.client.watch.KeyChange",
           "io.flotilla.client.watch.Watch",
           "io.flotilla.client.watch.WatchSpec",
@@ -47,7 +58,7 @@ final class JavaApi {
   }
 
   private static void add(Class<?> type, SortedSet<String> lines) {
-    if (Modifier.isPublic(type.getModifiers())) {
+    if (Modifier.isPublic(type.getModifiers()) && isPromised(type)) {
       Stream.concat(shape(type), members(type)).forEach(each -> lines.add(line(type, each)));
       Arrays.stream(type.getDeclaredClasses()).forEach(inner -> add(inner, lines));
     }
@@ -75,10 +86,10 @@ final class JavaApi {
 
   private static Stream<String> members(Class<?> type) {
     return Stream.of(
-            Arrays.stream(type.getConstructors())
+            Arrays.stream(type.getConstructors()).filter(JavaApi::isPromised)
                 .map(each -> each.toGenericString().replace(type.getName() + "(", "new(")),
             Arrays.stream(type.getFields()).map(each -> each.toGenericString()),
-            methods(type).filter(JavaApi::isOwn).flatMap(JavaApi::signatures))
+            methods(type).filter(JavaApi::isOwn).filter(JavaApi::isPromised).flatMap(JavaApi::signatures))
         .flatMap(each -> each);
   }
 
@@ -97,6 +108,12 @@ final class JavaApi {
     String name = method.getName() + "(";
     return Stream.of(
         declared, declared.replace(method.getDeclaringClass().getName() + "." + name, name));
+  }
+
+  /** Compares the name, because this class also runs on releases without the annotation. */
+  private static boolean isPromised(AnnotatedElement element) {
+    return Arrays.stream(element.getAnnotations())
+        .noneMatch(each -> each.annotationType().getName().equals("io.flotilla.client.Internal"));
   }
 
   private static boolean isOwn(Method method) {
