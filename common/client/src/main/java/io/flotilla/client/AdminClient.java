@@ -240,7 +240,7 @@ public final class AdminClient {
 
   /** Gives all later moves an epoch above {@code epoch}. */
   @Internal
-public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
+  public CompletableFuture<ChangeResponse> raiseEpochs(long epoch) {
     RaiseEpochsRequest request = RaiseEpochsRequest.newBuilder().setAbove(epoch).build();
     return start("flotilla.v1.Controller/RaiseEpochs", request, ChangeResponse::parseFrom, true);
   }

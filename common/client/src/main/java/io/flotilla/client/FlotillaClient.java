@@ -191,7 +191,7 @@ public final class FlotillaClient implements KeyValueStore {
    * Whether the history shows that {@code key} has not changed between two positions of its shard.
    */
   @Internal
-public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
+  public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long upTo) {
     return new ChangeCheck(core.watchers, key, after, upTo, options.deadlineNanos()).start();
   }
 
@@ -216,7 +216,7 @@ public CompletableFuture<Boolean> isUnchanged(ByteString key, long after, long u
    * all keys are locked, once for each try.
    */
   @Internal
-public CompletableFuture<TransactionResult> transactIf(
+  public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
     return core.transactions.transact(options, transaction.request(), Optional.of(check));
   }
@@ -301,7 +301,7 @@ public CompletableFuture<TransactionResult> transactIf(
    * applications cannot take its place on the nodes.
    */
   @Internal
-public CompletableFuture<BackupView> backupView() {
+  public CompletableFuture<BackupView> backupView() {
     return options.deliver(
         core.views.open(
             new PinRequest("", /* isBackup= */ true),
@@ -334,7 +334,7 @@ public CompletableFuture<BackupView> backupView() {
 
   /** Makes a restore or a mirror the only writer of the cluster. */
   @Internal
-public Reservations reservations() {
+  public Reservations reservations() {
     CallOptions parts = options.forParts();
     return new Reservations(
         (slot, request) -> core.keys.call(parts, slot, () -> request, outcome -> outcome),

@@ -11,6 +11,7 @@ import io.flotilla.raft.StateMachine;
 import io.flotilla.shardkv.store.SortedFileStore;
 import io.flotilla.shardkv.store.StoreSeams;
 import io.flotilla.shardkv.store.StoreSizes;
+import io.flotilla.shardkv.store.memory.TableMemory;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -58,8 +59,24 @@ final class FiledStore implements AutoCloseable {
   private SortedFileStore open() throws Exception {
     InlineLoop loop = new InlineLoop();
     FileDisk disk = FileDisk.open(scratch.directory());
-    // No memory for rows that are in files too.
+    StoreSizes sizes = StoreSizes.DEFAULT.compressing(true);
+    StoreSeams seams = new StoreSeams(disk, loop, loop, loop, sizes, Meter.NONE);
+    // Filters and blocks have a server's memory, but rows that are in files too have none.
     return SortedFileStore.open(
-        new StoreSeams(disk, loop, loop, loop, StoreSizes.of(1), Meter.NONE), "group");
+        new StoreSeams(
+            disk,
+            loop,
+            loop,
+            loop,
+            sizes,
+            new TableMemory(1),
+            seams.backlog(),
+            seams.space(),
+            seams.mapped(),
+            seams.cache(),
+            seams.turns(),
+            seams.level(),
+            Meter.NONE),
+        "group");
   }
 }

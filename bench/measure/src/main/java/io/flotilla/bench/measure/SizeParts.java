@@ -1,7 +1,6 @@
 package io.flotilla.bench.measure;
 
 import io.flotilla.bench.load.LoadConfig;
-import io.flotilla.bench.load.Workload;
 import io.flotilla.bench.page.Axis;
 import io.flotilla.bench.page.Figure;
 import java.util.ArrayList;
@@ -30,7 +29,6 @@ final class SizeParts {
         groups -> {
           cluster.resize(groups);
           cluster.spreadLeaders();
-          lab.driver.once(cluster.store, Load.of(Workload.MIXED, 256), 2);
           return Load.PUT_MANY;
         };
     series(lab, section, "groups", lab.isSmoke ? List.of(6, 8) : List.of(16, 64, 256), resize);
@@ -40,21 +38,15 @@ final class SizeParts {
 
   static void data(Lab lab, Section section) throws Exception {
     warm(lab);
-    Step keys = count -> filled(lab, count, LoadConfig.VALUE_BYTES_DEFAULT);
+    Step keys = count -> Load.PUT_MANY.over(count, LoadConfig.VALUE_BYTES_DEFAULT);
     series(lab, section, "keys", List.of(100_000, 1_000_000), keys);
-    Step values = bytes -> filled(lab, lab.sized(LARGE_VALUES), bytes);
+    Step values = bytes -> Load.PUT_MANY.over(lab.sized(LARGE_VALUES), bytes);
     series(lab, section, "value bytes", List.of(1 << 10, 8 << 10, 64 << 10), values);
   }
 
   private static Cluster warm(Lab lab) throws Exception {
     lab.driver.warm(lab.cluster().store, List.of(Load.PUT_MANY, Load.GET_MANY));
     return lab.cluster();
-  }
-
-  private static Load filled(Lab lab, int keys, int valueBytes) throws Exception {
-    Load load = Load.PUT_MANY.over(keys, valueBytes);
-    lab.driver.preload(lab.cluster().store, load);
-    return load;
   }
 
   private static void series(Lab lab, Section section, String name, List<Integer> sizes, Step step)
@@ -67,6 +59,8 @@ final class SizeParts {
       Text.say("%s: %,d", name, size);
       Load load = step.prepare(size);
       Load reads = Load.GET_MANY.over(load.keys(), load.valueBytes());
+      // Each size takes the servers down new paths, which are not compiled yet.
+      lab.driver.warm(store, List.of(load, reads));
       Turns put = lab.driver.once(store, load, PUT_SECONDS_A_ROUND * lab.rounds);
       Turns get = lab.driver.once(store, reads, GET_SECONDS_A_ROUND * lab.rounds);
       Results.addRow(table, size, put, get);

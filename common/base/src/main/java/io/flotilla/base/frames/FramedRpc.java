@@ -1,11 +1,9 @@
 package io.flotilla.base.frames;
 
-import io.flotilla.base.rpc.ForwardingRpc;
-import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.ByteStream;
+import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.flotilla.client.coordination;
 
-import io.flotilla.client.Internal;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.handoff.Futures;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public final class Coordination {
    * @param store must not refuse calls for the application's load, or that load would end leases
    */
   @Internal
-public Coordination(KeyValueStore store, Tasks tasks) {
+  public Coordination(KeyValueStore store, Tasks tasks) {
     this(store, tasks, TTL_DEFAULT);
   }
 

@@ -1,9 +1,9 @@
 package io.flotilla.client.watch;
 
-import io.flotilla.client.Internal;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -59,7 +59,7 @@ public final class WatchToken {
 
   /** Whether a change came before this token of a scan. */
   @Internal
-public boolean includes(ByteString key, long version) {
+  public boolean includes(ByteString key, long version) {
     long[] positions = base.positions;
     return version <= positions[KeySlot.shard(key, positions.length)];
   }

@@ -1,9 +1,9 @@
 package io.flotilla.deploy.compat;
 
-import java.lang.reflect.AnnotatedElement;
 import com.google.common.reflect.ClassPath;
 import com.google.common.reflect.TypeToken;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -22,7 +22,9 @@ final class JavaApi {
           "io.flotilla.raft",
           "io.flotilla.raft.host");
 
-  /** The client's types in other packages, and what the example of docs/understand/raft.md needs. */
+  /**
+   * The client's types in other packages, and what the example of docs/understand/raft.md needs.
+   */
   private static final List<String> TYPES =
       List.of(
           "io.flotilla.base.Meter",
@@ -86,10 +88,14 @@ final class JavaApi {
 
   private static Stream<String> members(Class<?> type) {
     return Stream.of(
-            Arrays.stream(type.getConstructors()).filter(JavaApi::isPromised)
+            Arrays.stream(type.getConstructors())
+                .filter(JavaApi::isPromised)
                 .map(each -> each.toGenericString().replace(type.getName() + "(", "new(")),
             Arrays.stream(type.getFields()).map(each -> each.toGenericString()),
-            methods(type).filter(JavaApi::isOwn).filter(JavaApi::isPromised).flatMap(JavaApi::signatures))
+            methods(type)
+                .filter(JavaApi::isOwn)
+                .filter(JavaApi::isPromised)
+                .flatMap(JavaApi::signatures))
         .flatMap(each -> each);
   }
 

@@ -1,31 +1,18 @@
 package io.flotilla.deploy.server;
 
-import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.Meter;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
 import io.flotilla.base.port.PortBudget;
 import io.flotilla.base.rpc.Logins;
-import io.flotilla.base.runtime.DiskException;
-import io.flotilla.base.runtime.FileDisk;
-import io.flotilla.base.runtime.LoopPool;
-import io.flotilla.base.runtime.ThreadEventLoop;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientSeams;
 import io.flotilla.client.Secrets;
 import io.flotilla.deploy.audit.AuditedCalls;
 import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
-import io.flotilla.deploy.events.Event.Kind;
-import io.flotilla.deploy.events.EventLog;
-import io.flotilla.deploy.health.MonitorClient;
-import io.flotilla.deploy.health.NodeReports;
-import io.flotilla.raft.host.DiskQuota;
-import io.flotilla.raft.host.Node;
-import io.flotilla.raft.host.NodeConfig;
-import io.flotilla.raft.host.NodeListener;
-import io.flotilla.raft.host.Seams;
-import io.flotilla.raft.wal.WalConfig;
 import io.flotilla.shardctrler.access.AccessGuard;
 import io.flotilla.shardctrler.access.KeyRights;
 import io.flotilla.shardctrler.access.MethodRights;
@@ -36,22 +23,7 @@ import io.flotilla.shardctrler.users.RequestRates;
 import io.flotilla.shardkv.service.message.OperationRights;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.Meter;
 
 /**
  * The ports on which a node serves clients, with the logins and rights that they share. The thread

@@ -1,20 +1,14 @@
 package io.flotilla.deploy.server;
 
 import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.grpc.NetworkLoop;
 import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.port.PortBudget;
-import io.flotilla.base.rpc.Logins;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.FileDisk;
 import io.flotilla.base.runtime.LoopPool;
 import io.flotilla.base.runtime.ThreadEventLoop;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.client.ClientSeams;
-import io.flotilla.client.Secrets;
-import io.flotilla.deploy.audit.AuditedCalls;
-import io.flotilla.deploy.audit.AuditedLogins;
 import io.flotilla.deploy.config.ServerConfig;
 import io.flotilla.deploy.events.Event.Kind;
 import io.flotilla.deploy.events.EventLog;
@@ -26,14 +20,6 @@ import io.flotilla.raft.host.NodeConfig;
 import io.flotilla.raft.host.NodeListener;
 import io.flotilla.raft.host.Seams;
 import io.flotilla.raft.wal.WalConfig;
-import io.flotilla.shardctrler.access.AccessGuard;
-import io.flotilla.shardctrler.access.KeyRights;
-import io.flotilla.shardctrler.access.MethodRights;
-import io.flotilla.shardctrler.users.Authenticator;
-import io.flotilla.shardctrler.users.LocalUsers;
-import io.flotilla.shardctrler.users.PasswordChecks;
-import io.flotilla.shardctrler.users.RequestRates;
-import io.flotilla.shardkv.service.message.OperationRights;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -274,7 +260,11 @@ public final class ServerNode implements AutoCloseable {
             .withQuota(
                 new DiskQuota(config.dir().toAbsolutePath().toString(), DiskQuota.MARGIN_BYTES));
     Node node =
-        new Node(seams, told, ServerRoles.roles(config, monitoring, clients.users, clients.redis), new Listener());
+        new Node(
+            seams,
+            told,
+            ServerRoles.roles(config, monitoring, clients.users, clients.redis),
+            new Listener());
     running = Optional.of(node);
     node.start();
   }

@@ -1,10 +1,9 @@
 package io.flotilla.shardkv.service.endpoint;
 
-import io.flotilla.base.rpc.ForwardingRpc;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.StreamHandler;
 

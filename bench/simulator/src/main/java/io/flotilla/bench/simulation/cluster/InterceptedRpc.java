@@ -1,10 +1,9 @@
 package io.flotilla.bench.simulation.cluster;
 
-import io.flotilla.base.rpc.ForwardingRpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.rpc.ForwardingRpc;
 import io.flotilla.base.rpc.Rpc;
-import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.v1.BatchRequest;
 import io.flotilla.v1.Operation;
