@@ -32,6 +32,9 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   /** No backup has this name. */
   static final String PARTIAL = ".flotilla-partial";
 
+  /** Below feature level 4, every backup is marked and is a full copy. */
+  private static final int MARKED_MAX = 3;
+
   private static final String MARKED = "-unresolved";
   private static final Pattern NAME =
       Pattern.compile("[0-9]{8}-[0-9]{8}T[0-9]{6}Z(" + MARKED + ")?");
@@ -106,12 +109,13 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   abstract void sweep() throws IOException;
 
   /**
-   * Keeps the newest {@code count} good backups, and up to as many marked ones that are newer than
+   * Keeps the newest {@code count} good backups, and a few marked ones that are newer than
    * all of them. While there is such a marked one, it keeps every good one.
    */
   final void prune(int count) throws IOException {
     List<String> names = complete(parent);
-    List<String> marked = names.stream().takeWhile(name -> !isGood(name)).limit(count).toList();
+    List<String> marked =
+        names.stream().takeWhile(name -> !isGood(name)).limit(Math.min(count, MARKED_MAX)).toList();
     List<String> good =
         names.stream()
             .filter(BackupSeries::isGood)

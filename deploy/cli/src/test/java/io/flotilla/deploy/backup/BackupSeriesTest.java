@@ -60,6 +60,11 @@ final class BackupSeriesTest {
     assertThat(BackupSeries.names(parent)).containsExactly(marked, second, first);
     assertThat(BackupSeries.newest(parent).orElseThrow().toString()).endsWith(second);
 
+    for (int i = 0; i < 4; i++) {
+      marked = addEmpty(parent, false, 28);
+    }
+    assertThat(BackupSeries.names(parent)).hasSize(5).startsWith(marked).endsWith(second, first);
+
     String third = addEmpty(parent, true, 2);
     assertThat(BackupSeries.names(parent)).containsExactly(third, second);
   }
