@@ -47,6 +47,9 @@ final class Dial {
   private Optional<Channel> socket = Optional.empty();
   private boolean isOver;
 
+  /** It says more than a later address that refuses the connection. */
+  private Optional<Throwable> handshakeFailure = Optional.empty();
+
   Dial(NetworkLoop loop, NameLookup name, Tls tls, Owner owner) {
     this.loop = loop;
     this.name = name;
@@ -67,7 +70,7 @@ final class Dial {
 
   private void next(Throwable lastFailure) {
     if (isOver || untried.isEmpty()) {
-      fail(lastFailure);
+      fail(handshakeFailure.orElse(lastFailure));
       return;
     }
     SocketAddress address = untried.remove();
@@ -77,12 +80,14 @@ final class Dial {
             : Optional.empty();
     Bootstrap client = new Bootstrap();
     loop.carry(client);
+    Handshakes handshakes =
+        new Handshakes(relayed.map(HttpConnectProxiedSocketAddress::getProxyAddress));
     ChannelFuture connected =
         client
             .resolver(NoopAddressResolverGroup.INSTANCE)
             .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Connections.ACCEPT_MILLIS_MAX)
-            .handler(new Handshakes(relayed.map(HttpConnectProxiedSocketAddress::getProxyAddress)))
+            .handler(handshakes)
             .connect(relayed.isPresent() ? relayed.get().getTargetAddress() : address);
     socket = Optional.of(connected.channel());
     owner.opened(connected.channel());
@@ -90,7 +95,7 @@ final class Dial {
         connected.addListener(
             done -> {
               if (!done.isSuccess()) {
-                loop.execute(() -> next(done.cause()));
+                handshakes.giveUp(connected.channel(), done.cause());
               }
             });
   }
@@ -107,6 +112,7 @@ final class Dial {
   private final class Handshakes extends ChannelInboundHandlerAdapter {
     private final Optional<SocketAddress> relay;
     private boolean isConnected;
+    private boolean isGivenUp;
 
     Handshakes(Optional<SocketAddress> relay) {
       this.relay = relay;
@@ -132,9 +138,9 @@ final class Dial {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-        // After a refused connect, the next address is tried.
+        // A refused connect fails the handshake too, but has a better reason.
         if (isConnected) {
-          fail(handshake.cause());
+          giveUp(context.channel(), handshake.cause());
         }
       } else if (event instanceof SslHandshakeCompletionEvent
           || (event instanceof ProxyConnectionEvent && !tls.isEnabled())) {
@@ -144,16 +150,28 @@ final class Dial {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      fail(cause);
+      giveUp(context.channel(), cause);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      fail(new EOFException());
+      giveUp(context.channel(), new EOFException());
+    }
+
+    /** Goes on to the next address. One failure is often reported in several ways. */
+    void giveUp(Channel channel, Throwable cause) {
+      if (!isGivenUp) {
+        isGivenUp = true;
+        if (isConnected && handshakeFailure.isEmpty()) {
+          handshakeFailure = Optional.of(cause);
+        }
+        var unused = channel.close();
+        loop.execute(() -> next(cause));
+      }
     }
 
     private void begin(ChannelHandlerContext context) {
-      if (!isOver) {
+      if (!isOver && !isGivenUp) {
         isOver = true;
         SocketStream stream = new SocketStream(CallerMemory.UNLIMITED, () -> {});
         context.pipeline().replace(this, null, stream.handler());
