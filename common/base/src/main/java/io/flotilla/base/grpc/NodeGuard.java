@@ -2,6 +2,7 @@ package io.flotilla.base.grpc;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
+import io.flotilla.base.rpc.Discarding;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.rpc.SenderCheck;
@@ -74,10 +75,17 @@ final class NodeGuard implements ServerInterceptor {
     if (check == null) {
       return handler;
     }
-    return stream ->
-        stream.access().equals(Access.FULL)
-            ? handler.accept(stream)
-            : new Checked(stream, check, handler.accept(stream));
+    return stream -> {
+      if (stream.access().equals(Access.FULL)) {
+        return handler.accept(stream);
+      }
+      OptionalInt node = CertificateNames.nodeOf(stream.access().name());
+      if (node.isEmpty()) {
+        stream.fail(new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, NO_NODE));
+        return Discarding.LISTENER;
+      }
+      return new Checked(stream, check, node.getAsInt(), handler.accept(stream));
+    };
   }
 
   private static String otherNode(int node) {
@@ -95,24 +103,23 @@ final class NodeGuard implements ServerInterceptor {
     private final RpcStream stream;
     private final SenderCheck check;
     private final RpcStream.Listener listener;
-    private final OptionalInt node;
+    private final int node;
 
-    Checked(RpcStream stream, SenderCheck check, RpcStream.Listener listener) {
+    Checked(RpcStream stream, SenderCheck check, int node, RpcStream.Listener listener) {
       this.stream = stream;
       this.check = check;
       this.listener = listener;
-      this.node = CertificateNames.nodeOf(stream.access().name());
+      this.node = node;
     }
 
     @Override
     public void onFrame(ByteString frame, Runnable taken) {
-      if (node.isPresent() && check.isFrom(frame, node.getAsInt())) {
+      if (check.isFrom(frame, node)) {
         listener.onFrame(frame, taken);
         return;
       }
       taken.run();
-      String reason = node.isPresent() ? otherNode(node.getAsInt()) : NO_NODE;
-      RpcFailure refusal = new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, reason);
+      RpcFailure refusal = new RpcFailure(RpcFailure.Code.INVALID_ARGUMENT, otherNode(node));
       stream.fail(refusal);
       listener.onClosed(refusal);
     }

@@ -106,6 +106,17 @@ final class FramedPortTest {
   }
 
   @Test
+  void aReservedMethodRefusesAUserBeforeItsFirstMessage() throws Exception {
+    serve(node(1, true), RESERVED);
+    Rpc rpc = rpc(ada(), RESERVED);
+
+    loop.execute(() -> rpc.open(host.address(), RESERVED, new Events(events::add, events::add)));
+
+    assertThat(events.poll(1, TimeUnit.MINUTES))
+        .isEqualTo("INVALID_ARGUMENT: this call needs a node certificate");
+  }
+
+  @Test
   void aServerMustHaveACertificateForItsHost() throws Exception {
     serve(node(2, true), ECHO);
 

@@ -1,12 +1,12 @@
 package io.flotilla.deploy.server;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.grpc.GrpcServerHost;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.Discarding;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
 import io.flotilla.base.rpc.RpcReply;
@@ -162,21 +162,5 @@ final class MethodRouter implements RpcServer {
       return Discarding.LISTENER;
     }
     return guard.accept(method, stream, handler);
-  }
-
-  /** Discards the frames of a refused stream. */
-  private enum Discarding implements RpcStream.Listener {
-    LISTENER;
-
-    @Override
-    public void onFrame(ByteString frame, Runnable taken) {
-      taken.run();
-    }
-
-    @Override
-    public void onReady() {}
-
-    @Override
-    public void onClosed(RpcFailure reason) {}
   }
 }
