@@ -34,19 +34,19 @@ public final class FileDisk implements Disk {
   /** Present only with a limit. */
   private final Optional<DirectorySize> size;
 
-  private final LongUnaryOperator share;
+  private final Share share;
+
+  /** Given the free bytes of the volume, or those below the limit, says how many it may use. */
+  private record Share(LongUnaryOperator ofVolume, LongUnaryOperator ofLimit) {
+    static final Share ALL = new Share(free -> free, free -> free);
+  }
 
   private FileDisk(
-      Path root,
-      long reserveBytes,
-      long limitBytes,
-      Optional<DirectorySize> size,
-      LongUnaryOperator share) {
+      Path root, long reserveBytes, long limitBytes, Optional<DirectorySize> size, Share share) {
     this.share = share;
     this.limitBytes = limitBytes;
     this.size = size;
     this.root = root;
-
     this.reserveBytes = reserveBytes;
   }
 
@@ -68,7 +68,7 @@ public final class FileDisk implements Disk {
       if (!Files.isWritable(real)) {
         throw new DiskException.Broken(real + " is not writable");
       }
-      return new FileDisk(real, reserveBytes, 0, Optional.empty(), LongUnaryOperator.identity());
+      return new FileDisk(real, reserveBytes, 0, Optional.empty(), Share.ALL);
     } catch (DiskException e) {
       throw e;
     } catch (IOException e) {
@@ -93,9 +93,9 @@ public final class FileDisk implements Disk {
             root, reserveBytes, bytes, Optional.of(new DirectorySize(directory, clock)), share);
   }
 
-  /** The same disk beside others. Given the free bytes, {@code part} says how many it may use. */
-  public FileDisk sharing(LongUnaryOperator part) {
-    return new FileDisk(root, reserveBytes, limitBytes, size, part);
+  /** The same disk beside others on its volume, of which some may also share its limit. */
+  public FileDisk sharing(LongUnaryOperator partOfVolume, LongUnaryOperator partOfLimit) {
+    return new FileDisk(root, reserveBytes, limitBytes, size, new Share(partOfVolume, partOfLimit));
   }
 
   /** A power loss could otherwise drop the new directory with everything that was synced in it. */
@@ -195,8 +195,10 @@ public final class FileDisk implements Disk {
 
   @Override
   public long freeSpace() throws DiskException {
-    long belowLimit = size.map(used -> limitBytes - used.bytes()).orElse(Long.MAX_VALUE);
-    return share.applyAsLong(Math.max(0, Math.min(belowLimit, usableBytes() - reserveBytes)));
+    long onVolume = share.ofVolume().applyAsLong(Math.max(0, usableBytes() - reserveBytes));
+    return size.map(used -> share.ofLimit().applyAsLong(Math.max(0, limitBytes - used.bytes())))
+        .map(belowLimit -> Math.min(belowLimit, onVolume))
+        .orElse(onVolume);
   }
 
   /** Counts against the limit that {@code file} is about to be written up to {@code end}. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,8 +26,8 @@ final class SharedDisks {
 
   private final Map<Integer, Claim> claims = new ConcurrentHashMap<>();
 
-  /** The space that a node needs free on a volume. */
-  private record Claim(Object volume, long bytes) {}
+  /** The space that a node needs free on a volume, and below the limit of a directory. */
+  private record Claim(Object volume, Path limited, long bytes) {}
 
   /** Opens the directory of a node, and creates it if it is missing. */
   FileDisk open(ServerConfig config, LongSupplier clock) throws DiskException {
@@ -35,11 +36,11 @@ final class SharedDisks {
       return disk.limitedTo(config.diskBytes(), clock);
     }
     int node = config.node();
-    claims.put(node, new Claim(volumeOf(config.dir()), DiskQuota.MARGIN_BYTES));
     Path first = config.process().first().dir();
-    return disk.limitedTo(
-            config.diskBytes(), config.dir().startsWith(first) ? first : config.dir(), clock)
-        .sharing(free -> part(node, free));
+    Path limited = config.dir().startsWith(first) ? first : config.dir();
+    claims.put(node, new Claim(volumeOf(config.dir()), limited, DiskQuota.MARGIN_BYTES));
+    return disk.limitedTo(config.diskBytes(), limited, clock)
+        .sharing(free -> part(node, free, Claim::volume), free -> part(node, free, Claim::limited));
   }
 
   /** Keeps the claim of a node current from now on. On its loop. */
@@ -49,18 +50,19 @@ final class SharedDisks {
   }
 
   void claim(int node, long bytes) {
-    claims.computeIfPresent(node, (same, earlier) -> new Claim(earlier.volume(), bytes));
+    claims.computeIfPresent(
+        node, (same, earlier) -> new Claim(earlier.volume(), earlier.limited(), bytes));
   }
 
   /**
    * A node may use what the others do not need. If less is free than all need, each gets the same
    * fraction of its need. So all reach their quotas together, and each can still log a delete.
    */
-  private long part(int node, long free) {
+  private long part(int node, long free, Function<Claim, Object> shared) {
     Claim own = Objects.requireNonNull(claims.get(node));
     long others = 0;
     for (Map.Entry<Integer, Claim> each : claims.entrySet()) {
-      if (each.getKey() != node && each.getValue().volume().equals(own.volume())) {
+      if (each.getKey() != node && shared.apply(each.getValue()).equals(shared.apply(own))) {
         others += each.getValue().bytes();
       }
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes share a directory of 512 MiB, of which the second has used 12. */
+/** Two nodes run with a limit of 512 MiB. */
 final class SharedDisksTest {
   private static final long MIB = 1 << 20;
 
@@ -37,5 +37,23 @@ final class SharedDisksTest {
 
     disks.claim(1, 900 * MIB);
     assertThat(List.of(first.freeSpace(), second.freeSpace())).containsExactly(450 * MIB, 50 * MIB);
+  }
+
+  @Test
+  void aSiblingWithADirectoryOfItsOwnTakesNothingFromTheLimitOfOthers() throws Exception {
+    String yaml =
+        "node: {id: 1, dir: '%s', siblings: ['4=%s']}"
+            .formatted(temp.resolve("1"), temp.resolve("4"));
+    Path file = Files.writeString(temp.resolve("node.yaml"), yaml);
+    List<ServerConfig> nodes =
+        ConfigReader.readNodes(file, Map.of(), List.of("limits.disk=512MiB"), warning -> {});
+    SharedDisks disks = new SharedDisks();
+    FileDisk first = disks.open(nodes.get(0), () -> 0);
+    FileDisk second = disks.open(nodes.get(1), () -> 0);
+
+    disks.claim(1, 300 * MIB);
+    disks.claim(4, 100 * MIB);
+
+    assertThat(List.of(first.freeSpace(), second.freeSpace())).containsOnly(512 * MIB);
   }
 }
