@@ -86,10 +86,11 @@ final class TestRuns {
     if (type.equals("SeedsTest")) {
       return Optional.of(seed.isEmpty() ? "1-200" : seed + "-" + seed);
     }
-    return tests.keySet().stream()
-        .filter(each -> each.endsWith("." + type))
-        .map(each -> each + test.substring(type.length()))
-        .findFirst();
+    List<String> found = tests.keySet().stream().filter(each -> each.endsWith("." + type)).toList();
+    if (found.size() > 1) {
+      throw new IllegalStateException("rename one of the tests " + found);
+    }
+    return found.stream().map(each -> each + test.substring(type.length())).findFirst();
   }
 
   /** Whether the files compile, together with the classes that the mutant already has. */

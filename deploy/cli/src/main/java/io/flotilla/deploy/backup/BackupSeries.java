@@ -109,8 +109,8 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
   abstract void sweep() throws IOException;
 
   /**
-   * Keeps the newest {@code count} good backups, and a few marked ones that are newer than
-   * all of them. While there is such a marked one, it keeps every good one.
+   * Keeps the newest {@code count} good backups, and a few marked ones that are newer than all of
+   * them. While there is such a marked one, it keeps every good one.
    */
   final void prune(int count) throws IOException {
     List<String> names = complete(parent);

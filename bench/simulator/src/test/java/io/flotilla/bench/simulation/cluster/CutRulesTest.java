@@ -3,6 +3,7 @@ package io.flotilla.bench.simulation.cluster;
 import static io.flotilla.bench.simulation.cluster.CutScene.MILLI;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.A;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.B;
+import static io.flotilla.bench.simulation.cluster.TransactionScene.LEFT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.RIGHT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.appendTo;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.bytes;
@@ -57,11 +58,14 @@ final class CutRulesTest {
   @Test
   void aLeaderWithoutItsQuorumConfirmsNothing() {
     Stopped<Cut> stopped =
-        cuts.stop(Round.CONFIRM, RIGHT, client.withDeadline(Duration.ofSeconds(3))::cut);
+        cuts.stop(Round.HOLD, LEFT, client.withDeadline(Duration.ofSeconds(3))::cut);
     int leader = scene.leader(RIGHT).orElseThrow();
     scene.nodes(4, 6).stream()
         .filter(node -> !node.equals(scene.node(leader)))
         .forEach(node -> node.crash(false));
+    // The leader must step down before the coordinator stops waiting for its second look.
+    scene.pass(250 * MILLI);
+    assertThat(scene.leader(RIGHT)).hasValue(leader);
     stopped.resume().run();
     assertThat(cuts.failureOf(stopped.call())).hasMessageContaining("group ");
   }

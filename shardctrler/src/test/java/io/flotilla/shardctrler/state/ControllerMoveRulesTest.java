@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class MoveRulesTest {
+final class ControllerMoveRulesTest {
   private final Controller controller = new Controller();
 
   @Test
