@@ -83,6 +83,21 @@ final class SeatsTest {
   }
 
   @Test
+  void seatWithTheSameNumberInARebuiltControllerStartsEmpty() {
+    SimServer node = cluster.servers.get(2);
+    cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);
+    SeatsRequest rebuilt =
+        word(state().seats().orElseThrow()).toBuilder()
+            .setVersion(Seats.firstNumber(Seats.INCARNATION + 1))
+            .build();
+
+    assertThat(cluster.ask(3, SEATS, rebuilt, SECOND).failure()).isEmpty();
+
+    cluster.simulation.runFor(SECOND);
+    assertThat(stateOf(node).flatMap(ControllerState::seats)).isEmpty();
+  }
+
+  @Test
   void nodeWithoutASeatHasNoneAfterRestart() {
     SimServer other = cluster.servers.get(3);
     cluster.await(() -> cluster.leader().isPresent() && state().seats().isPresent(), 20 * SECOND);

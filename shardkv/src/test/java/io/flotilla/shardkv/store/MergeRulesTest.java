@@ -6,6 +6,7 @@ import io.flotilla.shardkv.store.LayerEntry.NamespaceEntry;
 import io.flotilla.shardkv.store.MergeRules.Run;
 import io.flotilla.shardkv.store.row.Namespace;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -44,6 +45,16 @@ final class MergeRulesTest {
     assertThat(MergeRules.absorbed(layers(2, 10, 1_000), 300 * MEGA, 3, SIZES)).isEqualTo(2);
     assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 2, SIZES)).isEqualTo(2);
     assertThat(MergeRules.absorbed(layers(2, 50), 12 * MEGA, 0, SIZES)).as("reserved").isZero();
+  }
+
+  @Test
+  void aCheckpointAbsorbsWhatFitsAndMoreOnlyIfTheLayersAreTooMany() {
+    assertThat(MergeRules.fitting(layers(2, 10, 50), 3, 100 * MEGA)).isEqualTo(3);
+    assertThat(MergeRules.fitting(layers(2, 10, 50), 3, 20 * MEGA)).isEqualTo(2);
+    assertThat(MergeRules.fitting(layers(2, 10, 50), 3, 0)).isZero();
+
+    List<LayerEntry> many = Collections.nCopies(MergeRules.LAYERS_WITHOUT_SPACE_MAX, layer(10));
+    assertThat(MergeRules.fitting(many, many.size(), 0)).isOne();
   }
 
   @Test

@@ -167,6 +167,19 @@ final class FeedTest extends WatchScene {
   }
 
   @Test
+  void anAbsentConsumerMakesTheClientHoldOnlyAFewMebibytes() {
+    Feed feed = scene.await(client.feed(FeedSpec.all().every(Duration.ofMinutes(1))));
+    for (int i = 0; i < 1_500; i++) {
+      put(KEY, "x".repeat(4 << 10));
+      scene.pass(SECOND / 100);
+    }
+
+    FeedReader reader = new FeedReader(feed);
+    scene.until("the feed has fallen behind the history", () -> reader.failure.isPresent());
+    assertThat(reader.changes.size()).isBetween(512, 1_024);
+  }
+
+  @Test
   void badStartsAreRefused() {
     long[] future = scene.await(client.cut()).positions();
     future[SHARD] += 5;
