@@ -247,6 +247,9 @@ public final class LockQueues {
       loop.execute(
           () -> {
             changed.remove(place);
+            // The previous leader may have proposed a lock whose repeat waits here.
+            List.copyOf(group.machine().transactions().index().inShard(shard))
+                .forEach(lock -> releaseRepeats(place, lock.id()));
             release(place);
           });
     }

@@ -10,6 +10,7 @@ import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.Transaction;
+import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Lock;
@@ -49,6 +50,10 @@ class LockQueuesTest {
 
   @BeforeEach
   void serve() {
+    serve(operations, group);
+  }
+
+  private static void serve(Operations operations, SoloGroup group) {
     operations.opened(group.open());
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));
@@ -95,6 +100,23 @@ class LockQueuesTest {
     commit();
     assertThat(outcomes).extracting(Outcome::getCall).containsExactly(1L, 2L, 4L);
     assertThat(outcomes.get(2).getPrepare()).isEqualTo(outcomes.get(1).getPrepare());
+  }
+
+  @Test
+  void aRepeatOfThePreviousLeadersPrepareDoesNotWaitBehindItsOwnLock() {
+    Operations previous = new Operations(loop);
+    SoloGroup deposed = new SoloGroup(1, loop);
+    serve(previous, deposed);
+    send(previous, Operation.newBuilder().setPrepare(prepare(1, WRITE)));
+    for (int seq : List.of(2, 3, 1)) {
+      send(prepare(seq, WRITE));
+    }
+
+    group.apply(KvCommandCodec.decode(deposed.uncommitted().get(0)).orElseThrow());
+    commit();
+    commit();
+
+    assertThat(outcomes).extracting(Outcome::getCall).containsExactly(4L);
   }
 
   @Test
@@ -286,7 +308,11 @@ class LockQueuesTest {
   }
 
   private void send(Operation.Builder operation) {
-    operations.execute(
+    send(operations, operation);
+  }
+
+  private void send(Operations to, Operation.Builder operation) {
+    to.execute(
         operation.setCall(++calls).setGroup(1).setShardCount(1).setRemainingNanos(SECOND).build(),
         loop.nanoTime() + SECOND,
         outcomes::add);

@@ -85,10 +85,15 @@ public final class LockIndex {
             .toList();
   }
 
+  /** The locks of one shard, as a view. */
+  public Collection<Lock> inShard(int shard) {
+    return byId.subMap(firstIn(shard), firstIn(shard + 1)).values();
+  }
+
   /** How many locked writes may give their key this lease. */
   public int putsUnder(int shard, long lease) {
     int puts = 0;
-    for (Lock lock : byId.subMap(firstIn(shard), firstIn(shard + 1)).values()) {
+    for (Lock lock : inShard(shard)) {
       for (Branch branch : Branch.values()) {
         for (Part.Write write : lock.prepare().part().writes(branch)) {
           puts += write.lease() == lease ? 1 : 0;
@@ -106,7 +111,7 @@ public final class LockIndex {
   public List<Lock> blocking(Part.Claim claim) {
     if (claim.range().isPresent()) {
       int shard = claim.key().shard();
-      return byId.subMap(firstIn(shard), firstIn(shard + 1)).values().stream()
+      return inShard(shard).stream()
           .filter(lock -> lock.prepare().part().claims().stream().anyMatch(claim::conflictsWith))
           .toList();
     }
