@@ -49,7 +49,7 @@ public final class Overlay {
   /** Per row kind, the namespaces that were scanned in the previous overlay. */
   private final Map<RowKind, NavigableSet<Namespace>> walked = new EnumMap<>(RowKind.class);
 
-  /** Caches the tables that were written last for each shard; null if there are none. */
+  /** Caches the tables that were written last, by {@link #slotOf} their shard; null if none. */
   private Tables[] byShard = new Tables[0];
 
   private long tableBytes;
@@ -57,11 +57,13 @@ public final class Overlay {
 
   /** The tables of a namespace, by the ordinal of their kind. */
   private static final class Tables {
+    final int shard;
     final long epoch;
     final RowTable[] byKind = new RowTable[KINDS.size()];
 
-    Tables(long epoch) {
-      this.epoch = epoch;
+    Tables(Namespace namespace) {
+      this.shard = namespace.shard();
+      this.epoch = namespace.epoch();
     }
 
     RowTable of(RowKind kind) {
@@ -187,7 +189,7 @@ public final class Overlay {
       table.records().forEach(this::kill);
     }
     namespaces.put(namespace, newTables(namespace));
-    byShard[namespace.shard()] = null;
+    byShard[slotOf(namespace)] = null;
     dropped.add(namespace);
   }
 
@@ -212,18 +214,24 @@ public final class Overlay {
 
   /** The tables to write to. */
   private Tables tables(Namespace namespace) {
-    int shard = namespace.shard();
-    if (shard >= byShard.length) {
-      byShard = Arrays.copyOf(byShard, shard + 1);
+    int slot = slotOf(namespace);
+    if (slot >= byShard.length) {
+      byShard = Arrays.copyOf(byShard, slot + 1);
     }
-    if (byShard[shard] == null || byShard[shard].epoch != namespace.epoch()) {
-      byShard[shard] = namespaces.computeIfAbsent(namespace, this::newTables);
+    Tables cached = byShard[slot];
+    if (cached == null || cached.shard != namespace.shard() || cached.epoch != namespace.epoch()) {
+      byShard[slot] = namespaces.computeIfAbsent(namespace, this::newTables);
     }
-    return byShard[shard];
+    return byShard[slot];
+  }
+
+  /** Shards share slots, so that the cache of a group with a few high shards stays small. */
+  private static int slotOf(Namespace namespace) {
+    return namespace.shard() % 256;
   }
 
   private Tables newTables(Namespace namespace) {
-    Tables tables = new Tables(namespace.epoch());
+    Tables tables = new Tables(namespace);
     Arrays.setAll(tables.byKind, i -> newTable(namespace, KINDS.get(i)));
     return tables;
   }

@@ -39,6 +39,18 @@ final class OverlayTest {
   }
 
   @Test
+  void rowsOfManyShardsOfOneEpochStayApart() throws Exception {
+    Overlay layer = new Overlay(MEMORY);
+    for (int shard = 0; shard < 1_024; shard++) {
+      ByteString key = bytes("of " + shard);
+      layer.put(new Namespace(shard, 1), RowKind.DATA, key, Slot.of(Row.of(key, 1)));
+    }
+    for (int shard = 0; shard < 1_024; shard++) {
+      assertThat(keys(layer, new Namespace(shard, 1))).containsExactly(bytes("of " + shard));
+    }
+  }
+
+  @Test
   void droppingANamespaceFreesItsOrderAndItsLargeValues() throws Exception {
     Overlay layer = new Overlay(MEMORY);
     fill(layer);
