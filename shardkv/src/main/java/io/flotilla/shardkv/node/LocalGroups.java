@@ -247,7 +247,14 @@ final class LocalGroups {
       SortedFileStore.discard(node.seams().disk(), GroupFile.storeOf(id), promised);
       openStore(group, id);
     } catch (DiskException failure) {
-      node.seams().loop().execute(() -> notOpened(group, id, failure));
+      node.seams().loop().execute(() -> notGivenUp(group, id, failure));
+    }
+  }
+
+  /** The checkpoint may open again, because damage is found only by a read. It needs its log. */
+  private void notGivenUp(GroupMembers group, GroupId id, DiskException failure) {
+    if (!isStopped && !node.host().isLatched()) {
+      node.host().resume(id, () -> notOpened(group, id, failure));
     }
   }
 

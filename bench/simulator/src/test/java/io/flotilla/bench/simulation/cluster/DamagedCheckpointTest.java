@@ -8,6 +8,7 @@ import io.flotilla.bench.simulation.workload.Keys;
 import io.flotilla.bench.simulation.workload.Workload;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.GroupStatus;
+import io.flotilla.sim.SimDisk;
 import io.flotilla.sim.Simulation;
 import io.flotilla.sim.history.check.CheckBudget;
 import io.flotilla.sim.history.check.ExactlyOnce;
@@ -15,6 +16,7 @@ import io.flotilla.sim.history.check.LinearizabilityChecker;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,16 +38,7 @@ final class DamagedCheckpointTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4})
   void replicaWithCorruptCheckpointRecoversFromItsPeers(long seed) {
-    simulation = new Simulation(seed);
-    random = new SplittableRandom(seed);
-    cluster = new SimCluster(simulation, ClusterConfig.smallest());
-    ReplicaObserver watch = new ReplicaObserver(cluster);
-    Judges.of(new Truth(), () -> {}).forEach(watch::add);
-    cluster.bootstrap();
-    Workload workload =
-        new Workload(cluster, new Keys(20), new Workload.Size(2, 4, 8, 1_500, SECOND / 50));
-    simulation.afterEveryEvent(workload.recorder()::check);
-    workload.start(0);
+    Workload workload = begin(seed);
     for (int round = 0; round < 3; round++) {
       // Alternate between the leader and a follower.
       ClusterNode node = victim((seed + round) % 2 == 0);
@@ -66,6 +59,47 @@ final class DamagedCheckpointTest {
     assertThat(LinearizabilityChecker.check(history, CheckBudget.DEFAULT).isLinearizable())
         .isTrue();
     assertThat(ExactlyOnce.count(history).held()).isTrue();
+  }
+
+  @Test
+  void replicaThatCannotDiscardItsCheckpointOnAFullDiskRecoversWhenThereIsSpace() {
+    Workload workload = begin(1);
+    cluster.awaitLatestLevel();
+    until("the load to end", workload::isDone);
+    ClusterNode node = victim(false);
+    node.process().crash(false);
+    SimDisk disk = node.process().disk();
+    for (String file : tables(node)) {
+      // So many pages are damaged that the parity cannot mend them.
+      for (long at = INDEX_AT; file.endsWith(".sdb") && at < disk.length(file); at += 256) {
+        disk.flipBit(file, 8 * at);
+      }
+    }
+    node.restart();
+    until("the replica to open", () -> node.host().flatMap(host -> host.status(GROUP)).isPresent());
+    disk.capacity(disk.used());
+
+    until("the damage found twice", () -> damages() >= 2);
+    assertThat(simulation.meter().counted("flotilla_shard_groups_not_opened_total")).isPositive();
+
+    disk.capacity(Long.MAX_VALUE);
+    until("the checkpoint to be discarded", () -> disk.files().contains(STORE + "lost"));
+    until("the replica to have caught up", () -> isBack(node));
+  }
+
+  /** Starts a cluster and its load. */
+  private Workload begin(long seed) {
+    simulation = new Simulation(seed);
+    random = new SplittableRandom(seed);
+    cluster = new SimCluster(simulation, ClusterConfig.smallest());
+    ReplicaObserver watch = new ReplicaObserver(cluster);
+    Judges.of(new Truth(), () -> {}).forEach(watch::add);
+    cluster.bootstrap();
+    Workload workload =
+        new Workload(cluster, new Keys(20), new Workload.Size(2, 4, 8, 1_500, SECOND / 50));
+    simulation.afterEveryEvent(workload.recorder()::check);
+    workload.start(0);
+    return workload;
   }
 
   /** The leader of the group, or a follower. */
