@@ -18,7 +18,7 @@ import java.util.Optional;
  * same address answers a gRPC call meanwhile. Owned by the loop.
  */
 final class Opening implements RpcStream {
-  /** How long the welcome may take before the probe is sent, and again after its answer. */
+  /** How long the welcome may take before each probe is sent, and again after an answer. */
   private static final long WELCOME_NANOS = 1_000_000_000L;
 
   private static final String PROBE = "grpc.health.v1.Health/Check";
@@ -32,6 +32,7 @@ final class Opening implements RpcStream {
   private Optional<RpcStream> stream = Optional.empty();
   private long queuedBytes;
   private boolean awaitsWelcome;
+  private boolean isProbeAnswered;
   private boolean isGrpc;
   private boolean isOpen;
   private boolean isListening = true;
@@ -110,20 +111,30 @@ final class Opening implements RpcStream {
         });
   }
 
+  /** A probe may be lost, so others follow. Each stays open, because the node may only be slow. */
   private void probe() {
+    if (isProbeAnswered) {
+      return;
+    }
+    unlessWelcomed(this::probe);
     rpc.grpc.ask(
         address,
         PROBE,
         ByteString.EMPTY,
         PROBE_NANOS,
-        Replies.onLoop(rpc.loop, answer -> unlessWelcomed(this::fallBack), this::probeFailed));
+        Replies.onLoop(rpc.loop, answer -> probeAnswered(), this::probeFailed));
+  }
+
+  private void probeAnswered() {
+    isProbeAnswered = true;
+    unlessWelcomed(this::fallBack);
   }
 
   private void probeFailed(RpcFailure failure) {
     if (failure.code() == Code.UNSENT && awaitsWelcome) {
       end(failure);
     } else if (failure.isDefinite()) {
-      unlessWelcomed(this::fallBack);
+      probeAnswered();
     }
   }
 

@@ -85,6 +85,20 @@ final class FallbackTest {
   }
 
   @Test
+  void aLostHealthCheckDelaysTheFallbackOnlyUntilTheNextOne() {
+    serve(Obstacle.SWALLOWS);
+    send("first", 990 * MILLI);
+    simulation.network().oneWay(machine, server);
+    simulation.runFor(20 * MILLI);
+    simulation.network().heal();
+
+    simulation.runFor(Obstacle.SWALLOWS.nanos);
+
+    assertThat(byGrpc.messages).containsExactly(text("first"));
+    assertThat(client.closes).isEmpty();
+  }
+
+  @Test
   void aServerThatWasSeenDownIsAskedForFramesAtOnce() {
     serve(Obstacle.HTTP2);
     send("old", 10 * MILLI);
