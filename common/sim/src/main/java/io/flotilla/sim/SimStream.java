@@ -2,6 +2,7 @@ package io.flotilla.sim;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.rpc.Discarding;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 
@@ -9,19 +10,6 @@ import io.flotilla.base.rpc.RpcStream;
 final class SimStream {
   private static final int WINDOW_BYTES = 256 << 10;
   private static final int FRAME_OVERHEAD_BYTES = 64;
-  private static final RpcStream.Listener NONE =
-      new RpcStream.Listener() {
-        @Override
-        public void onFrame(ByteString frame, Runnable taken) {
-          taken.run();
-        }
-
-        @Override
-        public void onReady() {}
-
-        @Override
-        public void onClosed(RpcFailure reason) {}
-      };
 
   private final SimNetwork network;
   private final Simulation simulation;
@@ -99,7 +87,7 @@ final class SimStream {
     @Override
     public void ended(ProcessRun dead, boolean silently) {
       // The survivor may keep its end, and would keep all objects of the dead process with it.
-      listener = NONE;
+      listener = Discarding.LISTENER;
       End survivor = peer;
       long wait = silently ? network.keepaliveNanos() : network.delayNanos(0);
       simulation.schedule(
@@ -228,7 +216,7 @@ final class SimStream {
   }
 
   private void accept(SimRpcServer server, String method) {
-    End accepted = new End(server.node(), NONE);
+    End accepted = new End(server.node(), Discarding.LISTENER);
     accepted.peer = client;
     accepted.ready = true;
     client.peer = accepted;

@@ -3,9 +3,9 @@ package io.flotilla.base.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Discarding;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
-import io.flotilla.base.rpc.RpcStream;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -62,7 +62,7 @@ final class BadInputTest {
   @BeforeEach
   void open() throws IOException {
     host.bind(ECHO, (call, reply) -> reply.answer(call.request()));
-    host.bindStream(TALK, stream -> new Silent());
+    host.bindStream(TALK, stream -> Discarding.LISTENER);
     host.open();
     assertFriendIsServed();
   }
@@ -244,19 +244,5 @@ final class BadInputTest {
       // The server has closed the connection, which is what the test waits for.
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** Consumes frames and sends none. */
-  private static final class Silent implements RpcStream.Listener {
-    @Override
-    public void onFrame(ByteString frame, Runnable taken) {
-      taken.run();
-    }
-
-    @Override
-    public void onReady() {}
-
-    @Override
-    public void onClosed(RpcFailure reason) {}
   }
 }
