@@ -18,8 +18,11 @@ public final class FeatureLevel {
   /** Release 0.4.0: the commands that docs/run/upgrades.md lists for this level. */
   public static final int FOURTH = 4;
 
+  /** Release 0.5.0: the commands that docs/run/upgrades.md lists for this level. */
+  public static final int FIFTH = 5;
+
   /** The highest level of this release. */
-  public static final int LATEST = FOURTH;
+  public static final int LATEST = FIFTH;
 
   private FeatureLevel() {}
 

@@ -128,7 +128,7 @@ final class FeatureLevelTest {
     cluster.simulation.runFor(5 * SECOND);
     assertThat(first.failures())
         .containsExactly(
-            "the cluster uses feature level 4, and this release understands 1: install a newer"
+            "the cluster uses feature level 5, and this release understands 1: install a newer"
                 + " one");
   }
 
