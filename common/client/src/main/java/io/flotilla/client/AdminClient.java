@@ -311,6 +311,7 @@ public final class AdminClient {
     /** The last explicit refusal by a node. It explains more than a timeout does. */
     private Optional<RpcFailure> refusal = Optional.empty();
 
+    private String address = "";
     private int failures;
     private boolean isAsking;
 
@@ -353,7 +354,8 @@ public final class AdminClient {
         isAsking = true;
         long timeoutNanos =
             isReadOnly ? Math.min(remaining, endpoints.timeoutNanos(READ_NANOS)) : remaining;
-        seams.rpc().ask(endpoints.current(), method, request, timeoutNanos, this);
+        address = endpoints.current();
+        seams.rpc().ask(address, method, request, timeoutNanos, this);
       }
     }
 
@@ -385,7 +387,10 @@ public final class AdminClient {
 
     private void failed(RpcFailure failure) {
       isAsking = false;
-      if (failure.code() == RpcFailure.Code.UNSENT || failure.code() == RpcFailure.Code.NO_ANSWER) {
+      boolean isUnheard =
+          failure.code() == RpcFailure.Code.UNSENT || failure.code() == RpcFailure.Code.NO_ANSWER;
+      // One silent node lengthens the timeout once, however many requests it has left unanswered.
+      if (isUnheard && address.equals(endpoints.current())) {
         endpoints.failed(failure);
       }
       switch (failure.code()) {
@@ -397,7 +402,7 @@ public final class AdminClient {
             retry();
           } else {
             // The node may stay down, so the next change must start with another one.
-            endpoints.next();
+            endpoints.leave(address);
             fail(Code.UNKNOWN_OUTCOME, failure.message());
           }
         }
@@ -410,7 +415,7 @@ public final class AdminClient {
     }
 
     private void retry() {
-      endpoints.next();
+      endpoints.leave(address);
       long remaining = Math.max(0, deadline - seams.loop().nanoTime());
       seams.loop().schedule(Math.min(remaining, backoff.nanosAfter(failures++)), this::send);
     }

@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import java.util.function.BiConsumer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Backoff;
@@ -135,9 +136,9 @@ public final class MapWatch {
     return endpoints.cause();
   }
 
-  private void queried(Optional<ByteString> answer) {
+  private void queried(String address, Optional<ByteString> answer) {
     seams.loop().schedule(PAUSE_NANOS, () -> isQuerying = false);
-    answer.ifPresentOrElse(this::take, endpoints::next);
+    answer.ifPresentOrElse(bytes -> take(address, bytes), () -> endpoints.leave(address));
   }
 
   private void poll() {
@@ -184,14 +185,14 @@ public final class MapWatch {
         .toByteString();
   }
 
-  private void polled(Optional<ByteString> answer) {
+  private void polled(String address, Optional<ByteString> answer) {
     if (answer.isPresent()) {
       failures = 0;
       boolean hadMap = version() > 0;
-      boolean hasNews = take(answer.get());
+      boolean hasNews = take(address, answer.get());
       pollLater(hadMap && hasNews);
     } else {
-      endpoints.next();
+      endpoints.leave(address);
       seams.loop().schedule(backoff.nanosAfter(failures++ / endpoints.count()), this::poll);
     }
   }
@@ -210,7 +211,7 @@ public final class MapWatch {
   }
 
   /** Returns whether the response has a map or changes; a poll that timed out has neither. */
-  private boolean take(ByteString answer) {
+  private boolean take(String address, ByteString answer) {
     if (isClosed) {
       return false;
     }
@@ -219,7 +220,7 @@ public final class MapWatch {
       Optional<ShardMap> map =
           response.hasMap() ? Optional.of(ShardMaps.decode(response.getMap())) : Optional.empty();
       if (!isOfOurCluster(response.getCluster())) {
-        endpoints.next();
+        endpoints.leave(address);
         return false;
       }
       map.filter(whole -> isNewer(whole.version())).map(KnownMap::of).ifPresent(this::adopt);
@@ -230,7 +231,7 @@ public final class MapWatch {
       }
       return response.hasMap() || response.hasChanges();
     } catch (InvalidProtocolBufferException malformed) {
-      endpoints.next();
+      endpoints.leave(address);
       return false;
     }
   }
@@ -263,11 +264,12 @@ public final class MapWatch {
   }
 
   private void ask(
-      String method, ByteString request, long timeoutNanos, Consumer<Optional<ByteString>> then) {
+      String method, ByteString request, long timeoutNanos, BiConsumer<String, Optional<ByteString>> then) {
+    String address = endpoints.current();
     seams
         .rpc()
         .ask(
-            endpoints.current(),
+            address,
             method,
             request,
             timeoutNanos,
@@ -275,11 +277,11 @@ public final class MapWatch {
                 seams.loop(),
                 response -> {
                   endpoints.answered();
-                  then.accept(Optional.of(response));
+                  then.accept(address, Optional.of(response));
                 },
                 failure -> {
                   endpoints.failed(failure);
-                  then.accept(Optional.empty());
+                  then.accept(address, Optional.empty());
                 }));
   }
 }

@@ -1,5 +1,13 @@
 package io.flotilla.client;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import io.flotilla.v1.StatusResponse;
+import io.flotilla.base.runtime.EventLoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -15,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The error that an operator gets when a change fails. */
+/** What an operator gets while some nodes fail. */
 final class AdminClientTest {
   private static final String REASON = "no leader of group 3 answers";
 
@@ -33,6 +41,47 @@ final class AdminClientTest {
     CompletionException thrown = catchThrowableOfType(CompletionException.class, transfer::join);
     assertThat(thrown.getCause()).hasMessage(REASON);
     assertThat(((FlotillaException) thrown.getCause()).code()).isEqualTo(Code.UNAVAILABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1, 3", "4, 1, 4", "5, 2, 4"})
+  void concurrentReadsPassSilentNodesTogether(int nodes, int silent, int reads) {
+    FakeCluster cluster = new FakeCluster(1, 1);
+    ClientSeams real = cluster.seams();
+    List<String> addresses =
+        IntStream.rangeClosed(1, nodes).mapToObj(FakeCluster::address).toList();
+    FirstAreSilent network = new FirstAreSilent(real.loop(), silent, new LinkedHashSet<>());
+    AdminClient admin =
+        new AdminClient(
+            new ClientSeams(real.loop(), network, real.random()),
+            new Endpoints(addresses, real.random()),
+            10 * FakeCluster.SECOND);
+
+    List<CompletableFuture<StatusResponse>> answers =
+        Stream.generate(admin::status).limit(reads).toList();
+
+    answers.forEach(answer -> assertThat(cluster.await(answer)).isCompleted());
+    assertThat(network.asked()).hasSize(silent + 1);
+  }
+
+  /** The {@code silent} nodes that are asked first never answer. */
+  private record FirstAreSilent(EventLoop loop, int silent, Set<String> asked) implements Rpc {
+    @Override
+    public void ask(
+        String address, String method, ByteString request, long timeoutNanos, RpcReply reply) {
+      asked.add(address);
+      if (List.copyOf(asked).indexOf(address) < silent) {
+        loop.schedule(
+            timeoutNanos, () -> reply.fail(new RpcFailure(RpcFailure.Code.NO_ANSWER, "silent")));
+      } else {
+        reply.answer(ByteString.EMPTY);
+      }
+    }
+
+    @Override
+    public RpcStream open(String address, String method, RpcStream.Listener listener) {
+      throw new AssertionError("an operator opens no stream");
+    }
   }
 
   private record HalfDead() implements Rpc {

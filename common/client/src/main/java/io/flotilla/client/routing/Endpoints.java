@@ -56,6 +56,16 @@ public final class Endpoints {
     current = Math.floorMod(current + 1, all.size());
   }
 
+  /**
+   * Advances if {@code address} is still the current node. Several requests may fail at one node,
+   * and must not skip the next ones.
+   */
+  public void leave(String address) {
+    if (current().equals(address)) {
+      next();
+    }
+  }
+
   /** Sets the listener for refused credentials. */
   public void onDenied(Consumer<FlotillaException> listener) {
     onDenied = listener;
