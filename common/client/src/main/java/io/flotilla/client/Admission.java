@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.base.runtime.BriefLock;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.PendingLimit;
@@ -20,15 +21,26 @@ final class Admission {
     this.pending = new PendingLimit(callsMax, PENDING_BYTES_MAX);
   }
 
-  /** Takes room for a call, or throws BUSY. */
+  /** Takes room for a call, or throws BUSY or INTERRUPTED. */
   void enter(CallOptions options, int bytes) {
     if (options.window() == CallOptions.ADMITTED) {
       pending.force(bytes);
     } else if (options.window() != CallOptions.NO_WINDOW && !loop.inLoop()) {
-      pending.acquire(bytes, options.window());
+      await(bytes, options.window());
     } else if (!pending.tryAcquire(bytes)) {
       throw new FlotillaException(
           FlotillaException.Code.BUSY, "the client's limit on pending calls or bytes is reached");
+    }
+  }
+
+  private void await(int bytes, int window) {
+    try {
+      pending.acquire(bytes, window);
+    } catch (InterruptedException interrupt) {
+      BriefLock.keepInterrupt();
+      throw new FlotillaException(
+          FlotillaException.Code.INTERRUPTED,
+          "the thread was interrupted while it waited for its window; nothing was changed");
     }
   }
 

@@ -111,8 +111,9 @@ public final class FlotillaClient implements KeyValueStore {
 
   /**
    * A variant whose calls block their caller while this client has {@code calls} calls or 16 MiB
-   * pending, instead of failing with BUSY. The deadline starts after the wait. A call on the
-   * client's own thread never waits.
+   * pending, instead of failing with BUSY. Callers go on in the order in which they came, and the
+   * deadline starts after the wait. An interrupt ends the wait, fails the call with INTERRUPTED and
+   * stays set. A call on the client's own thread never waits.
    */
   public FlotillaClient withWindow(int calls) {
     return new FlotillaClient(core, options.withWindow(calls));

@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import java.util.function.BiConsumer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.Backoff;
@@ -12,6 +11,7 @@ import io.flotilla.v1.QueryRequest;
 import io.flotilla.v1.QueryResponse;
 import io.flotilla.v1.WatchRequest;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -264,7 +264,10 @@ public final class MapWatch {
   }
 
   private void ask(
-      String method, ByteString request, long timeoutNanos, BiConsumer<String, Optional<ByteString>> then) {
+      String method,
+      ByteString request,
+      long timeoutNanos,
+      BiConsumer<String, Optional<ByteString>> then) {
     String address = endpoints.current();
     seams
         .rpc()

@@ -1,13 +1,5 @@
 package io.flotilla.client;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import io.flotilla.v1.StatusResponse;
-import io.flotilla.base.runtime.EventLoop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -16,12 +8,20 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.routing.Endpoints;
+import io.flotilla.v1.StatusResponse;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operator gets while some nodes fail. */
 final class AdminClientTest {

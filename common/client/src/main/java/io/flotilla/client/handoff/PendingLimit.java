@@ -1,9 +1,9 @@
 package io.flotilla.client.handoff;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -29,9 +29,15 @@ public final class PendingLimit {
   /** Calls in the upper half and bytes in the lower, so that both change in one step. */
   private final AtomicLong used = new AtomicLong();
 
-  /** One future for each waiting thread. */
-  private final ConcurrentLinkedQueue<CompletableFuture<Void>> waiters =
-      new ConcurrentLinkedQueue<>();
+  /** A thread that waits until fewer than {@code calls} calls are pending. */
+  private record Waiter(int calls, long ticket, int size, Semaphore admitted) {}
+
+  /** Each window has its own line, so that a small one does not hold up a large one. */
+  private final ConcurrentSkipListSet<Waiter> waiters =
+      new ConcurrentSkipListSet<>(
+          Comparator.comparingInt(Waiter::calls).thenComparingLong(Waiter::ticket));
+
+  private final AtomicLong tickets = new AtomicLong();
 
   public PendingLimit(int callsMax, long bytesMax) {
     this.callsMax = callsMax;
@@ -53,20 +59,36 @@ public final class PendingLimit {
   }
 
   /**
-   * Blocks until fewer than {@code window} calls are pending. The wait ends because each of them
-   * has a deadline.
+   * Reserves capacity as soon as fewer than {@code window} calls are pending, and the earlier
+   * threads with that window have theirs. The wait ends because each pending call has a deadline.
+   *
+   * @throws InterruptedException if it had to wait; nothing is reserved then
    */
-  public void acquire(int size, int window) {
+  public void acquire(int size, int window) throws InterruptedException {
     int calls = Math.min(window, callsMax);
-    long bytes = Math.max(size, BULK_BYTES_MAX);
-    while (!tryAcquire(size, calls, bytes)) {
-      CompletableFuture<Void> released = new CompletableFuture<>();
-      waiters.add(released);
-      // The last release may have come before this waiter was added.
-      if (!fits(used.get(), size, calls, bytes)) {
-        released.join();
-      }
+    if (waiters.isEmpty() && tryAcquireInWindow(size, calls)) {
+      return;
     }
+    Waiter waiter = new Waiter(calls, tickets.incrementAndGet(), size, new Semaphore(0));
+    waiters.add(waiter);
+    // The last release may have come before this waiter was added.
+    admitWaiters();
+    try {
+      if (!waiter.admitted().tryAcquire()) {
+        waiter.admitted().acquire();
+      }
+    } catch (InterruptedException interrupt) {
+      if (waiters.remove(waiter)) {
+        admitWaiters();
+      } else {
+        release(size);
+      }
+      throw interrupt;
+    }
+  }
+
+  private boolean tryAcquireInWindow(int size, int calls) {
+    return tryAcquire(size, calls, Math.max(size, BULK_BYTES_MAX));
   }
 
   /** Reserves capacity above the limit, for a part of a call that was admitted. */
@@ -82,14 +104,37 @@ public final class PendingLimit {
   /** Releases the capacity of a completed call. */
   public void release(int size) {
     used.addAndGet(-ONE_CALL - size);
-    if (!waiters.isEmpty()) {
-      // A woken thread may queue again at once, so take all before waking any.
-      List<CompletableFuture<Void>> woken = new ArrayList<>();
-      for (var waiter = waiters.poll(); waiter != null; waiter = waiters.poll()) {
-        woken.add(waiter);
-      }
-      woken.forEach(waiter -> waiter.complete(null));
+    admitWaiters();
+  }
+
+  /** Reserves capacity for the first waiters of each window, and wakes only those. */
+  private void admitWaiters() {
+    for (Optional<Waiter> next = firstAbove(0); next.isPresent(); ) {
+      Waiter first = next.get();
+      next = firstAbove(tryAdmit(first) ? 0 : first.calls());
     }
+  }
+
+  /** Returns false if there is no room for the waiter. */
+  private boolean tryAdmit(Waiter waiter) {
+    if (!tryAcquireInWindow(waiter.size(), waiter.calls())) {
+      return false;
+    }
+    if (waiters.remove(waiter)) {
+      waiter.admitted().release();
+    } else {
+      // Another thread has admitted it, or it was interrupted.
+      used.addAndGet(-ONE_CALL - waiter.size());
+    }
+    return true;
+  }
+
+  /** The first waiter of the smallest window above {@code calls}. */
+  private Optional<Waiter> firstAbove(int calls) {
+    return waiters.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(
+            waiters.higher(new Waiter(calls, Long.MAX_VALUE, 0, new Semaphore(0))));
   }
 
   private static boolean fits(long now, int size, int calls, long bytes) {
