@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -26,6 +27,7 @@ final class FakeFeed implements Feed {
   private final InstantSource clock;
   private final EventLoop loop;
   private final EventLoop timers;
+  private final BooleanSupplier isConnected;
 
   /** The lock of {@code rows} guards this field and those below. */
   private final Queue<FeedEvent> events = new ArrayDeque<>();
@@ -35,12 +37,19 @@ final class FakeFeed implements Feed {
   private Optional<FlotillaException> failure = Optional.empty();
 
   /** The caller holds the lock of {@code rows}, and has checked {@code spec}. */
-  FakeFeed(FakeRows rows, FeedSpec spec, InstantSource clock, EventLoop loop, EventLoop timers) {
+  FakeFeed(
+      FakeRows rows,
+      FeedSpec spec,
+      InstantSource clock,
+      EventLoop loop,
+      EventLoop timers,
+      BooleanSupplier isConnected) {
     this.rows = rows;
     this.spec = spec;
     this.clock = clock;
     this.loop = loop;
     this.timers = timers;
+    this.isConnected = isConnected;
     this.positions =
         spec.start()
             .map(token -> rows.positions(token, 0, FakeRows.SHARDS))
@@ -97,7 +106,11 @@ final class FakeFeed implements Feed {
     synchronized (rows) {
       CompletableFuture<FeedEvent> next = asked;
       if (!next.isDone() && events.isEmpty() && failure.isEmpty()) {
-        read(isCutDue);
+        if (isConnected.getAsBoolean()) {
+          read(isCutDue);
+        } else if (isCutDue) {
+          events.add(new FeedEvent.Delayed(FakeConnection.NO_ANSWER));
+        }
       }
       if (next.isDone() || (events.isEmpty() && failure.isEmpty())) {
         return () -> {};

@@ -13,7 +13,6 @@ import io.flotilla.client.TransactionResult;
 import io.flotilla.client.View;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.coordination.Coordination;
-import io.flotilla.client.coordination.Tasks;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.Watch;
@@ -22,6 +21,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
+import io.flotilla.v1.TransactRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -40,24 +39,25 @@ import java.util.function.Supplier;
  *
  * <p>The function of {@link #atomically} and the stages of a watch run as a client's continuations
  * do: their calls complete after they have returned, and waiting for one throws.
+ *
+ * <p>{@link #loseNextAnswer}, {@link #loseNextWrite} and {@link #disconnect} cause the failures of
+ * a real client, and {@link #newClient} stands for a second process.
  */
 public final class FakeFlotilla implements KeyValueStore {
   private static final Duration DEADLINE_MAX = Duration.ofHours(1);
 
   private static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  /** Its monitor guards all state. Derived stores share all but the last two fields. */
+  /** Its monitor guards all state. All clients share all but the last three fields. */
   private final FakeRows rows;
 
-  private final List<FakeWatch> watches;
-  private final List<FakeFeed> feeds;
+  private final List<FakeConnection> connections;
   private final FakeExpiry expiry;
   private final FakeTransactions transactions;
   private final FakePriority priority;
-  private final AtomicBoolean isClosed;
   private final EventLoop loop;
   private final FakeLoop timers;
-  private final Tasks coordination;
+  private final FakeConnection connection;
   private final Duration deadline;
   private final Optional<Executor> executor;
 
@@ -72,31 +72,31 @@ public final class FakeFlotilla implements KeyValueStore {
       throw new IllegalArgumentException("the clock cannot start before 1970: " + start);
     }
     this.rows = new FakeRows();
-    this.watches = new CopyOnWriteArrayList<>();
-    this.feeds = new CopyOnWriteArrayList<>();
     this.expiry = new FakeExpiry(rows, start);
     rows.findDeadlinesBy(expiry::dueMillis);
     this.priority = new FakePriority(rows);
     this.transactions = new FakeTransactions(rows, expiry);
-    this.isClosed = new AtomicBoolean();
     this.loop = new CallerLoop();
     this.timers = new FakeLoop(loop, this::now);
-    this.coordination = new Tasks(timers);
+    this.connection = new FakeConnection(rows, timers);
+    this.connections = new CopyOnWriteArrayList<>(List.of(connection));
     this.deadline = DEADLINE_DEFAULT;
     this.executor = Optional.empty();
   }
 
-  private FakeFlotilla(FakeFlotilla store, Duration deadline, Optional<Executor> executor) {
+  private FakeFlotilla(
+      FakeFlotilla store,
+      FakeConnection connection,
+      Duration deadline,
+      Optional<Executor> executor) {
     this.rows = store.rows;
-    this.watches = store.watches;
-    this.feeds = store.feeds;
+    this.connections = store.connections;
     this.expiry = store.expiry;
     this.priority = store.priority;
     this.transactions = store.transactions;
-    this.isClosed = store.isClosed;
     this.loop = store.loop;
     this.timers = store.timers;
-    this.coordination = store.coordination;
+    this.connection = connection;
     this.deadline = deadline;
     this.executor = executor;
   }
@@ -106,7 +106,47 @@ public final class FakeFlotilla implements KeyValueStore {
    * they may wait for their reads. It stands for a client's method of the same name.
    */
   public FakeFlotilla withExecutor(Executor executor) {
-    return new FakeFlotilla(this, deadline, Optional.of(executor));
+    return new FakeFlotilla(this, connection, deadline, Optional.of(executor));
+  }
+
+  /**
+   * Another client with the same keys and the same time, as a second process would have. It has its
+   * own locks, watches and faults, and closing one client leaves the others open.
+   */
+  public FakeFlotilla newClient() {
+    FakeConnection own = new FakeConnection(rows, timers);
+    connections.add(own);
+    return new FakeFlotilla(this, own, DEADLINE_DEFAULT, Optional.empty());
+  }
+
+  /**
+   * Lets the next write of this client take effect, and then fail with {@code UNKNOWN_OUTCOME}.
+   * Each call of this method or of {@link #loseNextWrite} affects one more write. A transaction is
+   * one write, and the renewal of a lease is none.
+   */
+  public void loseNextAnswer() {
+    connection.lose(FakeConnection.Loss.ANSWER);
+  }
+
+  /**
+   * Like {@link #loseNextAnswer}, but the write has no effect. The caller sees the same failure.
+   */
+  public void loseNextWrite() {
+    connection.lose(FakeConnection.Loss.REQUEST);
+  }
+
+  /**
+   * Makes the store unavailable to this client until {@link #reconnect}. Its calls fail at once
+   * with {@code UNAVAILABLE}, its watches and feeds wait, and its leases are not renewed.
+   */
+  public void disconnect() {
+    connection.setConnected(false);
+  }
+
+  /** Ends a {@link #disconnect}. The watches and feeds get the changes that they have missed. */
+  public void reconnect() {
+    connection.setConnected(true);
+    serveWatches();
   }
 
   /** The store's time. {@code fake::now} is an {@link java.time.InstantSource}. */
@@ -153,13 +193,14 @@ public final class FakeFlotilla implements KeyValueStore {
     if (FunctionRunner.isAskedFor(operation)) {
       return runner().asAnswer();
     }
-    return run(
-        () -> {},
+    Supplier<Outcome> execute =
         () -> {
           priority.before(operation);
           return new FakeOperations(rows, expiry).execute(key, operation.build());
-        },
-        result);
+        };
+    // A renewal runs in the background, so it would take a loss that is meant for the test's write.
+    boolean isWrite = !operation.hasGet() && !operation.getLease().hasKeepAlive();
+    return run(() -> {}, isWrite ? () -> connection.write(execute) : execute, result);
   }
 
   @Override
@@ -170,12 +211,16 @@ public final class FakeFlotilla implements KeyValueStore {
 
   @Override
   public CompletableFuture<TransactionResult> transact(Transaction transaction) {
-    return run(
-        () -> Refusals.requireNo(TransactionLimits.problemOf(transaction.request())),
+    TransactRequest request = transaction.request();
+    Supplier<TransactionResult> execute =
         () -> {
-          priority.beforeCommit(transaction.request().getPriority());
-          return transactions.execute(transaction.request());
-        },
+          priority.beforeCommit(request.getPriority());
+          return transactions.execute(request);
+        };
+    boolean isWrite = request.getThenCount() + request.getOtherwiseCount() > 0;
+    return run(
+        () -> Refusals.requireNo(TransactionLimits.problemOf(request)),
+        isWrite ? () -> connection.write(execute) : execute,
         outcome -> outcome);
   }
 
@@ -189,8 +234,8 @@ public final class FakeFlotilla implements KeyValueStore {
     return run(
         () -> Refusals.requireNo(spec.problem()),
         () -> {
-          FakeWatch watch = new FakeWatch(rows, spec, loop);
-          watches.add(watch);
+          FakeWatch watch = new FakeWatch(rows, spec, loop, connection::isConnected);
+          connection.watches.add(watch);
           return watch;
         },
         watch -> watch);
@@ -201,8 +246,9 @@ public final class FakeFlotilla implements KeyValueStore {
     return run(
         () -> Refusals.requireNo(spec.problem()),
         () -> {
-          FakeFeed feed = new FakeFeed(rows, spec, this::now, loop, timers);
-          feeds.add(feed);
+          FakeFeed feed =
+              new FakeFeed(rows, spec, this::now, loop, timers, connection::isConnected);
+          connection.feeds.add(feed);
           return feed;
         },
         feed -> feed);
@@ -210,12 +256,13 @@ public final class FakeFlotilla implements KeyValueStore {
 
   @Override
   public BlockingStore<String, String> blocking() {
-    return BlockingStore.over(new FakeFlotilla(this, deadline, Optional.empty()), loop::inLoop);
+    return BlockingStore.over(
+        new FakeFlotilla(this, connection, deadline, Optional.empty()), loop::inLoop);
   }
 
   @Override
   public Coordination coordination() {
-    return new Coordination(this, coordination);
+    return new Coordination(this, connection.coordination);
   }
 
   @Override
@@ -223,17 +270,13 @@ public final class FakeFlotilla implements KeyValueStore {
     Refusals.require(
         deadline.compareTo(Duration.ZERO) > 0 && deadline.compareTo(DEADLINE_MAX) <= 0,
         "the deadline must be above 0 and at most 1 h");
-    return new FakeFlotilla(this, deadline, executor);
+    return new FakeFlotilla(this, connection, deadline, executor);
   }
 
   @Override
   public void close() {
-    synchronized (rows) {
-      isClosed.set(true);
-    }
-    coordination.close();
-    watches.forEach(watch -> watch.end("the client is closed"));
-    feeds.forEach(FakeFeed::close);
+    connection.close();
+    connections.remove(connection);
   }
 
   /** The deadline passes by either clock, because a test may wait or advance. */
@@ -253,7 +296,7 @@ public final class FakeFlotilla implements KeyValueStore {
     Runnable complete;
     try {
       check.run();
-      T value = result.apply(whileOpen(call));
+      T value = result.apply(connection.send(call));
       complete = () -> future.complete(value);
     } catch (RuntimeException failure) {
       complete = () -> future.completeExceptionally(failure);
@@ -263,20 +306,7 @@ public final class FakeFlotilla implements KeyValueStore {
     return future;
   }
 
-  private <S> S whileOpen(Supplier<S> call) {
-    synchronized (rows) {
-      if (isClosed.get()) {
-        throw new FlotillaException(
-            FlotillaException.Code.UNAVAILABLE, "the client is closed; nothing was changed");
-      }
-      return call.get();
-    }
-  }
-
   private void serveWatches() {
-    watches.removeIf(FakeWatch::hasEnded);
-    watches.forEach(FakeWatch::serve);
-    feeds.removeIf(FakeFeed::hasEnded);
-    feeds.forEach(feed -> feed.serve(false));
+    connections.forEach(FakeConnection::serve);
   }
 }

@@ -14,21 +14,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** A watch of the fake. It completes futures without holding the rows' lock. Thread-safe. */
 final class FakeWatch implements Watch {
   private final FakeRows rows;
   private final WatchSpec spec;
   private final ChangeBuffer buffer;
+  private final BooleanSupplier isConnected;
   private final int firstShard;
 
   /** One for each watched shard. The lock of {@code rows} guards them. */
   private final long[] positions;
 
   /** The caller holds the lock of {@code rows}, and has checked {@code spec}. */
-  FakeWatch(FakeRows rows, WatchSpec spec, EventLoop loop) {
+  FakeWatch(FakeRows rows, WatchSpec spec, EventLoop loop, BooleanSupplier isConnected) {
     this.rows = rows;
     this.spec = spec;
+    this.isConnected = isConnected;
     List<Integer> shards = spec.shards(FakeRows.SHARDS);
     this.firstShard = shards.get(0);
     long[] now = Arrays.copyOfRange(rows.positions(), firstShard, firstShard + shards.size());
@@ -67,7 +70,7 @@ final class FakeWatch implements Watch {
 
   /** Reads the history only for an open future, so that a test can let a watch fall behind. */
   void serve() {
-    if (!buffer.isAsked()) {
+    if (!buffer.isAsked() || !isConnected.getAsBoolean()) {
       return;
     }
     try {

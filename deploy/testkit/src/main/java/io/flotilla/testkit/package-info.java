@@ -5,6 +5,7 @@
  * them, and {@code IsolatedServers} calls them.
  *
  * <p>{@link io.flotilla.testkit.FakeFlotilla} keeps its state in {@code FakeRows} and {@code
- * FakeExpiry}. The other {@code Fake} classes each implement one kind of call.
+ * FakeExpiry}, and that of each client in a {@code FakeConnection}. The other {@code Fake} classes
+ * each implement one kind of call.
  */
 package io.flotilla.testkit;
