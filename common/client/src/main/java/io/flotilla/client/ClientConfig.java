@@ -5,6 +5,7 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.base.tls.Tls;
 import io.flotilla.base.tls.TlsFileException;
 import io.flotilla.base.tls.TlsFiles;
+import io.flotilla.client.request.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +100,7 @@ public record ClientConfig(List<String> endpoints, Duration deadline, int maxPen
 
   /** The same for a password in UTF-8. */
   public ClientConfig withPassword(String user, String password) {
-    return withPassword(user, ByteString.copyFromUtf8(password));
+    return withPassword(user, Utf8.encode(password));
   }
 
   /** A copy that logs in by a token. Call {@code withTls} first. */

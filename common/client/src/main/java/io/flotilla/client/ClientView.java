@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.view.Views;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
@@ -40,7 +41,10 @@ final class ClientView implements View {
 
   @Override
   public CompletableFuture<Long> count(Range range) {
-    return counted(() -> opened.view().count(range.request(), options.deadlineNanos()));
+    return FirstRows.count(
+        range,
+        this::scan,
+        all -> counted(() -> opened.view().count(all.request(), options.deadlineNanos())));
   }
 
   @Override

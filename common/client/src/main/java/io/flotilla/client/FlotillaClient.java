@@ -13,6 +13,7 @@ import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
@@ -175,7 +176,7 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<ScanPage> scan(Range range) {
-    return observed("scan", own -> core.scans.page(own, range.request()));
+    return FirstRows.page(range, request -> observed("scan", own -> core.scans.page(own, request)));
   }
 
   @Override
@@ -224,7 +225,8 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<Long> count(Range range) {
-    return observed("count", own -> core.scans.count(own, range.request()));
+    return FirstRows.count(
+        range, this::scan, all -> observed("count", own -> core.scans.count(own, all.request())));
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.flotilla.client;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
-
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.client.blocking.BlockingStore;
@@ -10,8 +8,10 @@ import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Bulk;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.GetResponse;
@@ -33,7 +33,8 @@ import java.util.function.Supplier;
  * Reads and writes keys. {@link FlotillaClient} does so in a cluster; a test may use a fake.
  *
  * <p>Thread-safe. A failed call completes with a {@link FlotillaException}, whose code says whether
- * the call may have taken effect. Strings are encoded as UTF-8.
+ * the call may have taken effect. Strings are encoded as UTF-8, and one with half of a surrogate
+ * pair is an INVALID_ARGUMENT.
  */
 public interface KeyValueStore extends AutoCloseable {
   /**
@@ -98,7 +99,8 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Reads text. */
   default CompletableFuture<Optional<String>> get(String key) {
-    return Futures.map(get(copyFromUtf8(key)), value -> value.map(ByteString::toStringUtf8));
+    return Futures.map(
+        withText(() -> get(Utf8.encode(key))), value -> value.map(ByteString::toStringUtf8));
   }
 
   /** Reads {@code key} at the given consistency level. */
@@ -132,7 +134,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Whether a key that is text exists. */
   default CompletableFuture<Boolean> exists(String key) {
-    return exists(copyFromUtf8(key));
+    return withText(() -> exists(Utf8.encode(key)));
   }
 
   /** Sets {@code key} to {@code value}. */
@@ -142,7 +144,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Sets {@code key} to text. */
   default CompletableFuture<Void> put(String key, String value) {
-    return put(copyFromUtf8(key), copyFromUtf8(value));
+    return withText(() -> put(Utf8.encode(key), Utf8.encode(value)));
   }
 
   /** Sets {@code key} with a lifetime, and under a condition if the options have one. */
@@ -155,7 +157,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Sets {@code key} to text, with options. */
   default CompletableFuture<PutResult> put(String key, String value, PutOptions options) {
-    return put(copyFromUtf8(key), copyFromUtf8(value), options);
+    return withText(() -> put(Utf8.encode(key), Utf8.encode(value), options));
   }
 
   /** Lets {@code key} end {@code ttl} from now. The result says whether it exists. */
@@ -230,7 +232,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Increments a key that is text. */
   default CompletableFuture<Long> increment(String key, long delta) {
-    return increment(copyFromUtf8(key), delta);
+    return withText(() -> increment(Utf8.encode(key), delta));
   }
 
   /** Appends {@code value} to the current value. An absent key counts as empty. */
@@ -245,7 +247,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Removes a key that is text. */
   default CompletableFuture<Boolean> delete(String key) {
-    return delete(copyFromUtf8(key));
+    return withText(() -> delete(Utf8.encode(key)));
   }
 
   /** Removes {@code key} if it exists with {@code version}. The result says whether it did. */
@@ -377,15 +379,16 @@ public interface KeyValueStore extends AutoCloseable {
    * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.
    */
   default CompletableFuture<ScanPage> scan(Range range) {
-    return Futures.map(scan(range.request()), ScanPage::of);
+    return FirstRows.page(range, request -> Futures.map(scan(request), ScanPage::of));
   }
 
   /**
-   * Counts the keys of {@code range}, whatever its limits. A key that exists during the whole call
-   * counts once. One that is created or removed meanwhile may count or not.
+   * Counts the keys of {@code range}, whatever the limits of its pages. A key that exists during
+   * the whole call counts once. One that is created or removed meanwhile may count or not.
    */
   default CompletableFuture<Long> count(Range range) {
-    return scan(range.keysOnly().limit(KeyLimits.SCAN_ROWS_MAX).limitBytes(0))
+    // A range with a number of first rows has only one page.
+    return scan(range.keysOnly().pageSize(KeyLimits.SCAN_ROWS_MAX).limitBytes(0))
         .thenCompose(
             page ->
                 page.next()
@@ -403,6 +406,22 @@ public interface KeyValueStore extends AutoCloseable {
   default CompletableFuture<View> view() {
     return CompletableFuture.failedFuture(
         new FlotillaException(FlotillaException.Code.UNSUPPORTED, "this store has no views"));
+  }
+
+  /** Text that cannot be encoded fails like any other invalid call, so a flush reports it too. */
+  private <T> CompletableFuture<T> withText(Supplier<CompletableFuture<T>> start) {
+    try {
+      return start.get();
+    } catch (FlotillaException invalid) {
+      return call(
+          ByteString.EMPTY,
+          () -> {
+            throw invalid;
+          },
+          outcome -> {
+            throw invalid;
+          });
+    }
   }
 
   private static Optional<VersionedValue> versioned(GetResponse response) {

@@ -2,18 +2,26 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.request.Requests;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.v1.ScanRequest;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Selects the keys of a scan or a count. Immutable. The prefix and both bounds apply together.
  *
- * <pre>{@code store.scan(Range.prefix("score/").reverse().limit(10))}</pre>
+ * <pre>{@code store.scan(Range.prefix("score/").reverse().first(10))}</pre>
  *
- * @param request the same selection as a message
+ * @param request the same selection as a message, for one page
+ * @param rowsMax the argument of {@link #first}; empty for all rows
  */
-public record Range(ScanRequest request) {
+public record Range(ScanRequest request, OptionalInt rowsMax) {
   private static final int LIMIT_DEFAULT = 1_000;
+
+  /** All keys that {@code request} finds on its pages. */
+  public Range(ScanRequest request) {
+    this(request, OptionalInt.empty());
+  }
 
   /** All keys, ascending, at most 1,000 a page. */
   public static Range all() {
@@ -27,42 +35,60 @@ public record Range(ScanRequest request) {
 
   /** The keys that start with this text. */
   public static Range prefix(String prefix) {
-    return prefix(ByteString.copyFromUtf8(prefix));
+    return prefix(Utf8.encode(prefix));
   }
 
   /** Sets the inclusive lower bound, for either direction. */
   public Range from(ByteString key) {
-    return new Range(request.toBuilder().setFrom(key).build());
+    return with(request.toBuilder().setFrom(key));
   }
 
   /** Sets the lower bound to text. */
   public Range from(String key) {
-    return from(ByteString.copyFromUtf8(key));
+    return from(Utf8.encode(key));
   }
 
   /** Sets the exclusive upper bound, for either direction. Empty means none. */
   public Range to(ByteString key) {
-    return new Range(request.toBuilder().setTo(key).build());
+    return with(request.toBuilder().setTo(key));
   }
 
   /** Sets the upper bound to text. */
   public Range to(String key) {
-    return to(ByteString.copyFromUtf8(key));
+    return to(Utf8.encode(key));
   }
 
   /** Starts at the highest key. */
   public Range reverse() {
-    return new Range(request.toBuilder().setReverse(true).build());
+    return with(request.toBuilder().setReverse(true));
   }
 
   /** Rows have their keys and versions, and empty values. */
   public Range keysOnly() {
-    return new Range(request.toBuilder().setValueBytes(0).build());
+    return with(request.toBuilder().setValueBytes(0));
   }
 
-  /** Limits a page to 1 to 10,000 rows. */
+  /**
+   * Selects only the first 1 to 10,000 rows, in the direction of the scan. They come as one page,
+   * whatever the limits of pages, and that page is the last.
+   */
+  public Range first(int rows) {
+    return new Range(request.toBuilder().setLimit(rows).build(), OptionalInt.of(rows));
+  }
+
+  /** Reads 1 to 10,000 rows at a time. The scan still goes on to the end of the range. */
+  public Range pageSize(int rows) {
+    return with(request.toBuilder().setLimit(rows));
+  }
+
+  /**
+   * The same as {@link #pageSize}.
+   *
+   * @deprecated It does not limit a stream. Use {@link #first} for that, or {@link #pageSize}.
+   */
+  @Deprecated(since = "0.5.0")
   public Range limit(int rows) {
-    return new Range(request.toBuilder().setLimit(rows).build());
+    return with(request.toBuilder().setLimit(rows));
   }
 
   /**
@@ -70,16 +96,20 @@ public record Range(ScanRequest request) {
    * of 0, is 1 MiB.
    */
   public Range limitBytes(int bytes) {
-    return new Range(request.toBuilder().setLimitBytes(bytes).build());
+    return with(request.toBuilder().setLimitBytes(bytes));
   }
 
   /** Continues after {@link ScanPage#next} of the previous page. */
   public Range after(ByteString token) {
-    return new Range(request.toBuilder().setAfter(token).build());
+    return with(request.toBuilder().setAfter(token));
   }
 
   /** Throws INVALID_ARGUMENT if no cluster accepts this scan. Public for test fakes. */
   public void check() {
     Requests.checkScan(request);
+  }
+
+  private Range with(ScanRequest.Builder changed) {
+    return new Range(changed.build(), rowsMax);
   }
 }

@@ -91,7 +91,7 @@ public record Transaction(TransactRequest request) {
    * {tag}}.
    */
   public static Compare unchanged(Range range, ScanPage page) {
-    return RangeRequests.unchanged(range.request(), page);
+    return RangeRequests.unchanged(range, page);
   }
 
   /** Holds if {@code range} has no key. It must be within one {@code {tag}}. */

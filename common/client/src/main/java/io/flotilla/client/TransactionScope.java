@@ -2,6 +2,8 @@ package io.flotilla.client;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
+import io.flotilla.client.request.FirstRows;
+import io.flotilla.client.request.Utf8;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -11,7 +13,7 @@ import java.util.function.Function;
  *
  * <p>Writes are buffered until the run ends: when the function's stage, every read and every stage
  * of a read are complete. After that, all methods throw {@link IllegalStateException}. Strings are
- * encoded as UTF-8.
+ * encoded as UTF-8, and one with half of a surrogate pair throws INVALID_ARGUMENT.
  */
 public final class TransactionScope {
   private final RunKeys keys;
@@ -34,7 +36,7 @@ public final class TransactionScope {
 
   /** Reads text. */
   public CompletableFuture<Optional<String>> get(String key) {
-    return keys.read(ByteString.copyFromUtf8(key), ByteString::toStringUtf8);
+    return keys.read(Utf8.encode(key), ByteString::toStringUtf8);
   }
 
   /** The stored version of {@code key}, or 0 if it is absent. This counts as a read of the key. */
@@ -48,7 +50,7 @@ public final class TransactionScope {
    * of the range that the page covers.
    */
   public CompletableFuture<ScanPage> scan(Range range) {
-    return keys.scan(range);
+    return FirstRows.page(range, request -> keys.scan(new Range(request))).toCompletableFuture();
   }
 
   /** Sets {@code key} to {@code value}. */
@@ -58,7 +60,7 @@ public final class TransactionScope {
 
   /** Sets {@code key} to text. */
   public void put(String key, String value) {
-    put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
+    put(Utf8.encode(key), Utf8.encode(value));
   }
 
   /**
@@ -72,7 +74,7 @@ public final class TransactionScope {
 
   /** Sets {@code key} to text with a TTL or lease. */
   public void put(String key, String value, PutOptions options) {
-    put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options);
+    put(Utf8.encode(key), Utf8.encode(value), options);
   }
 
   /** Appends {@code value} without reading the key, so it causes no conflict. */
@@ -90,7 +92,7 @@ public final class TransactionScope {
 
   /** Increments a key that is text. */
   public void increment(String key, long delta) {
-    increment(ByteString.copyFromUtf8(key), delta);
+    increment(Utf8.encode(key), delta);
   }
 
   /** Removes {@code key} if it exists. */
@@ -100,6 +102,6 @@ public final class TransactionScope {
 
   /** Removes a key that is text. */
   public void delete(String key) {
-    delete(ByteString.copyFromUtf8(key));
+    delete(Utf8.encode(key));
   }
 }

@@ -3,6 +3,8 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.request.FirstRows;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.ScanRequest;
 import io.flotilla.v1.ScanResponse;
@@ -30,7 +32,9 @@ public interface View extends AutoCloseable {
   /** One page of a scan, as in {@link KeyValueStore#scan(ScanRequest)}. */
   CompletableFuture<ScanResponse> scan(ScanRequest request);
 
-  /** Counts the keys of {@code range}, whatever its limits. Each page has its own deadline. */
+  /**
+   * Counts the keys of {@code range}, whatever the limits of its pages. Each has its own deadline.
+   */
   CompletableFuture<Long> count(Range range);
 
   /**
@@ -62,14 +66,17 @@ public interface View extends AutoCloseable {
 
   /** Reads text. */
   default CompletableFuture<Optional<String>> get(String key) {
-    return Futures.map(
-        get(ByteString.copyFromUtf8(key)), value -> value.map(ByteString::toStringUtf8));
+    try {
+      return Futures.map(get(Utf8.encode(key)), value -> value.map(ByteString::toStringUtf8));
+    } catch (FlotillaException invalid) {
+      return CompletableFuture.failedFuture(invalid);
+    }
   }
 
   /**
    * Reads a page of {@code range}. Pass its {@link ScanPage#next} to {@link Range#after} for more.
    */
   default CompletableFuture<ScanPage> scan(Range range) {
-    return Futures.map(scan(range.request()), ScanPage::of);
+    return FirstRows.page(range, request -> Futures.map(scan(request), ScanPage::of));
   }
 }

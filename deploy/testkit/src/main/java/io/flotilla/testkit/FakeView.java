@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.GetResponse;
@@ -49,8 +50,12 @@ final class FakeView implements View {
 
   @Override
   public CompletableFuture<Long> count(Range range) {
+    return FirstRows.count(range, this::scan, this::countAll);
+  }
+
+  private CompletableFuture<Long> countAll(Range range) {
     return read(
-        range.limit(1).limitBytes(0)::check,
+        range.pageSize(1).limitBytes(0)::check,
         () -> new FakeScans(rows, expiry).selected(range.request()).count());
   }
 

@@ -28,7 +28,8 @@ record JobQueue(KeyValueStore store, String name) {
   /** Claims the oldest free job among the first thousand. */
   Optional<Claim> claim(Duration ttl) {
     ByteString jobs = prefix("job");
-    for (ScanPage.Row row : store.scan(Range.prefix(jobs).keysOnly().limit(1_000)).join().rows()) {
+    for (ScanPage.Row row :
+        store.scan(Range.prefix(jobs).keysOnly().pageSize(1_000)).join().rows()) {
       ByteString id = row.key().substring(jobs.size());
       PutResult claim =
           store

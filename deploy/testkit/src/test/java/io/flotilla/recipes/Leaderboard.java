@@ -19,7 +19,7 @@ record Leaderboard(KeyValueStore store, String name) {
   }
 
   List<Entry> top(int count) {
-    return store.scan(Range.prefix(index()).reverse().limit(count)).join().rows().stream()
+    return store.scan(Range.prefix(index()).reverse().first(count)).join().rows().stream()
         .map(row -> row.value().value().toStringUtf8().split(" ", 2))
         .map(words -> new Entry(words[1], Long.parseLong(words[0])))
         .toList();

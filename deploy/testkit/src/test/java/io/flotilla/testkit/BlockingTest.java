@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.blocking.BlockingStore;
@@ -55,8 +56,8 @@ class BlockingTest {
     assertEquals(Optional.of("2"), store.get("stock/b"));
     assertEquals(4, stock.increment("c", 1));
     assertEquals(Map.of("c", 4L), stock.getAll(List.of("c", "d")));
-    assertEquals(List.of("a", "b", "c"), keys(stock.scan(Range.all().limit(2))));
-    assertEquals(List.of("b", "a"), keys(stock.scan(Range.all().to("c").reverse().limit(1))));
+    assertEquals(List.of("a", "b", "c"), keys(stock.scan(Range.all().pageSize(2))));
+    assertEquals(List.of("b", "a"), keys(stock.scan(Range.all().to("c").reverse().pageSize(1))));
     assertEquals(2, stock.count(Range.all().from("b").keysOnly()));
     assertFails(Code.INVALID_ARGUMENT, () -> stock.transact(Transaction.always()));
   }
@@ -64,7 +65,7 @@ class BlockingTest {
   @Test
   void aScanReadsAPageOnlyWhenItNeedsOne() {
     stock.putAll(Map.of("a", 1L, "b", 2L));
-    Iterator<Row<String, Long>> rows = stock.scan(Range.all().limit(1)).iterator();
+    Iterator<Row<String, Long>> rows = stock.scan(Range.all().pageSize(1)).iterator();
     assertEquals(1, rows.next().value());
     stock.put("b", 5L);
     assertEquals(5, rows.next().value());
@@ -118,6 +119,42 @@ class BlockingTest {
                   tx.on(stock).get("mug");
                 }));
     assertFalse(store.exists("k"));
+  }
+
+  @Test
+  void textWithHalfOfASurrogatePairIsRefusedEverywhere() {
+    String emoji = "ab\uD83D\uDE00";
+    store.put("ab?", emoji);
+    for (String cut : List.of(emoji.substring(0, 3), emoji.substring(3), "\uD83Dx")) {
+      Stream.<Runnable>of(
+              () -> store.put(cut, "v"),
+              () -> store.put("k", cut),
+              () -> store.typed(cut, Codec.TEXT, Codec.TEXT),
+              () -> store.runAtomically(tx -> tx.delete(cut)),
+              () -> store.lock(cut),
+              () -> store.cache(cut),
+              () -> Tuple.of(cut).bytes(),
+              () -> Range.prefix(cut),
+              () -> Range.all().from(cut),
+              () -> Range.all().to(cut),
+              () -> WatchSpec.key(cut),
+              () -> WatchSpec.prefix(cut))
+          .forEach(call -> assertFails(Code.INVALID_ARGUMENT, call));
+      Stream.of(
+              fake.get(cut),
+              fake.exists(cut),
+              fake.put("k", cut),
+              fake.put(cut, "v", PutOptions.forever()),
+              fake.increment(cut, 1),
+              fake.delete(cut),
+              fake.view().join().get(cut),
+              fake.atomically(tx -> tx.get("k").thenRun(() -> tx.put(cut, "v"))),
+              fake.coordination().lock(cut),
+              fake.coordination().campaign("election", cut),
+              fake.coordination().leader(cut))
+          .forEach(StoreContract::assertInvalid);
+    }
+    assertEquals(List.of(emoji), store.scan(Range.all()).map(Row::value).toList());
   }
 
   @Test

@@ -63,7 +63,7 @@ interface LimitsContract {
     assertInvalid(store().putAll(Map.of(longest, ByteString.EMPTY, A, tooLarge)));
     assertInvalid(store().compareAndSet(longest, Optional.of(tooLarge), A));
     assertInvalid(store().scan(Range.prefix(longest.concat(A))));
-    assertInvalid(store().scan(Range.all().limit(KeyLimits.SCAN_ROWS_MAX + 1)));
+    assertInvalid(store().scan(Range.all().pageSize(KeyLimits.SCAN_ROWS_MAX + 1)));
     assertInvalid(store().scan(Range.all().limitBytes(-1)));
     assertThat(store().get(longest).join()).contains(A);
   }
@@ -161,6 +161,6 @@ interface LimitsContract {
             store.atomically(tx -> tx.get(A)))
         .forEach(call -> assertFails(call, UNAVAILABLE));
     assertInvalid(store.get(""));
-    assertInvalid(store.scan(Range.all().limit(0)));
+    assertInvalid(store.scan(Range.all().pageSize(0)));
   }
 }

@@ -145,7 +145,7 @@ final class RandomCalls {
               case 2 -> range.after(pick(keys));
               case 3 -> range.reverse();
               case 4 -> range.keysOnly();
-              default -> range.limit(random.nextInt(3));
+              default -> range.pageSize(random.nextInt(3));
             };
       }
     }

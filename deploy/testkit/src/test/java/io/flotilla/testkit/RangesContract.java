@@ -8,9 +8,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.BlockingView;
 import io.flotilla.client.blocking.Codec;
+import io.flotilla.client.blocking.Row;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import java.util.LinkedHashMap;
@@ -54,7 +57,8 @@ interface RangesContract {
     Stream.of(
             Range.all(),
             Range.prefix(""),
-            kept.limit(5),
+            kept.pageSize(5),
+            kept.first(1_000),
             kept.limitBytes(5),
             kept.from("z").to("a"))
         .forEach(range -> StoreContract.assertInvalid(store().deleteRange(range)));
@@ -63,6 +67,38 @@ interface RangesContract {
         .hasMessageContaining("deleteEverything");
 
     assertThat(typed.deleteEverything()).isEqualTo(1);
+  }
+
+  @Test
+  default void everyKindOfScanEndsAfterTheFirstRows() {
+    fill("{top}", 1, 5);
+    // The servers end a page after this row.
+    store().put(copyFromUtf8("{top}4"), StoreContract.LARGEST).join();
+    BlockingStore<String, String> db = store().blocking().typed("{top}", Codec.TEXT, Codec.TEXT);
+    Range top = Range.all().first(3).reverse().pageSize(1);
+    Range whole = Range.prefix("{top}").reverse().first(3);
+
+    try (BlockingView<String, String> view = db.view()) {
+      assertThat(
+              List.of(
+                  db.scan(top).map(Row::key).toList(),
+                  view.scan(top).map(Row::key).toList(),
+                  db.atomically(tx -> tx.scan(top).map(Row::key).toList())))
+          .containsOnly(List.of("5", "4", "3"));
+      assertThat(List.of(db.count(top), view.count(top))).containsOnly(3L);
+    }
+    ScanPage page = store().scan(whole).join();
+    assertThat(page.rows()).hasSize(3);
+    assertThat(page.next()).isEmpty();
+    assertThat(store().atomically(tx -> tx.scan(whole)).join()).isEqualTo(page);
+    assertThat(
+            store()
+                .transact(Transaction.when(Transaction.unchanged(whole, page)))
+                .join()
+                .succeeded())
+        .isTrue();
+    assertThat(db.count(Range.all().first(9))).isEqualTo(5);
+    StoreContract.assertInvalid(store().scan(whole.first(0)));
   }
 
   @Test
@@ -137,7 +173,7 @@ interface RangesContract {
                   tx.put("{own}35", "new");
                   tx.put("{own}9", "last");
                   return Stream.of(Range.prefix("{own}"), Range.prefix("{own}").reverse())
-                      .flatMap(range -> tx.scan(range.limit(2)))
+                      .flatMap(range -> tx.scan(range.pageSize(2)))
                       .map(row -> row.value())
                       .toList();
                 });
@@ -163,7 +199,7 @@ interface RangesContract {
     AtomicInteger runs = new AtomicInteger();
     db.runAtomically(
         tx -> {
-          List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").limit(2)).limit(2).toList();
+          List<?> rows = tx.scan(Range.prefix("{page}").from("{page}2").first(2)).toList();
           if (runs.incrementAndGet() == 1) {
             other.accept(db);
           }

@@ -101,7 +101,7 @@ abstract class StoreContract
     assertInvalid(store.put("", "value"));
     assertInvalid(store.append(key, A));
     assertInvalid(store.touch(key, Duration.ZERO));
-    assertInvalid(store.scan(Range.all().limit(0)));
+    assertInvalid(store.scan(Range.all().pageSize(0)));
     assertInvalid(store.watch(WatchSpec.prefix(key).afterVersion(1)));
     assertInvalid(
         store.transact(
@@ -118,8 +118,9 @@ abstract class StoreContract
     List.of("r/a", "r/b", "r/c", "r/é", "r0").forEach(key -> store.put(key, "value").join());
     Range range = Range.prefix("r/");
 
-    assertThat(keys(range.limit(3))).containsExactly("r/a", "r/b", "r/c", "r/é");
-    assertThat(keys(range.from("r/b").to("r/é").reverse().limit(1))).containsExactly("r/c", "r/b");
+    assertThat(keys(range.pageSize(3))).containsExactly("r/a", "r/b", "r/c", "r/é");
+    assertThat(keys(range.from("r/b").to("r/é").reverse().pageSize(1)))
+        .containsExactly("r/c", "r/b");
     assertThat(store.scan(range.limitBytes(1)).join().rows()).hasSize(1);
     assertThat(store.scan(range.keysOnly()).join().rows().get(0).value().value().size()).isZero();
     assertThat(store.count(range).join()).isEqualTo(4);

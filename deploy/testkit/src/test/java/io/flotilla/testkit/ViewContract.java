@@ -30,7 +30,7 @@ interface ViewContract {
   @Test
   default void aViewShowsOneMomentAndAWatchGoesOnFromThere() {
     List.of("a", "b", "c").forEach(name -> store().put("view/" + name, name).join());
-    Range range = Range.prefix("view/").reverse().limit(2);
+    Range range = Range.prefix("view/").reverse().pageSize(2);
     try (View view = store().view().join()) {
       store().delete("view/a").join();
       store().put("view/d", "d").join();
@@ -74,7 +74,7 @@ interface ViewContract {
   default void aViewRefusesInvalidReadsAndAllReadsAfterItsEnd() {
     View view = store().view().join();
     assertInvalid(view.get(""));
-    assertInvalid(view.scan(Range.all().limit(0)));
+    assertInvalid(view.scan(Range.all().pageSize(0)));
     view.close();
     view.release().join();
     assertFails(view.get(A), FlotillaException.Code.TOO_OLD);

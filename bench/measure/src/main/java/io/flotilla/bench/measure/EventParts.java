@@ -106,7 +106,7 @@ final class EventParts {
   static void scans(Lab lab, Section section) throws Exception {
     EventParts part = new EventParts(lab);
     part.fill("scanned/", lab.sized(SCANNED_VALUES), 1_000_000, 4);
-    Range range = Range.prefix("scanned/").limit(10);
+    Range range = Range.prefix("scanned/").pageSize(10);
     FlotillaClient scanner = lab.site().own(FlotillaClient.connect(part.cluster.config));
     int pages = lab.sized(3 * SCANNERS);
     Driver.Event scans = () -> Driver.fill(pages, SCANNERS, page -> scanner.scan(range));

@@ -19,6 +19,7 @@ import io.flotilla.client.coordination.PrefixCache;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.RangeRequests;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.ScanRequest;
@@ -202,8 +203,8 @@ public final class BlockingStore<K, V> {
 
   /**
    * The rows of {@code range} in the order of their keys' bytes. The stream reads a page whenever
-   * it needs one, and need not be closed. {@link Range#limit} sets the size of these pages; use
-   * {@link Stream#limit} to stop early. A scan is not a snapshot.
+   * it needs one, and need not be closed. {@link Range#first} limits the number of rows. A scan is
+   * not a snapshot.
    */
   public Stream<Row<K, V>> scan(Range range) {
     return Pages.stream(layout, range, page -> waits.read(() -> store.scan(page)));
@@ -325,7 +326,7 @@ public final class BlockingStore<K, V> {
   }
 
   private ByteString below(String text) {
-    return layout.prefix().concat(ByteString.copyFromUtf8(text));
+    return layout.prefix().concat(Utf8.encode(text));
   }
 
   private String name(String name) {

@@ -1,6 +1,7 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.request.Utf8;
 
 /**
  * Converts keys or values to bytes and back. Implementations must be thread-safe.
@@ -10,8 +11,8 @@ import com.google.protobuf.ByteString;
  * }</pre>
  */
 public interface Codec<T> {
-  /** Text in UTF-8. Other bytes are unreadable, because replacing them would lose data. */
-  Codec<String> TEXT = new PairCodec<>(ByteString::copyFromUtf8, PairCodec::text);
+  /** Text in UTF-8. It refuses other bytes and broken text, because replacing them loses data. */
+  Codec<String> TEXT = new PairCodec<>(Utf8::encode, PairCodec::text);
 
   /**
    * Numbers as decimal text, which {@link BlockingStore#increment} uses too. Keys that should sort

@@ -36,7 +36,8 @@ record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
             .setFrom(bound(given.getFrom()))
             .setTo(bound(given.getTo()))
             .setAfter(bound(given.getAfter()))
-            .build());
+            .build(),
+        range.rowsMax());
   }
 
   WatchSpec spec(WatchSpec spec) {

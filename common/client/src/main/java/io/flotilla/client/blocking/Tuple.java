@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.request.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.List;
  * A key of several parts, each text or a number. Tuples sort part by part: numbers by their value,
  * text by its UTF-8 bytes, and text before numbers. Immutable.
  *
- * <pre>{@code scores.scan(Range.prefix(Tuple.of("chess").bytes()).reverse()).limit(10)}</pre>
+ * <pre>{@code scores.scan(Range.prefix(Tuple.of("chess").bytes()).reverse().first(10))}</pre>
  *
  * @param parts each a {@code String} or a {@code Long}. An {@code Integer} becomes a {@code Long}.
  */
@@ -53,7 +54,7 @@ public record Tuple(List<Object> parts) {
         out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array());
       } else {
         out.write(TEXT);
-        for (byte each : ByteString.copyFromUtf8((String) part)) {
+        for (byte each : Utf8.encode((String) part)) {
           out.write(each);
           if (each == 0) {
             out.write(ESCAPED);

@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.ScanPage.Row;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class Contender {
     this.store = store;
     this.tasks = tasks;
     this.queue = queue;
-    this.owner = ByteString.copyFromUtf8(owner);
+    this.owner = Utf8.encode(owner);
     this.ttl = ttl;
     this.patience = patience;
     this.result = tasks.loop.newFuture();

@@ -8,6 +8,7 @@ import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage.Row;
+import io.flotilla.client.request.Utf8;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +39,7 @@ record LockQueue(String name) {
 
   /** The contenders in their order. One that was there during the whole call is among them. */
   CompletableFuture<List<Row>> read(KeyValueStore store) {
-    return read(store, Range.prefix(prefix()).limit(KeyLimits.SCAN_ROWS_MAX), new ArrayList<>());
+    return read(store, Range.prefix(prefix()).pageSize(KeyLimits.SCAN_ROWS_MAX), new ArrayList<>());
   }
 
   private CompletableFuture<List<Row>> read(KeyValueStore store, Range range, List<Row> rows) {
@@ -57,6 +58,6 @@ record LockQueue(String name) {
 
   /** The hash spreads the locks over the shards. A tag in the name comes first, and so wins. */
   private static ByteString prefixOf(String name) {
-    return ByteString.copyFromUtf8(name + "/{lock-" + Integer.toHexString(name.hashCode()) + "}/");
+    return Utf8.encode(name + "/{lock-" + Integer.toHexString(name.hashCode()) + "}/");
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.client.request.Utf8;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -36,7 +37,7 @@ public final class PrefixCache implements AutoCloseable {
 
   /** The value of a key, as text. The key includes the prefix. */
   public Optional<String> get(String key) {
-    return get(ByteString.copyFromUtf8(key)).map(ByteString::toStringUtf8);
+    return get(Utf8.encode(key)).map(ByteString::toStringUtf8);
   }
 
   /** The value of a key, which includes the prefix. */

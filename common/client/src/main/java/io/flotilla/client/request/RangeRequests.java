@@ -41,7 +41,9 @@ public final class RangeRequests {
   static DeleteRangeRequest delete(Range range) {
     ScanRequest scan = range.request();
     range.check();
-    if (scan.getLimit() != Range.all().request().getLimit() || scan.getLimitBytes() != 0) {
+    if (range.rowsMax().isPresent()
+        || scan.getLimit() != Range.all().request().getLimit()
+        || scan.getLimitBytes() != 0) {
       throw Requests.invalid("a range delete removes the whole range, and takes no limit");
     }
     RangeState bounds = bounds(scan).build();
@@ -89,14 +91,19 @@ public final class RangeRequests {
   }
 
   /** The compare that holds while {@code page} has exactly the rows of its part of the range. */
-  public static Compare unchanged(ScanRequest scan, ScanPage page) {
+  public static Compare unchanged(Range range, ScanPage page) {
+    ScanRequest scan = range.request();
     RangeState.Builder state = bounds(scan).setCount(page.rows().size());
     ByteString prefix = prefixOf(scan);
     page.rows().forEach(row -> state.setNewest(Math.max(state.getNewest(), row.value().version())));
-    if (page.next().isPresent() && scan.getReverse()) {
-      state.setFrom(page.next().get());
-    } else if (page.next().isPresent()) {
-      state.setTo(page.next().get().concat(ZERO));
+    int rows = page.rows().size();
+    boolean endsAtLastRow = rows > 0 && rows == range.rowsMax().orElse(0);
+    Optional<ByteString> end =
+        endsAtLastRow ? Optional.of(page.rows().get(rows - 1).key()) : page.next();
+    if (end.isPresent() && scan.getReverse()) {
+      state.setFrom(end.get());
+    } else if (end.isPresent()) {
+      state.setTo(end.get().concat(ZERO));
     }
     return Compare.newBuilder().setKey(prefix).setRange(state).build();
   }

@@ -3,6 +3,7 @@ package io.flotilla.client.watch;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.request.Utf8;
 import io.flotilla.v1.PollRequest;
 import java.util.List;
 import java.util.Optional;
@@ -30,12 +31,12 @@ public record WatchSpec(
 
   /** Watches one key that is text. */
   public static WatchSpec key(String key) {
-    return key(ByteString.copyFromUtf8(key));
+    return key(Utf8.encode(key));
   }
 
   /** Watches all keys that start with this text. */
   public static WatchSpec prefix(String prefix) {
-    return prefix(ByteString.copyFromUtf8(prefix));
+    return prefix(Utf8.encode(prefix));
   }
 
   /** Starts with the key's first change after version {@code seen}; 0 asks for all its changes. */

@@ -68,7 +68,7 @@ final class PrefixDestination implements Destination {
     long deleted = 0;
     Optional<ByteString> token = Optional.of(ByteString.EMPTY);
     while (token.isPresent()) {
-      Range range = Range.prefix(prefix).keysOnly().after(token.get()).limit(PAGE_ROWS);
+      Range range = Range.prefix(prefix).keysOnly().after(token.get()).pageSize(PAGE_ROWS);
       ScanPage page = ScanPage.of(Await.end(client.scan(range.request())));
       deleted += deleteOld(page.rows());
       token = page.next();

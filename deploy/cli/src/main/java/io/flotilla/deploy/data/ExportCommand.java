@@ -92,7 +92,7 @@ public final class ExportCommand extends ClientCommand {
 
   private long write(FlotillaClient client, OutputStream out, Progress progress)
       throws IOException {
-    Range range = Range.prefix(Arguments.key(prefix)).limit(PAGE_ROWS);
+    Range range = Range.prefix(Arguments.key(prefix)).pageSize(PAGE_ROWS);
     try (RangeSource source = open(client, range)) {
       return write(source, range.request().toBuilder(), out, progress);
     }

@@ -114,7 +114,7 @@ public final class ScanCommand extends ClientCommand {
       Range next =
           range
               .after(token.get())
-              .limit((int) Math.min(limit - rows, PAGE_ROWS))
+              .pageSize((int) Math.min(limit - rows, PAGE_ROWS))
               .limitBytes((int) Math.min(limitBytes - bytes, Integer.MAX_VALUE));
       ScanResponse response = source.await(source.scan(next.request()));
       if (rows == 0 && tokenFile.isPresent()) {

@@ -67,7 +67,7 @@ final class Completions implements Completer {
    */
   private Stream<String> keys(String prefix) {
     Range range = Range.prefix(prefix).keysOnly();
-    return Stream.of(store.scan(range.limit(KEYS_MAX)), store.scan(range.reverse().limit(1)))
+    return Stream.of(store.scan(range.pageSize(KEYS_MAX)), store.scan(range.reverse().pageSize(1)))
         .flatMap(
             page ->
                 page.thenApply(ScanPage::rows).exceptionally(failure -> List.of()).join().stream())

@@ -113,7 +113,7 @@ final class Backups implements Activity {
   }
 
   private CompletableFuture<?> scan(View view) {
-    Range all = Range.all().limit(random.nextInt(1, 40));
+    Range all = Range.all().pageSize(random.nextInt(1, 40));
     Range range = random.nextBoolean() ? all : all.reverse();
     return view.scan(range)
         .thenAcceptBoth(

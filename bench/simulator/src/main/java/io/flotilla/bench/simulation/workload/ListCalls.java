@@ -79,7 +79,7 @@ final class ListCalls {
 
   private CompletableFuture<List<Effect>> readAll(View view) {
     Map<ByteString, VersionedValue> found = new TreeMap<>(KeyOrder.UNSIGNED);
-    Range range = Range.prefix(ListKeys.PREFIX).limit(random.nextInt(1, 6));
+    Range range = Range.prefix(ListKeys.PREFIX).pageSize(random.nextInt(1, 6));
     CompletableFuture<?> reads = pages(view, random.nextBoolean() ? range : range.reverse(), found);
     for (String place : ListKeys.PLACES) {
       ByteString key = copyFromUtf8(place);

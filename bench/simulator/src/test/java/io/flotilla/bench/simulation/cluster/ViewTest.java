@@ -183,7 +183,10 @@ final class ViewTest {
     ViewGetRequest get =
         ViewGetRequest.newBuilder().setView(view).setGet(GetRequest.newBuilder().setKey(B)).build();
     ViewScanRequest scan =
-        ViewScanRequest.newBuilder().setView(view).setScan(Range.all().limit(1).request()).build();
+        ViewScanRequest.newBuilder()
+            .setView(view)
+            .setScan(Range.all().pageSize(1).request())
+            .build();
     world.run(appendTo("new", A, B, C));
     scene.pass(40 * SECOND);
     answer(2, "KeepAlive", name);
