@@ -13,9 +13,11 @@ import java.util.OptionalLong;
  * steps and pauses when they happen. Owned by the loop.
  */
 public final class SteadyClock implements WallClock {
+  /** How long a step must last before it is believed. */
+  public static final long DOUBT_MILLIS = 300_000;
+
   private static final long MILLI_NANOS = 1_000_000;
   private static final long STEP_MILLIS_MAX = 60_000;
-  private static final long DOUBT_MILLIS = 300_000;
   private static final long UNREAD_MILLIS_MAX = 2_000;
   private static final long SUSPENSION_MILLIS_MIN = 100;
 

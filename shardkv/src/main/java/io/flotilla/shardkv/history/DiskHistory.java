@@ -58,7 +58,7 @@ public final class DiskHistory {
     this.limits = limits;
     this.clock = clock;
     this.space = space;
-    this.files = new HistoryFiles(seams.disk(), seams.meter(), limits, new Updates());
+    this.files = new HistoryFiles(seams, limits, new Updates());
   }
 
   /**

@@ -21,6 +21,10 @@ final class HistoryFile {
   private static final int INDEX_RUNS_MAX = 512;
 
   final long number;
+
+  /** Before this time of the monotonic clock, the file is not deleted for its age. */
+  long keptUntilMillis = Long.MIN_VALUE;
+
   private List<Extent> runs = new ArrayList<>();
   private int bytes;
   private long oldestMillis;

@@ -4,6 +4,9 @@ import io.flotilla.base.Meter;
 import io.flotilla.base.runtime.Disk;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.DiskFile;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.expiry.SteadyClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,6 +33,7 @@ final class HistoryFiles {
   }
 
   private final Disk disk;
+  private final EventLoop loop;
   private final Meter meter;
   private final HistoryLimits limits;
   private final Listener listener;
@@ -43,9 +47,10 @@ final class HistoryFiles {
   private boolean isLoaded;
   private boolean isSynced = true;
 
-  HistoryFiles(Disk disk, Meter meter, HistoryLimits limits, Listener listener) {
-    this.disk = disk;
-    this.meter = meter;
+  HistoryFiles(Seams seams, HistoryLimits limits, Listener listener) {
+    this.disk = seams.disk();
+    this.loop = seams.fileLoop();
+    this.meter = seams.meter();
     this.limits = limits;
     this.listener = listener;
   }
@@ -67,6 +72,7 @@ final class HistoryFiles {
       try {
         DiskFile file = open.isPresent() ? open.get() : create(millis);
         isSynced = false;
+        keep(newest(), limits.age().toMillis());
         listener.added(newest().append(file, batch, millis));
         trim(bytesMax, millis);
         return;
@@ -117,7 +123,7 @@ final class HistoryFiles {
   private void deleteBeyond(long bytesMax, long millis) {
     while (!files.isEmpty()) {
       HistoryFile oldest = files.firstEntry().getValue();
-      boolean isAged = millis - oldest.newestMillis() > limits.age().toMillis();
+      boolean isAged = isAged(oldest, millis);
       if (bytes() <= bytesMax && !isAged) {
         return;
       }
@@ -134,6 +140,20 @@ final class HistoryFiles {
       files.remove(oldest.number);
       closedBytes -= oldest.bytes();
     }
+  }
+
+  /** The wall clock may be wrong, so the monotonic clock must agree as far as it can tell. */
+  private boolean isAged(HistoryFile file, long millis) {
+    return millis - file.newestMillis() > limits.age().toMillis()
+        && uptimeMillis() >= file.keptUntilMillis;
+  }
+
+  private void keep(HistoryFile file, long millis) {
+    file.keptUntilMillis = uptimeMillis() + millis;
+  }
+
+  private long uptimeMillis() {
+    return loop.nanoTime() / 1_000_000;
   }
 
   /** After a failure, the unsynced runs are in doubt. Their checksums decide when they are read. */
@@ -174,6 +194,8 @@ final class HistoryFiles {
       if (NAME.matcher(name).matches()) {
         lastNumber = Long.parseLong(name);
         HistoryFile file = recover(lastNumber, millis);
+        // A node that starts with a wrong clock sees no step, so it doubts its clock anyway.
+        keep(file, Math.min(limits.age().toMillis(), SteadyClock.DOUBT_MILLIS));
         files.put(lastNumber, file);
         closedBytes += file.bytes();
       }

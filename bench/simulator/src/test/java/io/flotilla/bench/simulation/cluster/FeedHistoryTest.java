@@ -118,6 +118,24 @@ final class FeedHistoryTest extends WatchScene {
   }
 
   @Test
+  void clocksThatAreWrongByMoreThanTheAgeDeleteNothing() {
+    long error = AMPLE.age().plusHours(1).toMillis();
+    Cut start = begin(AMPLE);
+    skewAll(-error);
+    write(100);
+    scene.pass(6 * SECOND);
+    skewAll(0);
+    scene.pass(2 * SECOND);
+    skewAll(error);
+    scene.pass(2 * SECOND);
+    restartAll();
+    scene.pass(2 * SECOND);
+    skewAll(0);
+
+    assertThat(valuesAfter(start)).isEqualTo(written);
+  }
+
+  @Test
   void historyYieldsBeforeTheQuotaRefusesAWrite() {
     int margin = 256 << 10;
     scene
@@ -176,6 +194,10 @@ final class FeedHistoryTest extends WatchScene {
     restartAll();
     scene.cluster().awaitLatestLevel();
     return scene.await(client.cut());
+  }
+
+  private void skewAll(long millis) {
+    scene.cluster().nodes().forEach(node -> node.skewWallClock(millis));
   }
 
   private void restartAll() {
