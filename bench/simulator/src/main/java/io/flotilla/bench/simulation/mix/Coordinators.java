@@ -95,11 +95,8 @@ final class Coordinators implements Activity {
     }
 
     private void hold(HeldLock lock) {
-      // Wrong clocks may end a lease early. Then only the fence protects.
       Check.that(
-          run.has(Feature.WRONG_CLOCK)
-              || !lock.isHeld()
-              || won.stream().noneMatch(HeldLock::isHeld),
+          !lock.isHeld() || won.stream().noneMatch(HeldLock::isHeld),
           "locks: %s is held beside an earlier one",
           lock);
       won.add(lock);
