@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.cut;
 
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardEntry;
 import io.flotilla.base.shard.ShardMap;
@@ -11,6 +10,7 @@ import io.flotilla.internal.v1.CutRoundRequest.Round;
 import io.flotilla.internal.v1.CutRoundResponse;
 import io.flotilla.internal.v1.GroupLook;
 import io.flotilla.internal.v1.PinOrder;
+import io.flotilla.shardkv.rules.Now;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One attempt at a cut. The announcement goes to all data nodes and finds the leaders. Each later
@@ -45,7 +46,7 @@ final class Attempt {
   }
 
   private final EventLoop loop;
-  private final WallClock clock;
+  private final Supplier<Optional<Now>> clocks;
   private final Nodes nodes;
   private final ShardMap map;
   private final long id;
@@ -70,18 +71,19 @@ final class Attempt {
   private long timeMillis;
 
   /**
+   * @param clocks the time by the clocks of a group's voters; empty until they are read
    * @param limitNanos what earlier attempts suggest as the limit of the drain and of the hold
    */
   Attempt(
       EventLoop loop,
-      WallClock clock,
+      Supplier<Optional<Now>> clocks,
       Nodes nodes,
       ShardMap map,
       long id,
       List<PinOrder> orders,
       long limitNanos) {
     this.loop = loop;
-    this.clock = clock;
+    this.clocks = clocks;
     this.nodes = nodes;
     this.map = map;
     this.id = id;
@@ -262,8 +264,13 @@ final class Attempt {
       fail(obstacle.get());
       return;
     }
-    // Rounded up, so that a write that begins after this time is never in the cut.
-    timeMillis = clock.millis() + 1;
+    Optional<Now> now = clocks.get();
+    if (now.isEmpty()) {
+      fail(Obstacle.NO_TIME);
+      return;
+    }
+    // The upper bound, so that a write that begins after this time is never in the cut.
+    timeMillis = now.get().latest();
     neededNanos = loop.nanoTime() - drainedFromNanos;
     begin(Round.CONFIRM);
   }

@@ -3,7 +3,6 @@ package io.flotilla.shardkv.cut;
 import io.flotilla.base.rpc.Backoff;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.CutObstacle.Cause;
 import io.flotilla.internal.v1.CutRoundRequest;
@@ -13,14 +12,19 @@ import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.internal.v1.TakeCutResponse;
 import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.Seams;
+import io.flotilla.shardkv.expiry.GroupTime;
+import io.flotilla.shardkv.rules.Now;
+import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 
 /**
  * Makes one attempt at a time, for all requests that are waiting, and answers each request after
@@ -35,7 +39,7 @@ final class Coordinator {
 
   private final Seams seams;
   private final EventLoop loop;
-  private final WallClock clock;
+  private final GroupTime time;
   private final Operations operations;
   private final Attempt.Nodes nodes;
   private final Backoff backoff;
@@ -51,10 +55,10 @@ final class Coordinator {
   private long limitNanos;
   private int failures;
 
-  Coordinator(Seams seams, WallClock clock, Operations operations, Attempt.Nodes nodes) {
+  Coordinator(Seams seams, GroupTime time, Operations operations, Attempt.Nodes nodes) {
     this.seams = seams;
     this.loop = seams.loop();
-    this.clock = clock;
+    this.time = time;
     this.operations = operations;
     this.nodes = nodes;
     this.backoff = new Backoff(seams.random());
@@ -115,14 +119,25 @@ final class Coordinator {
     Attempt attempt =
         new Attempt(
             loop,
-            clock,
+            this::now,
             this::send,
             operations.map().orElseThrow(),
             seams.random().nextLong(),
             served.stream().flatMap(request -> request.order.stream()).toList(),
             limitNanos);
     running = Optional.of(attempt);
+    // This has the clocks read during the first rounds.
+    now();
     attempt.start(obstacle -> ended(attempt, obstacle));
+  }
+
+  /** This node's own clock may be the wrong one, so the largest group that it leads decides. */
+  private Optional<Now> now() {
+    return StreamSupport.stream(operations.groups().spliterator(), false)
+        .filter(OpenGroup::isLedHere)
+        .map(OpenGroup::raft)
+        .max(Comparator.comparingInt(raft -> raft.status().membership().voters().size()))
+        .flatMap(time::now);
   }
 
   /** Waits out the rests that the nodes report, so that they need not refuse an attempt. */

@@ -12,7 +12,6 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
 import io.flotilla.base.runtime.EventLoop;
-import io.flotilla.base.runtime.WallClock;
 import io.flotilla.base.shard.GroupMembers;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.base.shard.ShardMap;
@@ -24,6 +23,7 @@ import io.flotilla.internal.v1.TakeCutRequest;
 import io.flotilla.internal.v1.TakeCutResponse;
 import io.flotilla.internal.v1.TakeCutResponse.Outcome;
 import io.flotilla.raft.host.NodeAccess;
+import io.flotilla.shardkv.expiry.GroupTime;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
 import java.util.Objects;
@@ -55,13 +55,13 @@ public final class CutService {
    * @param onDrain is given the gid of each group that waits for its decisions to be forgotten
    */
   public CutService(
-      NodeAccess node, Operations operations, WallClock clock, CutPins pins, IntConsumer onDrain) {
+      NodeAccess node, Operations operations, GroupTime time, CutPins pins, IntConsumer onDrain) {
     this.node = node;
     this.loop = node.seams().loop();
     this.cluster = node.identity().cluster();
     this.operations = operations;
     this.rounds = new LeaderRounds(loop, operations, pins, node.seams().meter(), onDrain);
-    this.coordinator = new Coordinator(node.seams(), clock, operations, this::sendRound);
+    this.coordinator = new Coordinator(node.seams(), time, operations, this::sendRound);
   }
 
   /** Binds the methods. */

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
  * @param text one line for the caller, which names the group
  */
 public record Obstacle(Cause cause, String text) {
+  static final Obstacle NO_TIME =
+      new Obstacle(Cause.NO_ANSWER, "the coordinator has not read the clocks of its group yet");
+
   private static final int NAMED_MAX = 8;
 
   static Obstacle of(int gid, Cause cause) {

@@ -92,16 +92,16 @@ public final class DataNode {
             node.level(),
             watch::refresh);
     this.settler = new Settler(node, operations, watch::refresh);
-    this.pins = new ViewPins(node, clock);
+    this.pins = new ViewPins(node, steady);
     this.views = new PlainViews(node, clientSeams, watch, operations);
-    this.cuts = new CutService(node, operations, clock, pins, settler::hurry);
+    this.cuts = new CutService(node, operations, clocks, pins, settler::hurry);
     this.groups = new LocalGroups(node, sizes, stores, new Replicas());
     this.memory = new MapMemory(seams, groups::reconcile);
     this.scans = FlotillaClient.over(clientSeams, clientConfig);
     this.sessions = new SessionIssuer(node, controllers);
     this.chains = new ChainWatch(node, operations);
     Optional<DiskHistory> disk =
-        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, clock, node.host().space()));
+        onDisk.flatMap(limits -> DiskHistory.open(seams, limits, steady, node.host().space()));
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);

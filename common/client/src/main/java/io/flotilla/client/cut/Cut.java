@@ -32,9 +32,9 @@ public final class Cut {
   }
 
   /**
-   * The wall clock of one node, read just after the cut's instant. So no write that began after
-   * this time is in the cut, as far as that clock is right. A later cut may have an earlier time if
-   * the clocks differ, but never a lower position.
+   * The time just after the cut's instant, by the clocks of one group's voters. So no write that
+   * began after this time is in the cut, even if one of three clocks is wrong. A later cut may have
+   * an earlier time if the clocks differ or are slow to answer, but never a lower position.
    */
   public Instant time() {
     return time;

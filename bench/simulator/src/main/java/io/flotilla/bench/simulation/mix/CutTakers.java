@@ -69,24 +69,26 @@ final class CutTakers implements Activity {
 
   private CompletableFuture<Cut> take(Run run, FlotillaClient client) {
     int asked = judge.orElseThrow().now();
+    long askedMillis = run.cluster.trueMillis();
     CompletableFuture<Cut> call = client.cut();
     busy++;
     run.then(
         call,
         cut -> {
           busy--;
-          cut.ifPresent(given -> judge(run, given, asked));
+          cut.ifPresent(given -> judge(run, given, asked, askedMillis));
         });
     return call;
   }
 
-  private void judge(Run run, Cut cut, int asked) {
+  private void judge(Run run, Cut cut, int asked, long askedMillis) {
     taken++;
     long sinceMillis = judge.orElseThrow().require(cut, asked);
     long label = cut.time().toEpochMilli();
     Check.that(
-        run.has(Feature.WRONG_CLOCK)
-            || (label > sinceMillis && label <= run.cluster.trueMillis() + 1),
+        run.applied
+            .allowances()
+            .mayBeTimeOf(label, askedMillis, sinceMillis, run.cluster.trueMillis()),
         "cuts: a state that began at %d has the time %d",
         sinceMillis,
         label);

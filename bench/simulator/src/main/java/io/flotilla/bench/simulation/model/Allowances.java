@@ -132,6 +132,15 @@ public final class Allowances {
                     : Stream.of(claim.key().bytes()));
   }
 
+  /**
+   * Whether {@code label} may be the time of a cut that was taken between {@code fromMillis} and
+   * {@code toMillis}, of a state that began at {@code sinceMillis}.
+   */
+  public boolean mayBeTimeOf(long label, long fromMillis, long sinceMillis, long toMillis) {
+    return Math.max(fromMillis, sinceMillis) - ROUNDING_MILLIS <= label
+        && label <= toMillis + doubtMillis(fromMillis, toMillis);
+  }
+
   /** How far a leader's idea of the time can be from the truth between these times. */
   long doubtMillis(long fromMillis, long toMillis) {
     return ROUNDING_MILLIS

@@ -157,6 +157,19 @@ final class ClockJumpsTest {
     assertTimeIsRight();
   }
 
+  @ParameterizedTest(name = "by {0} ms")
+  @CsvSource({"-600000", "50000"})
+  void cutHasTheTrueTimeWhicheverClockIsWrong(long errorMillis) {
+    for (ClusterNode node : scene.cluster().nodes()) {
+      node.skewWallClock(errorMillis);
+      scene.pass(2 * SECOND);
+      long asked = scene.cluster().trueMillis();
+      long label = scene.await(client.cut()).time().toEpochMilli();
+      assertThat(label).isBetween(asked + 1, scene.cluster().trueMillis() + 100);
+      node.skewWallClock(0);
+    }
+  }
+
   private void assertTimeIsRight() {
     assertThat(times()).allMatch(time -> time.aheadMillis() == 0 && time.stepMillis() == 0);
     Instant now = Instant.ofEpochMilli(START_MILLIS + scene.simulation().now() / MILLI);
