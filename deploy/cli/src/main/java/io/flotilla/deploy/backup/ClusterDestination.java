@@ -96,7 +96,7 @@ final class ClusterDestination implements Destination {
   public String unfinished() {
     return mayBeReserved
         ? "the cluster may be restored in part and then refuses writes, so repeat the command"
-        : "the cluster may be restored in part, so repeat the command with --force";
+        : "the cluster may be restored in part, so repeat the command with --overwrite";
   }
 
   /** Refuses an unfit cluster. The result is empty if the cluster cannot be reserved. */
@@ -106,7 +106,7 @@ final class ClusterDestination implements Destination {
       requireFit(standing);
       return Optional.of(standing);
     }
-    if (!options.force()
+    if (!options.accepts(Risk.OVERWRITE)
         && !Await.end(client.scan(ByteString.EMPTY, 1, Optional.empty())).rows().isEmpty()) {
       throw holdsData();
     }
@@ -147,7 +147,7 @@ final class ClusterDestination implements Destination {
     if (standing.purpose().equals(Optional.of(Purpose.STANDBY))) {
       throw CommandFailure.of(Exit.NO, "the cluster is a standby; restore into a new one");
     }
-    if (standing.rows() == 0 || options.force()) {
+    if (standing.rows() == 0 || options.accepts(Risk.OVERWRITE)) {
       return;
     }
     if (standing.purpose().isEmpty()) {
@@ -156,8 +156,8 @@ final class ClusterDestination implements Destination {
     if (!standing.memo().equals(memo)) {
       throw CommandFailure.of(
           Exit.NO,
-          "the cluster holds a part of another restore; repeat that one, or use a new cluster"
-              + " (see --force)");
+          "the cluster holds a part of another restore; repeat that one, use a new cluster, or mix"
+              + " the two with --overwrite");
     }
   }
 
@@ -177,7 +177,9 @@ final class ClusterDestination implements Destination {
     ReservedWriter reserved =
         Await.end(client.reservations().reserve(seen, Purpose.RESTORE, floor));
     boolean isOvertaken =
-        seen.rows() == 0 && !options.force() && Await.end(client.reservations().look()).rows() > 0;
+        seen.rows() == 0
+            && !options.accepts(Risk.OVERWRITE)
+            && Await.end(client.reservations().look()).rows() > 0;
     if (isOvertaken) {
       Await.end(reserved.release(0));
       throw holdsData();
@@ -210,7 +212,7 @@ final class ClusterDestination implements Destination {
   private static CommandFailure holdsData() {
     return CommandFailure.of(
         Exit.NO,
-        "the cluster holds data; a backup is restored into a new one (see --prefix and --force)");
+        "the cluster holds data; name a new one with --endpoints, or see --prefix and --overwrite");
   }
 
   private static ReservedRow row(JsonLine.Change change) {

@@ -27,7 +27,7 @@ final class PrefixDestination implements Destination {
   private final FlotillaClient client;
   private final Shell shell;
   private final ByteString prefix;
-  private final boolean force;
+  private final boolean acceptsEmpty;
   private final SavedBackup backup;
   private final ShardMap map;
   private final Cut before;
@@ -37,12 +37,8 @@ final class PrefixDestination implements Destination {
     this.client = client;
     this.shell = shell;
     this.prefix = options.prefix().orElseThrow();
-    this.force = options.force();
+    this.acceptsEmpty = options.accepts(Risk.EMPTY_BACKUP);
     this.backup = backup;
-    if (prefix.isEmpty() && !force) {
-      throw CommandFailure.usage(
-          "an empty --prefix would replace all keys; add --force to do that");
-    }
     this.map = Await.end(client.admin().query(-1));
     this.before = Await.end(client.cut());
   }
@@ -54,11 +50,11 @@ final class PrefixDestination implements Destination {
 
   @Override
   public void end(long written) {
-    if (written == 0 && !force) {
+    if (written == 0 && !acceptsEmpty) {
       throw CommandFailure.of(
           Exit.NO,
-          "%s: has no key with this prefix, so nothing was changed; --force deletes the cluster's"
-              + " keys with the prefix",
+          "%s: has no key with this prefix, so nothing was changed; --accept-empty deletes the"
+              + " cluster's keys with the prefix",
           backup);
     }
     if (backup.manifest().lacksShards()) {

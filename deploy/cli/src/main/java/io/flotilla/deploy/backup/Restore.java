@@ -14,6 +14,7 @@ import io.flotilla.v1.UserList;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Checks a backup, and then writes its records into a {@link Destination}. One thread. */
@@ -27,9 +28,13 @@ public final class Restore {
    * What to restore.
    *
    * @param prefix if present, only these keys are restored, into a cluster that keeps serving
-   * @param force whether to accept a marked backup, and a cluster that holds data
+   * @param risks those that the user has accepted
    */
-  public record Options(Optional<ByteString> prefix, boolean force, boolean withUsers) {}
+  public record Options(Optional<ByteString> prefix, Set<Risk> risks, boolean withUsers) {
+    boolean accepts(Risk risk) {
+      return risks.contains(risk);
+    }
+  }
 
   /** Takes puts and deletions, and keeps the order of those of one key. */
   public interface RowSink {
@@ -73,8 +78,9 @@ public final class Restore {
   /** Restores {@code backup}, followed by {@code sequel}. */
   public void run(SavedBackup backup, Sequel sequel) throws IOException {
     Optional<String> flaw = backup.flaw();
-    if (flaw.isPresent() && !options.force()) {
-      throw CommandFailure.of(Exit.NO, "%s: %s; --force restores what it has", backup, flaw.get());
+    if (flaw.isPresent() && !options.accepts(Risk.INCOMPLETE_BACKUP)) {
+      throw CommandFailure.of(
+          Exit.NO, "%s: %s; --accept-incomplete restores what it has", backup, flaw.get());
     }
     Destination destination =
         options.prefix().isPresent()

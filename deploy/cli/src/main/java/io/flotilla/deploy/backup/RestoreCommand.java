@@ -1,5 +1,6 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.deploy.command.CommandFailure;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
@@ -37,27 +38,11 @@ public final class RestoreCommand extends ClientCommand {
       paramLabel = "TIME",
       description =
           "Go to the last cut before TIME in the archive below SOURCE, and print its time. Write"
-              + " 2030-01-31T14:05:00Z, '2030-01-31 14:05' in this machine's zone, or latest.")
+              + " 2030-01-31T14:05:00Z, '2030-01-31 14:05' in this machine's zone, or latest."
+              + " Beside an archive, --prefix, --replace-all and --overwrite need it.")
   private Optional<String> to = Optional.empty();
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "P",
-      description =
-          "Make only the keys that start with P as they are in the backup, in a running cluster."
-              + " Those that the backup does not have are deleted.")
-  private Optional<String> prefix = Optional.empty();
-
-  @Option(
-      names = "--force",
-      description =
-          "Accept a marked or partial backup, such as the directory of ctl recover. Also accept a"
-              + " cluster that holds data: records of the backup overwrite existing keys, and"
-              + " other keys stay.")
-  private boolean force;
-
-  @Option(names = "--no-users", description = "Leave out the users of the backup.")
-  private boolean isWithoutUsers;
+  @Mixin private RestoreOptions selection = new RestoreOptions();
 
   @Mixin private KeyOption key = new KeyOption();
 
@@ -70,9 +55,7 @@ public final class RestoreCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    Restore.Options options =
-        new Restore.Options(
-            prefix.map(text -> ByteString.copyFrom(ByteText.bytes(text))), force, !isWithoutUsers);
+    Restore.Options options = selection.checked(shell());
     Optional<Moment> moment = to.map(text -> Moment.parse(text, ZoneId.systemDefault(), shell()));
     Place place = key.place(source, shell());
     Restore restore = new Restore(client, shell(), options);
@@ -80,16 +63,26 @@ public final class RestoreCommand extends ClientCommand {
       if (moment.isPresent()) {
         restoreTo(moment.get(), place, restore);
       } else {
-        SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
-        if (Replay.isPossible(place)) {
-          shell().warn("this restores only the newest backup; --to latest adds the archive");
-        }
-        restore.run(backup, Restore.Sequel.NONE);
+        restoreNewest(place, restore);
       }
     } catch (IOException failure) {
       throw StoredFile.failure(failure);
     }
     return Exit.DONE;
+  }
+
+  private void restoreNewest(Place place, Restore restore) throws IOException {
+    SavedBackup backup = SavedBackup.open(BackupSeries.choose(place));
+    if (Replay.isPossible(place)) {
+      if (selection.replacesLiveKeys()) {
+        throw CommandFailure.usage(
+            "%s: has an archive, so say with --to TIME how far the keys go back; to drop all"
+                + " changes since the newest backup, restore %s",
+            place, backup);
+      }
+      shell().warn("this restores only the newest backup; --to latest adds the archive");
+    }
+    restore.run(backup, Restore.Sequel.NONE);
   }
 
   private void restoreTo(Moment moment, Place series, Restore restore) throws IOException {

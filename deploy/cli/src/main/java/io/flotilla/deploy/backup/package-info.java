@@ -13,6 +13,7 @@
  * ├ Checksums, StoredFile          the list that completes it; where a listed file is
  * └ SavedRecords                   merges a shard's runs; the newest record wins
  * RestoreCommand, Restore          check a backup and load it
+ * ├ RestoreOptions, Risk           what it may write; what needs a flag of its own
  * ├ Destination, Batches           where the records go; how they are sent
  * └ ClusterDestination, PrefixDestination
  * ArchiveCommand, ArchivedCluster  run the archiver of deploy.archive on a cluster and its series

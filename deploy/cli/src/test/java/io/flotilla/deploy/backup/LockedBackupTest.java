@@ -58,10 +58,15 @@ final class LockedBackupTest {
       String groups = "groups [" + map.shard(map.shardOf(KEY)).owner() + "]";
       assertThat(backup.err()).contains(groups + " had unresolved");
       String saved = backup.err().replaceFirst("(?s).*flotilla: (.*-unresolved): .*", "$1");
-      CommandResult refused = node.run("ctl", "restore", saved);
+      CommandResult refused = node.run("ctl", "restore", saved, "--overwrite");
       assertThat(refused.exit()).isOne();
-      assertThat(refused.err()).hasLineCount(1).contains(groups + " had unresolved", "--force");
-      assertThat(node.run("ctl", "restore", saved, "--force", "--timeout=1s").err())
+      assertThat(refused.err())
+          .hasLineCount(1)
+          .contains(groups + " had unresolved", "--accept-incomplete");
+      assertThat(
+              node.run(
+                      "ctl", "restore", saved, "--accept-incomplete", "--overwrite", "--timeout=1s")
+                  .err())
           .contains("warning: " + saved + ": may lack acknowledged writes")
           .contains("warning: the cluster is below feature level 4");
     }

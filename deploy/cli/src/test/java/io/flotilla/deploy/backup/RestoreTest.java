@@ -1,5 +1,7 @@
 package io.flotilla.deploy.backup;
 
+import io.flotilla.deploy.archive.Replay;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,7 +69,7 @@ final class RestoreTest {
     try (SingleNode target = new SingleNode(temp.resolve("target"));
         FlotillaClient client = FlotillaClient.connect(target.endpoint())) {
       Restore restore =
-          new Restore(client, Shell.real(), new Restore.Options(Optional.empty(), false, true));
+          new Restore(client, Shell.real(), new Restore.Options(Optional.empty(), Set.of(), true));
       Restore.Sequel failing =
           sink -> {
             throw new IOException("the bucket is gone");
@@ -98,6 +100,53 @@ final class RestoreTest {
     old.run("ctl", "restore", backup, "--prefix", "").refused("all keys");
 
     assertThat(old.run("scan").out()).isEqualTo("a/1\tsecret\na/2\tsecret\nb/1\tnew\nc/1\tnew\n");
+
+    old.run("ctl", "restore", backup, "--prefix", "c/", "--accept-empty").succeeded();
+    old.run("put", "d/1", "new").succeeded();
+    assertThat(old.run("scan", "--from", "b").out()).isEqualTo("b/1\tnew\nd/1\tnew\n");
+    old.run("ctl", "restore", backup, "--replace-all").succeeded();
+    assertThat(old.run("scan", "--from", "b").out()).isEqualTo("b/1\tsecret\n");
+  }
+
+  @Test
+  void aFlagAcceptsOnlyItsOwnRisk() {
+    old.run("put", "a/1", "new").succeeded();
+
+    CommandResult refused = old.run("ctl", "restore", backup, "--accept-incomplete");
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.err()).contains("holds data").doesNotContain("--force");
+    assertThat(old.run("ctl", "restore", backup, "--accept-incomplete", "--prefix=c/").err())
+        .contains("--accept-empty");
+    old.run("ctl", "restore", backup, "--accept-incomplete", "--prefix=").refused("is empty");
+    old.run("ctl", "restore", backup, "--replace-all", "--prefix=a/").refused("only one of");
+    old.run("ctl", "restore", backup, "--accept-empty").refused("needs --prefix");
+    assertThat(old.run("get", "a/1").out()).isEqualTo("new");
+
+    assertThat(old.run("ctl", "restore", backup, "--force").succeeded().err())
+        .contains("--force is deprecated");
+    assertThat(old.run("get", "a/1").out()).isEqualTo("secret");
+  }
+
+  @Test
+  void liveKeysBesideAnArchiveNeedATime() throws Exception {
+    String series = temp.resolve("series").toString();
+    String newest = old.run("ctl", "backup", "--into", series).succeeded().out().strip();
+    Place place = new Place(Storage.in(Path.of(series)), Encoding.PLAIN);
+    Thread archiver = new Thread(() -> old.run("archive", series, "--interval=100ms"));
+    archiver.start();
+    do {
+      old.run("put", "a/3", "new").succeeded();
+    } while (archiver.isAlive() && !Replay.isPossible(place));
+    archiver.interrupt();
+    archiver.join();
+
+    for (String flag : new String[] {"--prefix=a/", "--replace-all", "--overwrite"}) {
+      old.run("ctl", "restore", series, flag).refused("--to TIME", newest);
+    }
+    old.run("exists", "a/3").succeeded();
+
+    old.run("ctl", "restore", newest, "--prefix=a/").succeeded();
+    assertThat(old.run("exists", "a/3").exit()).isOne();
   }
 
   @Test
@@ -158,7 +207,7 @@ final class RestoreTest {
       assertThat(secure(target, "target", ada, "get a/1").out()).isEqualTo("v");
       secure(target, "target", ada, "put a/1 w").refused("role write");
     }
-    assertThat(old.run("ctl", "restore", saved, "--force").succeeded().err())
+    assertThat(old.run("ctl", "restore", saved, "--overwrite").succeeded().err())
         .contains("3 users are not restored, because users need TLS");
   }
 

@@ -99,7 +99,7 @@ final class BackupTest {
     Output again = run(target, "ctl", "restore", last.toString());
     assertThat(again.exit).isEqualTo(1);
     assertThat(again.err).contains("the cluster holds data").hasLineCount(1);
-    assertThat(run(target, "ctl", "restore", last.toString(), "--force").exit).isZero();
+    assertThat(run(target, "ctl", "restore", last.toString(), "--overwrite").exit).isZero();
     assertThat(run(source, "ctl", "backup", last.toString()).exit).isEqualTo(2);
   }
 
@@ -113,7 +113,7 @@ final class BackupTest {
           files.filter(file -> file.toString().endsWith(".jsonl")).findAny().orElseThrow();
       Files.writeString(records, Files.readString(records).replaceFirst("value", "eulav"));
     }
-    Output restored = run(target, "ctl", "restore", saved.toString(), "--force");
+    Output restored = run(target, "ctl", "restore", saved.toString(), "--overwrite");
     assertThat(restored.exit).isEqualTo(1);
     assertThat(restored.err).contains("is damaged").contains("nothing was restored");
     assertThat(run(target, "get", "damaged").exit).isEqualTo(1);

@@ -36,7 +36,7 @@ final class LocaleTest {
       Locale.setDefault(Locale.forLanguageTag("tr-TR"));
       try (SingleNode node = new SingleNode(temp)) {
         assertThat(node.run("get", "k").out()).isEqualTo("logged");
-        node.run("ctl", "restore", "--force", backup).succeeded();
+        node.run("ctl", "restore", "--overwrite", backup).succeeded();
         assertThat(node.run("get", "k").out()).isEqualTo("saved");
       }
     } finally {

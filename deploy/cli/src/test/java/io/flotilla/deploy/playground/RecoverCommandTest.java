@@ -64,7 +64,7 @@ final class RecoverCommandTest {
       expect(0, "delete", key);
       expect(0, "ctl", "recover", "--force", "5,2", "--save", save);
       expect(1, "get", key);
-      expect(0, "ctl", "restore", "--force", save);
+      expect(0, "ctl", "restore", "--accept-incomplete", "--overwrite", save);
       assertThat(expect(0, "export")).isEqualTo(before);
     }
   }
