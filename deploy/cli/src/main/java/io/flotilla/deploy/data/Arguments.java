@@ -21,6 +21,14 @@ final class Arguments {
     return bytes(text);
   }
 
+  /** Warns if a key or prefix looks as if it was meant as a pattern. */
+  static void warnOfPattern(String text, Shell shell) {
+    if (text.contains("*")) {
+      shell.warn(
+          "* is no wildcard, and matches only itself; --prefix a/ selects all keys below a/");
+    }
+  }
+
   /** The bytes that were typed. */
   static ByteString bytes(String text) {
     return ByteString.copyFrom(ByteText.bytes(text));

@@ -1,6 +1,7 @@
 package io.flotilla.deploy.data;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
@@ -22,8 +23,13 @@ public final class CountCommand extends ClientCommand {
 
   @Override
   protected int run(FlotillaClient client) {
-    try (RangeSource source = RangeSource.open(client, keys.range(), isConsistent)) {
-      shell().out().println(source.count(keys.range()));
+    Range range = keys.range(shell());
+    try (RangeSource source = RangeSource.open(client, range, isConsistent)) {
+      long count = source.count(range);
+      shell().out().println(count);
+      if (count == 0) {
+        keys.explainEmpty(shell());
+      }
     }
     return Exit.DONE;
   }

@@ -4,12 +4,13 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.Range;
 import io.flotilla.deploy.command.Await;
+import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.ClientCommand;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,6 +43,12 @@ public final class DeleteCommand extends ClientCommand {
       description = "Only if KEY has version V; exit code 1 if not.")
   private Optional<Long> version = Optional.empty();
 
+  @Option(
+      names = "--dry-run",
+      description =
+          "Remove nothing, but give the count or the exit code, and say which keys would go.")
+  private boolean isDryRun;
+
   public DeleteCommand(Shell shell) {
     super(shell);
   }
@@ -54,21 +61,55 @@ public final class DeleteCommand extends ClientCommand {
           "give either KEY, or a range with --prefix, --from and --to, or --all");
     }
     if (key.isPresent()) {
-      return deleteKey(client, Arguments.key(key.get()));
+      ByteString name = Arguments.key(key.get());
+      if (isDryRun ? previewKey(client, name) : deleteKey(client, name)) {
+        return Exit.DONE;
+      }
+      Arguments.warnOfPattern(key.get(), shell());
+      return Exit.NO;
     }
     if (version.isPresent()) {
       throw CommandFailure.usage("--if-version needs KEY");
     }
-    // Each step ends by the timeout, and the number of steps is not known.
-    CompletableFuture<Long> count = isAll ? client.deleteEverything() : client.deleteRange(range());
-    shell().out().println(Long.toString(Await.end(count)));
+    long count = isDryRun ? previewRange(client) : deleteRange(client);
+    shell().out().println(count);
+    if (count == 0) {
+      prefix.ifPresent(text -> Arguments.warnOfPattern(text, shell()));
+    }
     return Exit.DONE;
   }
 
+  private long deleteRange(FlotillaClient client) {
+    // Each step ends by the timeout, and the number of steps is not known.
+    return Await.end(isAll ? client.deleteEverything() : client.deleteRange(range()));
+  }
+
+  private long previewRange(FlotillaClient client) {
+    Range range = range();
+    long count = Await.end(client.count(range));
+    List<String> ends =
+        Stream.of(range, range.reverse())
+            .map(each -> each.keysOnly().request().toBuilder().setLimit(1).build())
+            .flatMap(first -> await(client.scan(first)).getRowsList().stream())
+            .map(row -> "'" + ByteEscapes.escaped(row.getKey()) + "'")
+            .distinct()
+            .toList();
+    shell()
+        .say(
+            "would remove %d keys%s; nothing was changed",
+            count, ends.isEmpty() ? "" : ": " + String.join(" to ", ends));
+    return count;
+  }
+
   private Range range() {
-    return Range.prefix(bound("--prefix", prefix))
-        .from(bound("--from", from))
-        .to(bound("--to", to));
+    Range range =
+        Range.prefix(bound("--prefix", prefix)).from(bound("--from", from)).to(bound("--to", to));
+    Optional<String> problem =
+        RangeOptions.disorder(range).or(() -> RangeOptions.strayBound(range));
+    if (problem.isPresent()) {
+      throw CommandFailure.usage("%s; nothing was changed", problem.get());
+    }
+    return range;
   }
 
   /** An unset variable in a script must not widen the range. */
@@ -79,12 +120,17 @@ public final class DeleteCommand extends ClientCommand {
     return text.map(Arguments::key).orElse(ByteString.EMPTY);
   }
 
-  private int deleteKey(FlotillaClient client, ByteString name) {
-    boolean isDeleted =
-        await(
-            version.isPresent()
-                ? client.deleteIfVersion(name, version.get())
-                : client.delete(name));
-    return isDeleted ? Exit.DONE : Exit.NO;
+  private boolean deleteKey(FlotillaClient client, ByteString name) {
+    return await(
+        version.isPresent() ? client.deleteIfVersion(name, version.get()) : client.delete(name));
+  }
+
+  private boolean previewKey(FlotillaClient client, ByteString name) {
+    boolean wouldGo =
+        await(client.getVersioned(name))
+            .filter(found -> version.orElse(found.version()) == found.version())
+            .isPresent();
+    shell().say("would remove %s; nothing was changed", wouldGo ? "the key" : "no key");
+    return wouldGo;
   }
 }

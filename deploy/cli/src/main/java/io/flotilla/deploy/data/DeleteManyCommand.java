@@ -26,9 +26,11 @@ public final class DeleteManyCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     List<ByteString> names = keys.stream().map(Arguments::key).distinct().toList();
-    shell()
-        .out()
-        .println(Collections.frequency(ManyWrites.run(names, "deleted", client::delete), true));
+    int count = Collections.frequency(ManyWrites.run(names, "deleted", client::delete), true);
+    shell().out().println(count);
+    if (count == 0) {
+      Arguments.warnOfPattern(String.join(" ", keys), shell());
+    }
     return Exit.DONE;
   }
 }

@@ -65,6 +65,9 @@ public final class ExportCommand extends ClientCommand {
       records = save(client, TypedPath.of(file), progress);
     }
     progress.end("exported", records);
+    if (records == 0) {
+      Arguments.warnOfPattern(prefix, shell());
+    }
     if (file.equals("-") && shell().destination() == Destination.PUBLIC_FILE) {
       shell().warn("every user can read the exported file; run chmod 600 on it, or use --file");
     }

@@ -71,6 +71,7 @@ public final class FeedCommand extends ClientCommand {
     if (cuts < 1) {
       throw CommandFailure.usage("--cuts must be at least 1, not %d", cuts);
     }
+    Arguments.warnOfPattern(prefix, shell());
     FeedSpec spec = new FeedSpec(Arguments.key(prefix), start(), interval);
     try (SignalStop signals = new SignalStop(shell(), () -> {})) {
       if (!isShared()) {

@@ -1,8 +1,13 @@
 package io.flotilla.deploy.data;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Range;
+import io.flotilla.deploy.command.ByteEscapes;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.Shell;
+import io.flotilla.v1.ScanRequest;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that select keys. */
@@ -16,10 +21,45 @@ final class RangeOptions {
   @Option(names = "--to", paramLabel = "B", description = "Only keys below B.")
   private String to = "";
 
-  Range range() {
-    if (!to.isEmpty() && KeyOrder.compare(Arguments.key(from), Arguments.key(to)) > 0) {
-      throw CommandFailure.usage("--from is above --to; it is the lower bound in either direction");
+  /** A read destroys nothing, so a bound outside the prefix gets only a warning. */
+  Range range(Shell shell) {
+    Range range =
+        Range.prefix(Arguments.key(prefix)).from(Arguments.key(from)).to(Arguments.key(to));
+    Optional<String> disorder = disorder(range);
+    if (disorder.isPresent()) {
+      throw CommandFailure.usage("%s", disorder.get());
     }
-    return Range.prefix(Arguments.key(prefix)).from(Arguments.key(from)).to(Arguments.key(to));
+    strayBound(range).ifPresent(shell::warn);
+    return range;
+  }
+
+  /** Gives a hint at why the range has no keys, if there is one. */
+  void explainEmpty(Shell shell) {
+    Arguments.warnOfPattern(prefix, shell);
+  }
+
+  /** Says so if the bounds are in the wrong order. */
+  static Optional<String> disorder(Range range) {
+    ScanRequest keys = range.request();
+    return !keys.getTo().isEmpty() && KeyOrder.compare(keys.getFrom(), keys.getTo()) > 0
+        ? Optional.of("--from is above --to; it is the lower bound in either direction")
+        : Optional.empty();
+  }
+
+  /** Names a bound that lacks the prefix, and so selects all of the prefix's keys or none. */
+  static Optional<String> strayBound(Range range) {
+    ScanRequest keys = range.request();
+    return stray("--from", keys.getFrom(), keys.getPrefix())
+        .or(() -> stray("--to", keys.getTo(), keys.getPrefix()));
+  }
+
+  private static Optional<String> stray(String option, ByteString bound, ByteString prefix) {
+    return bound.isEmpty() || bound.startsWith(prefix)
+        ? Optional.empty()
+        : Optional.of(
+            option
+                + " is outside --prefix; a bound is a whole key, as in '"
+                + ByteEscapes.escaped(prefix.concat(bound))
+                + "'");
   }
 }

@@ -85,7 +85,7 @@ public final class ScanCommand extends ClientCommand {
     if (isNull && (!isKeysOnly || format == Table.Format.JSON)) {
       throw CommandFailure.usage("--null needs --keys-only, and does not go with -o json");
     }
-    Range range = isReverse ? keys.range().reverse() : keys.range();
+    Range range = isReverse ? keys.range(shell()).reverse() : keys.range(shell());
     RowPrinter printer = new RowPrinter(shell(), format);
     try (RangeSource source = RangeSource.open(client, range, isConsistent)) {
       print(source, isKeysOnly ? range.keysOnly() : range, printer);
@@ -137,6 +137,9 @@ public final class ScanCommand extends ClientCommand {
       // Flush to notice a reader that has closed the pipe.
       shell().out().flush();
       token = ScanPage.of(response).next();
+    }
+    if (rows == 0) {
+      keys.explainEmpty(shell());
     }
   }
 }

@@ -113,6 +113,7 @@ public final class WatchCommand extends ClientCommand {
     if (key.isPresent() == prefix.isPresent()) {
       throw CommandFailure.usage("watch needs either a KEY or --prefix");
     }
+    key.or(() -> prefix).ifPresent(text -> Arguments.warnOfPattern(text, shell()));
     return new WatchSpec(
         Arguments.key(key.or(() -> prefix).orElseThrow()),
         prefix.isPresent(),

@@ -2,6 +2,7 @@ package io.flotilla.deploy.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,16 +24,47 @@ final class DeleteCommandTest {
               List.of("delete", "--prefix", ""),
               List.of("delete", "--from", "a", "--to", ""),
               List.of("delete", "--from", "z", "--to", "a"),
+              List.of("delete", "--from", "z", "--to", "a", "--dry-run"),
+              List.of("delete", "--prefix", "a/", "--to", "z"),
               List.of("delete", "b", "--prefix", "a/"),
               List.of("delete", "--all", "--prefix", "a/"),
               List.of("delete", "--prefix", "a/", "--if-version", "1"))) {
         assertThat(node.run(words.toArray(String[]::new)).exit()).as("%s", words).isEqualTo(2);
       }
 
+      node.run("delete", "--prefix", "a/", "--from", "2").refused("--from is outside", "'a/2'");
+      assertThat(node.run("count", "--prefix", "a/", "--from", "2").succeeded().err())
+          .contains("warning: --from is outside");
+      assertPatternsGetAHint(node);
+      assertDryRunsRemoveNothing(node);
       assertThat(node.run("delete", "--prefix", "a/").succeeded().out()).isEqualTo("2\n");
       assertThat(node.run("delete", "--prefix", "a/").succeeded().out()).isEqualTo("0\n");
       assertThat(node.run("delete", "--from", "b", "--to", "c").succeeded().out()).isEqualTo("1\n");
       assertThat(node.run("delete", "--all").succeeded().out()).isEqualTo("2\n");
     }
+  }
+
+  private static void assertPatternsGetAHint(SingleNode node) {
+    for (String command : List.of("delete", "count", "scan", "export")) {
+      assertThat(node.run(command, "--prefix", "a/*").succeeded().err()).contains("no wildcard");
+    }
+    for (String command : List.of("delete", "delete-many")) {
+      assertThat(node.run(command, "a/*").err()).contains("no wildcard");
+    }
+    node.run("put", "a/*", "").succeeded();
+    assertThat(node.run("delete", "--prefix", "a/*")).isEqualTo(new CommandResult(0, "1\n", ""));
+  }
+
+  private static void assertDryRunsRemoveNothing(SingleNode node) {
+    assertThat(node.run("delete", "--all", "--dry-run"))
+        .isEqualTo(
+            new CommandResult(
+                0, "5\n", "would remove 5 keys: 'a/1' to 'd'; nothing was changed\n"));
+    assertThat(node.run("delete", "--prefix=a/", "--from=a/2", "--dry-run").out()).isEqualTo("1\n");
+    assertThat(node.run("delete", "--prefix=x", "--dry-run").succeeded().out()).isEqualTo("0\n");
+    node.run("delete", "b", "--dry-run").succeeded();
+    assertThat(node.run("delete", "b", "--if-version=99", "--dry-run").exit()).isOne();
+    assertThat(node.run("delete", "x", "--dry-run").exit()).isOne();
+    assertThat(node.run("count").out()).isEqualTo("5\n");
   }
 }
