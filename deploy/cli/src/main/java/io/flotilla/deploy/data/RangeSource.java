@@ -4,7 +4,6 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.View;
-import io.flotilla.client.cut.Cuts;
 import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
@@ -27,16 +26,8 @@ final class RangeSource implements AutoCloseable {
   /** Checks {@code range} first, so that bad input pauses no writer. */
   static RangeSource open(FlotillaClient client, Range range, boolean isConsistent) {
     range.check();
-    try {
-      return new RangeSource(
-          client, isConsistent ? Optional.of(Await.end(client.view())) : Optional.empty());
-    } catch (FlotillaException refused) {
-      String why = Reasons.of(refused);
-      if (refused.code() == FlotillaException.Code.UNAVAILABLE && !why.startsWith(Cuts.NO_NODE)) {
-        throw CommandFailure.of(Exit.NO, "%s; nothing was read", why);
-      }
-      throw refused;
-    }
+    return new RangeSource(
+        client, isConsistent ? Optional.of(Await.end(client.view())) : Optional.empty());
   }
 
   /** Asks for a page, for {@link #await}. */

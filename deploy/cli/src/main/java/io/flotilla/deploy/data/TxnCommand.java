@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "txn",
     description =
         "Change several keys atomically, as the JSON in FILE says. Exit code 0 if all conditions"
-            + " held, 1 if not. Prints a line of JSON for each key that it reads.",
+            + " held, 1 if not or if a lease is gone. Prints a line of JSON for each key that it reads.",
     footer = {
       "",
       "Every part is optional. Conditions and reads see the keys before the writes.",
@@ -65,13 +65,16 @@ public final class TxnCommand extends ClientCommand {
     return result.succeeded() ? Exit.DONE : Exit.NO;
   }
 
-  /** Other commands exit with 1 for a lease that is gone. Here 1 means that "else" was applied. */
+  /**
+   * The exit code of a lease that is gone is also that of "else", so the message tells them apart.
+   */
   private TransactionResult commit(FlotillaClient client, Transaction transaction) {
     try {
       return await(client.transact(transaction));
     } catch (FlotillaException failure) {
       if (failure.code() == FlotillaException.Code.LEASE_EXPIRED) {
-        throw CommandFailure.usage(
+        throw CommandFailure.of(
+            Exit.of(failure.code()),
             "a lease has expired or was revoked; neither branch was applied");
       }
       throw failure;

@@ -88,7 +88,11 @@ final class TxnCommandTest {
     node.run("get", "owner").succeeded();
     node.run("lease", "revoke", lease).succeeded();
     assertThat(node.run("get", "owner").exit()).isEqualTo(1);
-    txn(puts).refused("lease", "neither branch");
+    CommandResult late = txn(puts);
+    assertThat(late.err()).hasLineCount(1).contains("lease", "neither branch");
+    assertThat(late.exit())
+        .isEqualTo(node.run("put", "owner", "x", "--lease", lease).exit())
+        .isOne();
     txn("{'then':[{'put':'timed','value':'x','ttl':'0s'}]}").refused("TTL");
   }
 

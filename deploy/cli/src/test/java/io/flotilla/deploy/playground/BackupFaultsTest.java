@@ -95,6 +95,10 @@ final class BackupFaultsTest {
     CommandResult verified = run("ctl", "verify-backup", marked);
     assertThat(verified.exit()).isOne();
     assertThat(verified.out()).contains("records  " + reachable + "\n");
+
+    for (String read : new String[] {"count", "count --consistent", "export"}) {
+      assertThat(run((read + " --timeout=500ms").split(" ")).exit()).as(read).isEqualTo(3);
+    }
   }
 
   /** By the tenth file, some shards are saved and most are not. Then all of them change. */
