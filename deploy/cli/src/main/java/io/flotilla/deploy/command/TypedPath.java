@@ -11,8 +11,8 @@ import picocli.CommandLine.TypeConversionException;
  * user means. Messages do not quote the argument, because a URL can hold a password.
  */
 public final class TypedPath {
-  /** Matches {@code s3://bucket/x}, {@code file:/x} and {@code host:/x}. */
-  private static final Pattern REMOTE = Pattern.compile("[^/]{2,}:/");
+  /** Matches {@code s3://bucket/x}, {@code file:/x} and {@code host:x}, but no time of day. */
+  private static final Pattern REMOTE = Pattern.compile("[^/]{2,}:[^0-9]");
 
   private TypedPath() {}
 

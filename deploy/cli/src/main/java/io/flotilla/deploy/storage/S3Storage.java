@@ -26,6 +26,8 @@ final class S3Storage implements Storage {
   private static final Pattern URL =
       Pattern.compile(SCHEME + "([A-Za-z0-9][A-Za-z0-9._-]{1,254})((?:/[^/\\p{Cntrl}]+)*)/?");
 
+  private static final Pattern ANY_SPELLING = Pattern.compile("(?i)s3[an]?(:|;?//)");
+
   private final S3Bucket bucket;
 
   /** Empty, or ends with a slash. */
@@ -34,6 +36,11 @@ final class S3Storage implements Storage {
   private S3Storage(S3Bucket bucket, String prefix) {
     this.bucket = bucket;
     this.prefix = prefix;
+  }
+
+  /** Whether the text names a bucket, even with a wrong spelling. */
+  static boolean isMeant(String text) {
+    return ANY_SPELLING.matcher(text).lookingAt();
   }
 
   static Storage at(String url, Map<String, String> env) {

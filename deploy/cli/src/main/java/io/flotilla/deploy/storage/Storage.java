@@ -18,7 +18,7 @@ public interface Storage {
 
   /** The storage that a user means by a path or by {@code s3://BUCKET/PATH}. It does no I/O. */
   static Storage at(String pathOrUrl, Shell shell) {
-    return pathOrUrl.startsWith(S3Storage.SCHEME)
+    return S3Storage.isMeant(pathOrUrl)
         ? S3Storage.at(pathOrUrl, shell.env())
         : in(TypedPath.of(pathOrUrl));
   }

@@ -122,6 +122,13 @@ final class AllCommandsTest {
     run("ctl", "@" + file).refused("@");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"s3:bucket/x", "s3:/bucket", "S3://bucket", "s3//bucket", "s3a://bucket"})
+  void aMisspelledBucketIsNoLocalFolder(String target) {
+    run("ctl backup", target).refused("write s3://BUCKET/PATH");
+    run("archive", target).refused("write s3://BUCKET/PATH");
+  }
+
   @Test
   void everyPathRefusesWhatIsNotALocalPath() {
     run("ctl backup gs://bucket/x").refused("not a URL");
@@ -151,6 +158,7 @@ final class AllCommandsTest {
                 .hasMessageContaining(reason);
     refuses.accept("s3://bucket/x", "not a URL");
     refuses.accept("host:/backups", "not a URL");
+    refuses.accept("host:backups", "not a URL");
     refuses.accept("~/x", "not expanded");
     refuses.accept("", "empty");
     if (!SECRET_FILES.contains(flag)) {
