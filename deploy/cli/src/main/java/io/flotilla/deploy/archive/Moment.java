@@ -24,8 +24,8 @@ public record Moment(Instant time) {
           "(\\d{4})-?(\\d\\d)-?(\\d\\d)[T ](\\d\\d):?(\\d\\d)(?::?(\\d\\d(?:[.,]\\d{1,9})?))?"
               + " ?(Z|UTC|GMT|[+-]\\d\\d(?::?\\d\\d)?)?");
 
-  /** Reads a typed time. One without a zone is in {@code local}, and the user is told so. */
-  public static Moment parse(String text, ZoneId local, Shell shell) {
+  /** Reads a typed time. One without a zone is in that of the shell, and the user is told so. */
+  public static Moment parse(String text, Shell shell) {
     String typed = text.strip().toUpperCase(Locale.ROOT);
     if (typed.equals("LATEST")) {
       return LATEST;
@@ -36,7 +36,9 @@ public record Moment(Instant time) {
         LocalDateTime time = localTime(parts);
         String zone = parts.group(7);
         return new Moment(
-            zone == null ? inZone(time, local, shell) : time.atZone(ZoneId.of(zone)).toInstant());
+            zone == null
+                ? inZone(time, localZone(shell), shell)
+                : time.atZone(ZoneId.of(zone)).toInstant());
       }
     } catch (DateTimeException impossible) {
       // The message below fits a 30th of February too.
@@ -51,6 +53,28 @@ public record Moment(Instant time) {
         String.join("-", parts.group(1), parts.group(2), parts.group(3))
             + "T"
             + String.join(":", parts.group(4), parts.group(5), seconds));
+  }
+
+  /**
+   * Java and {@code date} agree only on the names of the zone database. {@code GMT+2} is east of
+   * Greenwich for the one, and west for the other.
+   */
+  private static ZoneId localZone(Shell shell) {
+    String variable = shell.env().get("TZ");
+    if (variable == null) {
+      return ZoneId.systemDefault();
+    }
+    String name = variable.replaceFirst("^:", "");
+    if (name.isEmpty() || name.equals("UTC0")) {
+      return ZoneOffset.UTC;
+    }
+    if (!ZoneId.getAvailableZoneIds().contains(name)) {
+      throw CommandFailure.usage(
+          "--to: TZ=%s is no name such as Europe/Berlin, and programs read it differently; add Z or"
+              + " an offset such as +02:00 to the time",
+          variable);
+    }
+    return ZoneId.of(name);
   }
 
   private static Instant inZone(LocalDateTime time, ZoneId zone, Shell shell) {

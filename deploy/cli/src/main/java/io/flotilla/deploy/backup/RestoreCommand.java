@@ -1,19 +1,16 @@
 package io.flotilla.deploy.backup;
 
-import io.flotilla.deploy.command.CommandFailure;
-import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.deploy.archive.Moment;
 import io.flotilla.deploy.archive.Replay;
-import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Exit;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.storage.KeyOption;
 import io.flotilla.deploy.storage.Place;
 import java.io.IOException;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,7 +53,7 @@ public final class RestoreCommand extends ClientCommand {
   @Override
   protected int run(FlotillaClient client) {
     Restore.Options options = selection.checked(shell());
-    Optional<Moment> moment = to.map(text -> Moment.parse(text, ZoneId.systemDefault(), shell()));
+    Optional<Moment> moment = to.map(text -> Moment.parse(text, shell()));
     Place place = key.place(source, shell());
     Restore restore = new Restore(client, shell(), options);
     try {

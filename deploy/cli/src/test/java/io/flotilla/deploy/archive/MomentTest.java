@@ -3,13 +3,15 @@ package io.flotilla.deploy.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.ZoneId;
+import io.flotilla.deploy.command.Shell;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MomentTest {
-  private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+  private static final String BERLIN = "Europe/Berlin";
 
   private final FakeCluster.Screen screen = new FakeCluster.Screen();
 
@@ -27,15 +29,15 @@ class MomentTest {
         "2030-01-31 14:05"
       })
   void everydayFormsNameOneInstant(String text) {
-    assertThat(Moment.parse(text, BERLIN, screen.shell).time()).isEqualTo("2030-01-31T13:05:00Z");
+    assertThat(Moment.parse(text, in(BERLIN)).time()).isEqualTo("2030-01-31T13:05:00Z");
   }
 
   @Test
   void timeWithoutAZoneIsSpelledOutOrRefusedIfTheClocksChanged() {
-    Moment.parse("2030-07-01 12:00", BERLIN, screen.shell);
+    Moment.parse("2030-07-01 12:00", in(BERLIN));
 
     assertThat(screen.text()).contains("Europe/Berlin is 2030-07-01T10:00:00Z");
-    assertThatThrownBy(() -> Moment.parse("2030-10-27 02:30", BERLIN, screen.shell))
+    assertThatThrownBy(() -> Moment.parse("2030-10-27 02:30", in(BERLIN)))
         .hasMessageContaining("add an offset");
   }
 
@@ -51,7 +53,27 @@ class MomentTest {
         "1896000000"
       })
   void otherTextIsRefused(String text) {
-    assertThatThrownBy(() -> Moment.parse(text, BERLIN, screen.shell))
-        .hasMessageContaining("is not a time");
+    assertThatThrownBy(() -> Moment.parse(text, in(BERLIN))).hasMessageContaining("is not a time");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GMT+2", "UTC-2", "+02:00", "PST", "CET-1CEST,M3.5.0,M10.5.0/3"})
+  void zoneThatProgramsReadDifferentlyNeedsAnOffsetInTheTime(String zone) {
+    assertThatThrownBy(() -> Moment.parse("2030-01-31 14:05", in(zone)))
+        .hasMessageContaining("TZ=" + zone);
+    assertThat(Moment.parse("2030-01-31 14:05Z", in(zone)).time())
+        .isEqualTo("2030-01-31T14:05:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Etc/GMT+2,16", ":Europe/Berlin,13", "UTC,14", "'',14"})
+  void namedZoneIsReadAsDateReadsIt(String zone, String hour) {
+    assertThat(Moment.parse("2030-01-31 14:05", in(zone)).time())
+        .isEqualTo("2030-01-31T" + hour + ":05:00Z");
+  }
+
+  private Shell in(String zone) {
+    Shell plain = screen.shell;
+    return new Shell(plain.in(), plain.out(), plain.err(), Map.of("TZ", zone), false);
   }
 }
