@@ -40,6 +40,8 @@ record Layout(
   /** Settings that keep changes on disk, so that a feed resumes after restarts. */
   static final String FEED_HISTORY = "feed:\n  history-size: 256MiB\n";
 
+  static final String NO_FEED_HISTORY = "feed:\n  history-size: 0B\n";
+
   private static final String HOST = "127.0.0.1:";
   private static final int CONTROLLERS_MAX = 3;
   private static final int ADMIN_OFFSET = 100;

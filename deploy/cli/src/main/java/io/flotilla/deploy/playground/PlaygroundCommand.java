@@ -59,7 +59,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
 
   @Option(
       names = "--no-feed-history",
-      description = "Keep no changes on disk for feeds, as a server by default.")
+      description = "Keep no changes on disk for feeds, and delete those that are there.")
   private boolean noFeedHistory;
 
   @Option(
@@ -97,7 +97,7 @@ public final class PlaygroundCommand extends FlotillaCommand {
             named,
             basePort,
             secure,
-            noFeedHistory ? "" : Layout.FEED_HISTORY);
+            noFeedHistory ? Layout.NO_FEED_HISTORY : Layout.FEED_HISTORY);
     // Made only now: wrong usage must not leave directories behind.
     Path home =
         dir.isPresent() ? named : Files.createTempDirectory("flotilla-playground-").toRealPath();

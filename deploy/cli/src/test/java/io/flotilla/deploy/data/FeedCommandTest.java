@@ -27,6 +27,8 @@ final class FeedCommandTest {
       node.run(new byte[] {-1}, "put", "k", "-", "--ttl=1h").succeeded();
       node.run("delete", "k").succeeded();
     }
+    // A start without the setting must leave the history alone.
+    new SingleNode(temp.resolve("node")).close();
     try (SingleNode node = new SingleNode(temp.resolve("node"), false, ON_DISK)) {
       assertThat(node.run("feed", position, "--cuts=1").succeeded().out().lines())
           .satisfiesExactly(
@@ -41,6 +43,8 @@ final class FeedCommandTest {
           .hasSize(2)
           .allMatch(line -> line.startsWith("{\"cut\""));
     }
+    new SingleNode(temp.resolve("node"), false, "feed: {history-size: 0B}\n").close();
+    assertThat(temp.resolve("node/node1/changes")).isEmptyDirectory();
   }
 
   @Test

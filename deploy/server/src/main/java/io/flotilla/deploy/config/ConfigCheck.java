@@ -8,7 +8,6 @@ import io.flotilla.deploy.config.ServerConfig.Listen;
 import io.flotilla.deploy.config.ServerConfig.Role;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
-import io.flotilla.shardkv.history.HistoryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,13 +105,14 @@ final class ConfigCheck {
         diskBytes(),
         diskReserve(dir),
         settings.bytes(Keys.WATCH_HISTORY, WATCH_HISTORY_DEFAULT),
-        feedHistory(),
+        feedHistoryBytes(),
+        Duration.ofNanos(settings.nanos(Keys.FEED_HISTORY_AGE, FEED_HISTORY_NANOS_DEFAULT)),
         LogConfig.read(settings),
         settings.nanos(Keys.SLOW_OPERATION, SLOW_OPERATION_NANOS_DEFAULT),
         settings.number(Keys.FEATURE_LEVEL, FeatureLevel.LATEST));
   }
 
-  private HistoryLimits feedHistory() throws ConfigException {
+  private Optional<Long> feedHistoryBytes() throws ConfigException {
     long bytes = settings.bytes(Keys.FEED_HISTORY_SIZE, 0);
     if (bytes > 0 && bytes / process.nodes().size() < FEED_HISTORY_BYTES_MIN) {
       throw settings
@@ -121,8 +121,7 @@ final class ConfigCheck {
               "'feed.history-size' must be at least %dMiB, or 0B to turn it off",
               least(FEED_HISTORY_BYTES_MIN));
     }
-    return new HistoryLimits(
-        bytes, Duration.ofNanos(settings.nanos(Keys.FEED_HISTORY_AGE, FEED_HISTORY_NANOS_DEFAULT)));
+    return settings.find(Keys.FEED_HISTORY_SIZE).map(given -> bytes);
   }
 
   private long diskBytes() throws ConfigException {

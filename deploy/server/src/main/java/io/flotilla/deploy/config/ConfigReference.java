@@ -72,8 +72,8 @@ public final class ConfigReference {
       case CHECKPOINT_LOG -> size(raft.checkpointLogBytes());
       case WAITING_READS -> raft.maxWaitingReads();
       case WATCH_HISTORY -> size(config.watchHistoryBytes());
-      case FEED_HISTORY_SIZE -> size(config.feedHistory().bytes());
-      case FEED_HISTORY_AGE -> Durations.exact(config.feedHistory().age().toNanos());
+      case FEED_HISTORY_SIZE -> config.feedHistoryBytes().map(ConfigReference::size).orElse("");
+      case FEED_HISTORY_AGE -> Durations.exact(config.feedHistoryAge().toNanos());
       case DISK -> size(config.diskBytes());
       case DISK_RESERVE -> size(config.diskReserveBytes());
       case LOGIN_CONNECTIONS -> listen.limits().connections();

@@ -172,9 +172,9 @@ public enum Keys {
   FEED_HISTORY_SIZE(
       "feed.history-size",
       Kind.SIZE,
-      "0B",
+      "(none)",
       "The changes that a process keeps on disk, so that feeds and watches resume after long pauses"
-          + " and restarts. `0B` turns that off and deletes them."),
+          + " and restarts. `0B` turns that off and deletes them. Without a size it is off too, but the files stay."),
   FEED_HISTORY_AGE(
       "feed.history-age", Kind.DURATION, "24h", "How long a node keeps a change on disk."),
   LOG_LEVEL(

@@ -5,8 +5,8 @@ import io.flotilla.base.rpc.HostPort;
 import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.placement.PlacementConfig;
 import io.flotilla.shardctrler.users.UsersConfig;
-import io.flotilla.shardkv.history.HistoryLimits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * @param diskBytes the most that its directory may hold; 0 for no limit
  * @param diskReserveBytes space that it leaves free on the volume
  * @param watchHistoryBytes its process's memory for the recent changes that watches read
- * @param feedHistory the bounds of the changes that its process keeps on disk
+ * @param feedHistoryBytes the most changes that its process keeps on disk, if that is set
+ * @param feedHistoryAge how long it keeps them
  * @param log the level and format of its log
  * @param slowOperationNanos the threshold of the slow log
  * @param featureLevel the highest feature level that it announces
@@ -57,7 +58,8 @@ public record ServerConfig(
     long diskBytes,
     long diskReserveBytes,
     long watchHistoryBytes,
-    HistoryLimits feedHistory,
+    Optional<Long> feedHistoryBytes,
+    Duration feedHistoryAge,
     LogConfig log,
     long slowOperationNanos,
     int featureLevel) {

@@ -39,18 +39,27 @@ final class ServerRoles {
     roles.add(controller);
     Optional<DataRole> data = config.holdsData() ? Optional.of(dataRole(config)) : Optional.empty();
     data.ifPresent(roles::add);
-    warnOfDroppedHistory(config, monitoring.events());
+    data.ifPresent(any -> warnOfUnusedHistory(config, monitoring.events()));
     data.flatMap(redis::role).ifPresent(roles::add);
     roles.add(monitoring.watching(controller, data));
     return roles;
   }
 
-  private static void warnOfDroppedHistory(ServerConfig config, EventLog events) {
+  private static void warnOfUnusedHistory(ServerConfig config, EventLog events) {
     String[] files = config.dir().resolve(DiskHistory.DIRECTORY).toFile().list();
-    if (config.feedHistory().bytes() == 0 && files != null && files.length > 0) {
+    if (files == null || files.length == 0) {
+      return;
+    }
+    if (config.feedHistoryBytes().isEmpty()) {
       events.warn(
           Kind.DISK,
-          "node %d deletes its history of changes, because feed.history-size is not set;"
+          "node %d neither serves nor extends its history of changes, because feed.history-size is"
+              + " not set; set it again, or set 0B to delete the files",
+          config.node());
+    } else if (config.feedHistoryBytes().get() == 0) {
+      events.warn(
+          Kind.DISK,
+          "node %d deletes its history of changes, because feed.history-size is 0B;"
               + " without it on other nodes, feeds, archives and standbys get a gap",
           config.node());
     }
@@ -69,8 +78,11 @@ final class ServerRoles {
             StoreSizes.of(heap / TABLE_SHARE).compressing(config.compresses()),
             Math.min(history, heap / HISTORY_SHARE),
             new MachineClock(Path.of("/proc/uptime"), System::nanoTime));
-    role.keepHistory(
-        new HistoryLimits(config.feedHistory().bytes() / nodes, config.feedHistory().age()));
+    // A setting that is merely missing, as after a start with the wrong file, must delete nothing.
+    config
+        .feedHistoryBytes()
+        .map(bytes -> new HistoryLimits(bytes / nodes, config.feedHistoryAge()))
+        .ifPresent(role::keepHistory);
     return role;
   }
 }
