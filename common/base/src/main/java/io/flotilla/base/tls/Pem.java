@@ -30,6 +30,10 @@ import java.util.regex.Pattern;
  */
 public final class Pem {
   private static final int FILE_BYTES_MAX = 1 << 20;
+
+  /** A key as PEM, base64 or hex, which a message must not repeat. */
+  private static final Pattern KEY_TEXT = Pattern.compile("-----BEGIN|[A-Za-z0-9+=]{40}");
+
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
   private static final String CONVERT =
       "it is not in PEM format; 'openssl x509' and 'openssl pkey' convert DER,"
@@ -197,6 +201,10 @@ public final class Pem {
   }
 
   private static TlsFileException unreadable(Path file, IOException failure) {
+    if (KEY_TEXT.matcher(file.toString()).find()) {
+      return new TlsFileException(
+          "a TLS file cannot be read, and its name looks like a key; give the path of a file");
+    }
     if (failure instanceof NoSuchFileException) {
       return new TlsFileException(file, "does not exist");
     }

@@ -7,6 +7,10 @@ public final class TlsFileException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   TlsFileException(Path file, String problem) {
-    super(file + " " + problem);
+    this(file + " " + problem);
+  }
+
+  TlsFileException(String message) {
+    super(message);
   }
 }

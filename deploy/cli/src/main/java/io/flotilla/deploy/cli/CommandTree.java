@@ -255,7 +255,7 @@ public final class CommandTree implements Commands {
   private int usage(ParameterException failure, boolean debug, String... arguments) {
     // The parser's message would quote the secret.
     if (Arrays.stream(arguments)
-        .anyMatch(each -> each.matches("(?s)--((new-)?password|token)(=.*)?"))) {
+        .anyMatch(each -> each.matches("(?s)--(new-|from-)?(password|token)(=.*)?"))) {
       shell.say(
           "flotilla: other users can see arguments; give a password or token in a file, see --help");
       return Exit.USAGE;
@@ -268,6 +268,7 @@ public final class CommandTree implements Commands {
     String what =
         unknown
             .map(word -> "there is no command '" + word + "'")
+            .or(() -> unknownOption(failure).map(name -> "Unknown option: '" + name + "'"))
             .or(() -> Reasons.of(failure).lines().findFirst())
             .orElse("wrong usage");
     String hint =
@@ -291,6 +292,20 @@ public final class CommandTree implements Commands {
         : Optional.empty();
   }
 
+  /** The parser's message would also quote the words after it, which may be a secret. */
+  private static Optional<String> unknownOption(ParameterException failure) {
+    return failure instanceof UnmatchedArgumentException unmatched
+        ? unmatched.getUnmatched().stream()
+            .filter(word -> word.startsWith("--"))
+            .findFirst()
+            .map(CommandTree::withoutValue)
+        : Optional.empty();
+  }
+
+  private static String withoutValue(String word) {
+    return word.startsWith("--") ? word.split("=", 2)[0] : word;
+  }
+
   /** A key or value that begins with a dash is taken for an option, and is then missing. */
   private static Optional<String> likeAnOption(ParameterException failure, String... arguments) {
     CommandSpec command = failure.getCommandLine().getCommandSpec();
@@ -304,7 +319,8 @@ public final class CommandTree implements Commands {
         .takeWhile(each -> !each.equals("--"))
         .filter(each -> each.length() > 1 && each.startsWith("-"))
         .filter(each -> !command.optionsMap().containsKey(each.split("=", 2)[0]))
-        .findFirst();
+        .findFirst()
+        .map(CommandTree::withoutValue);
   }
 
   private int failed(Throwable failure, boolean debug) {

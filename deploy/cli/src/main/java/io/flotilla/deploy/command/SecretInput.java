@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 
-/** Reads passwords and tokens. Messages quote no path, which may be a secret given by mistake. */
+/**
+ * Reads passwords, tokens and keys. Messages quote no path, which may be a secret given by mistake.
+ */
 public final class SecretInput {
   private static final int FILE_BYTES_MAX = 4096;
   private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\ufeff");
@@ -79,7 +81,8 @@ public final class SecretInput {
         return content(in, option);
       }
     } catch (NoSuchFileException missing) {
-      throw CommandFailure.usage("the file of %s does not exist", option);
+      throw CommandFailure.usage(
+          "the file of %s does not exist; give a path, and not the secret itself", option);
     } catch (IOException unreadable) {
       throw CommandFailure.usage(
           "the file of %s %s",
@@ -115,7 +118,7 @@ public final class SecretInput {
   private static ByteString content(InputStream in, String option) throws IOException {
     ByteString bytes = ByteString.copyFrom(in.readNBytes(FILE_BYTES_MAX + 1));
     if (bytes.size() > FILE_BYTES_MAX) {
-      throw CommandFailure.usage("the file of %s is too large for a password or token", option);
+      throw CommandFailure.usage("the file of %s is too large for a secret", option);
     }
     return bytes;
   }

@@ -1,5 +1,6 @@
 package io.flotilla.deploy.storage;
 
+import io.flotilla.deploy.command.Shell;
 import picocli.CommandLine.Option;
 
 /** The options of a command that writes stored files. */
@@ -8,7 +9,7 @@ public final class EncodingOptions extends KeyOption {
   private boolean compress;
 
   @Override
-  public Encoding encoding() {
-    return compress ? super.encoding().compressed() : super.encoding();
+  public Encoding encoding(Shell shell) {
+    return compress ? super.encoding(shell).compressed() : super.encoding(shell);
   }
 }

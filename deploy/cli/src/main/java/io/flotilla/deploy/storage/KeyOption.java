@@ -1,13 +1,8 @@
 package io.flotilla.deploy.storage;
 
-import io.flotilla.base.text.TextLines;
 import io.flotilla.deploy.command.CommandFailure;
+import io.flotilla.deploy.command.SecretInput;
 import io.flotilla.deploy.command.Shell;
-import io.flotilla.deploy.view.Reasons;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -15,57 +10,43 @@ import picocli.CommandLine.Option;
 
 /** The option of a command that reads stored files. */
 public class KeyOption {
-  /** Enough to see that a file is longer than a key, and safe for a device without an end. */
-  private static final int MAX_FILE_BYTES = 256;
+  private static final String NAME = "--encryption-key";
 
   @Option(
-      names = "--encryption-key",
+      names = NAME,
+      converter = SecretInput.Source.class,
       paramLabel = "FILE",
-      description = "The key of encrypted files. Make one with: openssl rand -hex 32")
+      description =
+          "Holds the key of encrypted files, and must not be readable by every user. Make a key"
+              + " with: openssl rand -hex 32")
   private Optional<Path> keyFile = Optional.empty();
 
   private byte[] key = {};
 
   /** The place that the user has named. */
   public final Place place(String pathOrUrl, Shell shell) {
-    return new Place(Storage.at(pathOrUrl, shell), encoding());
+    return new Place(Storage.at(pathOrUrl, shell), encoding(shell));
   }
 
   /** The encoding that the options name. It reads the key, which may come from a pipe. */
-  public Encoding encoding() {
-    return keyFile.map(file -> Encoding.PLAIN.encrypted(key(file))).orElse(Encoding.PLAIN);
+  public Encoding encoding(Shell shell) {
+    return keyFile.map(file -> Encoding.PLAIN.encrypted(key(file, shell))).orElse(Encoding.PLAIN);
   }
 
-  private byte[] key(Path file) {
+  private byte[] key(Path file, Shell shell) {
     if (key.length == 0) {
-      key = read(file);
+      key = parse(SecretInput.read(shell, NAME, file).toStringUtf8().strip());
     }
     return key;
   }
 
-  private static byte[] read(Path file) {
-    String text;
-    try (InputStream in = Files.newInputStream(file)) {
-      text = onlyLine(in.readNBytes(MAX_FILE_BYTES));
-    } catch (IOException refused) {
-      throw CommandFailure.usage("--encryption-key: %s", Reasons.of(refused));
-    }
+  private static byte[] parse(String text) {
     if (text.length() != 2 * Encryption.KEY_BYTES
         || !text.chars().allMatch(HexFormat::isHexDigit)) {
       throw CommandFailure.usage(
-          "%s: a key is 64 hexadecimal digits; make one with: openssl rand -hex 32", file);
+          "the file of %s must hold 64 hexadecimal digits; make them with: openssl rand -hex 32",
+          NAME);
     }
     return HexFormat.of().parseHex(text);
-  }
-
-  /** Editors add empty lines, and PowerShell writes UTF-16. */
-  private static String onlyLine(byte[] content) {
-    try {
-      TextLines lines = TextLines.of(new ByteArrayInputStream(content));
-      String first = lines.nextNonBlank().orElse("").strip();
-      return lines.nextNonBlank().isEmpty() ? first : "";
-    } catch (IOException notText) {
-      return "";
-    }
   }
 }

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -39,8 +40,8 @@ class PointInTimeTest {
         EmbeddedCluster fresh = EmbeddedCluster.open()) {
       old.bootstrap();
       fresh.bootstrap();
-      Files.writeString(directory.resolve("key"), "12".repeat(32));
-      Files.writeString(directory.resolve("wrong"), "34".repeat(32));
+      writeKey("key", "12");
+      writeKey("wrong", "34");
       env = store.env("writer");
       env.put("FLOTILLA_ENDPOINTS", String.join(",", old.endpoints()));
 
@@ -77,6 +78,11 @@ class PointInTimeTest {
       env.putAll(store.env("reader"));
       withKey("archive", SERIES + "2").refused("AccessDenied");
     }
+  }
+
+  private void writeKey(String name, String digits) throws IOException {
+    Path file = Files.writeString(directory.resolve(name), digits.repeat(32));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 
   /** Runs an archiver until it has stored the writes, and returns the end of the archive. */

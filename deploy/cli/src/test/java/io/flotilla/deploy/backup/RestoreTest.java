@@ -1,12 +1,11 @@
 package io.flotilla.deploy.backup;
 
-import io.flotilla.deploy.archive.Replay;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.deploy.archive.Replay;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
 import io.flotilla.deploy.playground.SingleNode;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -151,8 +151,8 @@ final class RestoreTest {
 
   @Test
   void encryptedSeriesNeedsItsKeyAndAllItsFiles() throws IOException {
-    String key = "--encryption-key=" + Files.writeString(temp.resolve("key"), "ab".repeat(32));
-    String wrong = "--encryption-key=" + Files.writeString(temp.resolve("wrong"), "cd".repeat(32));
+    String key = "--encryption-key=" + keyFile("ab");
+    String wrong = "--encryption-key=" + keyFile("cd");
     String series = temp.resolve("series").toString();
     old.run("ctl", "backup", "--into", series, "--compress", key).succeeded();
     old.run("delete", "a/1").succeeded();
@@ -209,6 +209,11 @@ final class RestoreTest {
     }
     assertThat(old.run("ctl", "restore", saved, "--overwrite").succeeded().err())
         .contains("3 users are not restored, because users need TLS");
+  }
+
+  /** Only its owner can read a temporary file. */
+  private Path keyFile(String digits) throws IOException {
+    return Files.writeString(Files.createTempFile(temp, "key", ""), digits.repeat(32));
   }
 
   /** Logs in with {@code token}, or as the admin if it is empty. */

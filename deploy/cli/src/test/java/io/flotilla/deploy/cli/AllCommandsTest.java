@@ -34,6 +34,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class AllCommandsTest {
   private static final List<String> SECRET_FILES =
       List.of(
+          "--encryption-key",
           "--from-password-file",
           "--from-token-file",
           "--password-file",
@@ -108,6 +109,27 @@ final class AllCommandsTest {
     run(line).refused("there is no command", "try '" + meant + "'");
     CommandResult shell = CommandResult.run(env(), line.getBytes(StandardCharsets.UTF_8), "shell");
     assertThat(shell.err()).contains("try '" + meant + "'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ctl backup target --encryption-key SECRET",
+        "ctl restore source --encryption-key=SECRET",
+        "ctl verify-backup source --encryption-key SECRET",
+        "archive target --encryption-key SECRET",
+        "ctl backup target --encrypt SECRET",
+        "ctl backup --encrypt=SECRET",
+        "export --encryption-key SECRET",
+        "count --secret=SECRET",
+        "count --ca SECRET --cert SECRET --key SECRET",
+        "mirror --from-token SECRET"
+      })
+  void aSecretInPlaceOfAFileIsNotPrinted(String line) {
+    String secret = "0123456789abcdef".repeat(4);
+    CommandResult result = run(line.replace("SECRET", secret));
+    result.refused("flotilla: ");
+    assertThat(result.err()).doesNotContain(secret);
   }
 
   @Test

@@ -103,8 +103,9 @@ final class ReleaseSamplesTest {
   void archiveIsRestoredAndTheFeedResumesFromItsHistory() throws IOException {
     assumeTrue(hasFormatAtLeast(4));
     try (SingleNode node = new SingleNode(temp.resolve("new"))) {
-      String key = "--encryption-key=" + path("archive.key");
-      node.run("ctl", "restore", path("archive"), "--to=latest", key).succeeded();
+      byte[] key = Files.readAllBytes(temp.resolve("archive.key"));
+      node.run(key, "ctl", "restore", path("archive"), "--to=latest", "--encryption-key=-")
+          .succeeded();
       assertHoldsTheRecords(node);
     }
     try (SingleNode node =

@@ -3,10 +3,12 @@ package io.flotilla.deploy.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -93,13 +95,24 @@ class EncodingTest {
   void anythingButAKeyIsRefusedUnquoted(String text) {
     assertThatThrownBy(() -> keyOf(text.getBytes(StandardCharsets.UTF_8)))
         .hasMessageEndingWith(
-            "key: a key is 64 hexadecimal digits; make one with: openssl rand -hex 32");
+            "must hold 64 hexadecimal digits; make them with: openssl rand -hex 32");
+  }
+
+  @Test
+  void keyFileThatEveryUserCanReadIsRefused() {
+    assertThatThrownBy(() -> keyOf(KEY.getBytes(StandardCharsets.UTF_8), "rw-r--r--"))
+        .hasMessageContaining("chmod 600");
   }
 
   private Encoding keyOf(byte[] content) throws IOException {
+    return keyOf(content, "rw-r-----");
+  }
+
+  private Encoding keyOf(byte[] content, String mode) throws IOException {
     Path file = Files.write(directory.resolve("key"), content);
-    CommandLine line = new CommandLine(new KeyOption()).registerConverter(Path.class, Path::of);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+    CommandLine line = new CommandLine(new KeyOption());
     line.parseArgs("--encryption-key", file.toString());
-    return line.<KeyOption>getCommand().encoding();
+    return line.<KeyOption>getCommand().encoding(Shell.real());
   }
 }
