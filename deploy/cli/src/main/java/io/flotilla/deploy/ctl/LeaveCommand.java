@@ -1,7 +1,10 @@
 package io.flotilla.deploy.ctl;
 
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.FlotillaException;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.deploy.view.Reasons;
 import io.flotilla.v1.LeaveRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +18,12 @@ final class LeaveCommand extends WaitingCommand {
   @Option(names = "--no-rebalance", description = "Leave the shards where they are.")
   private boolean hold;
 
-  @Option(names = "--force", description = "Even if shards would be left without a group.")
+  @Option(
+      names = "--discard-all-data",
+      description = "Even if it is the last group. All keys of the cluster are then lost.")
+  private boolean discardsData;
+
+  @Option(names = "--force", description = "Deprecated. It means --discard-all-data.")
   private boolean force;
 
   @Parameters(paramLabel = "GID")
@@ -27,10 +35,32 @@ final class LeaveCommand extends WaitingCommand {
 
   @Override
   protected int run(FlotillaClient client) {
+    if (force) {
+      shell().warn("--force is deprecated; it discards all data if this is the last group");
+    }
     LeaveRequest request =
-        LeaveRequest.newBuilder().addGids(gid).setHold(hold).setForce(force).build();
-    long version = await(client.admin().leave(request)).getVersion();
+        LeaveRequest.newBuilder()
+            .addGids(gid)
+            .setHold(hold)
+            .setForce(discardsData || force)
+            .build();
+    long version = leave(client, request);
     // The group's nodes must run until it is out of the map: they still have to acknowledge moves.
     return changed(client, version, map -> hold || !map.groups().containsKey(gid));
+  }
+
+  /** The controller's refusal names the field of the request, which is not the flag to give. */
+  private long leave(FlotillaClient client, LeaveRequest request) {
+    try {
+      return await(client.admin().leave(request)).getVersion();
+    } catch (FlotillaException refused) {
+      if (Reasons.of(refused).contains("force discards")) {
+        throw CommandFailure.usage(
+            "group %d is the last one, so all keys would be lost; join another group first, or give"
+                + " --discard-all-data",
+            gid);
+      }
+      throw refused;
+    }
   }
 }

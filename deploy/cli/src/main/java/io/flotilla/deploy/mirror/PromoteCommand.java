@@ -23,7 +23,8 @@ public final class PromoteCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Promote even in the middle of a full copy. Keys may then be missing or outdated, and transactions torn.")
+          "Promote even in the middle of a full copy, or after the standby has lost shards."
+              + " Keys may then be missing or outdated, and transactions torn.")
   private boolean force;
 
   public PromoteCommand(Shell shell) {

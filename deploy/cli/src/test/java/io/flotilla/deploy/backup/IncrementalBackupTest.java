@@ -54,6 +54,7 @@ final class IncrementalBackupTest {
     node.run("delete", "k2").succeeded();
     node.run("delete", "k3").succeeded();
     node.run("ctl", "leave", "2", "--wait").succeeded();
+    node.run("ctl", "leave", "1").refused("all keys would be lost", "--discard-all-data");
     Path second = next("saved 3 changes");
     assertThat(Files.isSameFile(records(first), records(second))).isTrue();
     node.run("put", "k3", "again").succeeded();
