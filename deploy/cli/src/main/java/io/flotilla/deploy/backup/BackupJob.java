@@ -48,6 +48,8 @@ public record BackupJob(FlotillaClient client, Shell shell, Duration timeout) {
     String cluster = Await.end(client.admin().status()).getCluster();
     create(parent.storage());
     try (BackupSeries series = BackupSeries.join(parent)) {
+      // The base may be damaged or missing, and pruning must not delete another cluster's backups.
+      BackupSeries.newestReadable(parent).ifPresent(last -> requireCluster(last, cluster));
       BackupWriter writer = series.begin(base(BackupSeries.newest(parent), cluster, parent));
       boolean isGood = take(cluster, writer, series::home);
       SavedBackup saved = SavedBackup.open(series.commit(isGood));
@@ -88,14 +90,18 @@ public record BackupJob(FlotillaClient client, Shell shell, Duration timeout) {
       shell.say("%s; taking a full backup", Reasons.of(damage));
       return Optional.empty();
     }
-    if (!base.cluster().equals(cluster)) {
-      throw CommandFailure.usage(
-          "%s: is a backup of cluster %s, not of %s; use another directory",
-          base, base.cluster(), cluster);
-    }
+    requireCluster(base, cluster);
     Optional<String> reason = whyExhausted(base, target);
     reason.ifPresent(text -> shell.say("%s: %s; taking a full backup", base, text));
     return reason.isEmpty() ? Optional.of(base) : Optional.empty();
+  }
+
+  private static void requireCluster(SavedBackup backup, String cluster) {
+    if (!backup.cluster().equals(cluster)) {
+      throw CommandFailure.usage(
+          "%s: is a backup of cluster %s, not of %s; use another directory",
+          backup, backup.cluster(), cluster);
+    }
   }
 
   private static Optional<String> whyExhausted(SavedBackup base, Place target) {

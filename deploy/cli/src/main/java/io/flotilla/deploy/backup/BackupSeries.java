@@ -88,6 +88,20 @@ public abstract sealed class BackupSeries implements Closeable permits LinkedSer
     return Optional.empty();
   }
 
+  /** The newest backup below {@code parent} that can be opened, be it good or marked. */
+  static Optional<SavedBackup> newestReadable(Place parent) throws IOException {
+    for (String name : names(parent)) {
+      try {
+        if (Checksums.isIn(parent.child(name))) {
+          return Optional.of(SavedBackup.open(parent.child(name)));
+        }
+      } catch (Damaged unusable) {
+        // An older backup is of the same cluster.
+      }
+    }
+    return Optional.empty();
+  }
+
   /** The backup at {@code source}, or else the newest good one below it. */
   static Place choose(Place source) throws IOException {
     return Checksums.isIn(source) ? source : newest(source).orElse(source);

@@ -70,6 +70,11 @@ final class IncrementalBackupTest {
       target
           .run("ctl", "backup", "--into", series(), "--keep", "1")
           .refused("is a backup of cluster");
+
+      Files.writeString(next("saved 0 changes").resolve(Manifest.NAME), "damaged");
+      target
+          .run("ctl", "backup", "--into", series(), "--keep", "1")
+          .refused("is a backup of cluster");
     }
   }
 
