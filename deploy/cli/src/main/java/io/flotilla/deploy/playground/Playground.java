@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 
 /** A running playground: its directory, its servers, its cluster. Thread-safe to close. */
 final class Playground implements AutoCloseable {
+  /** The file stays, so it also marks a directory as that of a playground. */
+  static final String LOCK = "LOCK";
+
   private final Layout layout;
   private final Servers servers;
   private final ClusterFile file;
@@ -170,7 +173,7 @@ final class Playground implements AutoCloseable {
   private void takeDirectory() throws IOException {
     try {
       Files.createDirectories(layout.dir());
-      lock = Optional.of(FileDisk.open(layout.dir()).lock("LOCK"));
+      lock = Optional.of(FileDisk.open(layout.dir()).lock(LOCK));
     } catch (DiskException taken) {
       throw CommandFailure.usage(
           "%s is in use by another playground, or cannot be used: %s",

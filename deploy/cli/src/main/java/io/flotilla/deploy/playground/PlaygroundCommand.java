@@ -98,6 +98,9 @@ public final class PlaygroundCommand extends FlotillaCommand {
             basePort,
             secure,
             noFeedHistory ? Layout.NO_FEED_HISTORY : Layout.FEED_HISTORY);
+    if (dir.isPresent()) {
+      requireOwn(checked);
+    }
     // Made only now: wrong usage must not leave directories behind.
     Path home =
         dir.isPresent() ? named : Files.createTempDirectory("flotilla-playground-").toRealPath();
@@ -118,6 +121,20 @@ public final class PlaygroundCommand extends FlotillaCommand {
         sleepForEver();
       }
       return verdict;
+    }
+  }
+
+  /** A start rewrites the configuration files, and serves the data beside them to anyone. */
+  private static void requireOwn(Layout layout) {
+    if (Files.exists(layout.dir().resolve(Playground.LOCK))) {
+      return;
+    }
+    for (int node : layout.nodeIds()) {
+      if (Files.exists(layout.configFile(node))) {
+        throw CommandFailure.usage(
+            "%s is not from a playground, and would be overwritten; choose another --dir",
+            layout.configFile(node));
+      }
     }
   }
 

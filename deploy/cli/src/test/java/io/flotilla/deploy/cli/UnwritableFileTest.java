@@ -6,6 +6,7 @@ import io.flotilla.deploy.command.ByteText;
 import io.flotilla.deploy.playground.Ports;
 import io.flotilla.deploy.playground.SingleNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,14 @@ final class UnwritableFileTest {
     CommandResult.run("playground", "--base-port=" + Ports.base(3), "--dir", dir)
         .refused("--dir must be a path in UTF-8");
     assertThat(temp).isEmptyDirectory();
+  }
+
+  @Test
+  void playgroundLeavesTheConfigurationOfARealNodeAlone() throws IOException {
+    Path own = Files.writeString(temp.resolve("node2.yaml"), "cluster: shop\n");
+    CommandResult.run("playground", "--base-port=" + Ports.base(3), "--dir", temp.toString())
+        .refused("node2.yaml is not from a playground");
+    assertThat(own).hasContent("cluster: shop");
   }
 
   private static CommandResult bench(SingleNode node, String option, String file) {
