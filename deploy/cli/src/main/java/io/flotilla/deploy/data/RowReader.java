@@ -30,6 +30,9 @@ final class RowReader implements RecordReader {
   private boolean followsQuotedCell;
   private long line;
 
+  /** Present if the first row became a record. */
+  private Optional<FirstRow> first = Optional.empty();
+
   /** The unread part of the current line. */
   private String rest = "";
 
@@ -54,11 +57,18 @@ final class RowReader implements RecordReader {
         }
         Row row = layout.isQuoted() ? quotedRow() : plainRow();
         boolean isHeader = isFirstRow && isHeader(row);
+        first.ifPresent(above -> above.compare(row.key(), row.value()));
+        if (isFirstRow && !isHeader && layout.cells() != Cells.ESCAPED) {
+          first = Optional.of(new FirstRow(line, row.key(), row.value()));
+        }
         isFirstRow = false;
         if (!isHeader) {
           return Optional.of(layout.cells() == Cells.ESCAPED ? unescaped(row) : checked(row));
         }
       }
+      first
+          .filter(FirstRow::looksLikeAHeader)
+          .ifPresent(header -> warnings.accept(RowWarning.HEADER, header.line()));
       return Optional.empty();
     } catch (BadRecord bad) {
       throw bad.at(line);

@@ -19,6 +19,7 @@
  * ├ RecordFormat, RecordReader  the file's format and its reader
  * │ ├ JsonLinesReader           JSON lines
  * │ ├ RowReader, RowWarning     rows of TSV or CSV; suspicious ones
+ * │ │ ├ FirstRow                notices a header
  * │ │ └ RowLayout               their separator and quoting
  * │ └ ImportRecord, BadRecord   a valid record; an invalid line
  * └ Importer                    puts many records at a time

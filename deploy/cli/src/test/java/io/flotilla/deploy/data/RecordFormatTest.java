@@ -10,6 +10,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,37 @@ final class RecordFormatTest {
     assertThatThrownBy(() -> tsv(tabbed(1, (1 << 20) + 1)))
         .isInstanceOf(TextException.class)
         .hasMessageContaining("1 MiB");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "sku,price;mug,12.50;cup,3|true",
+        "Article,Price (EUR);mug,12;cup,3;pot,unknown;pan,;jar,-1|true",
+        "sku,colour;A-1,red;A-2,blue|true",
+        "col1,col2;a,1;b,2|true",
+        "user,profile;ada,{};bob,{}|true",
+        "sku,price|false",
+        "mug,12;cup,3|false",
+        "ada,london;bob,paris;eve,zone 2|false",
+        "k1,v1;k2,v2|false",
+        "user/1,ada;user/2,7|false"
+      })
+  void firstRowThatIsUnlikeTheRestGetsAWarning(String rows, boolean isWarned) throws IOException {
+    byte[] file = rows.replace(';', '\n').getBytes(StandardCharsets.UTF_8);
+    List<String> warnings = new ArrayList<>();
+    RowReader reader =
+        new RowReader(
+            TextLines.of(new ByteArrayInputStream(file)),
+            new RowLayout(RowLayout.Cells.CSV, Optional.empty(), false),
+            (warning, line) -> warnings.add(line + " " + warning));
+    int records = 0;
+    while (reader.next().isPresent()) {
+      records++;
+    }
+    assertThat(records).isEqualTo(rows.split(";").length);
+    assertThat(warnings).isEqualTo(isWarned ? List.of("1 HEADER") : List.of());
   }
 
   private static ImportRecord json(byte[] file) throws IOException {
