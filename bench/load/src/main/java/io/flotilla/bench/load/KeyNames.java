@@ -2,9 +2,15 @@ package io.flotilla.bench.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
-/** Names the keys of a load: numbers with leading zeros, all of one length. Immutable. */
+/** Names the keys of a load: a prefix and a number with leading zeros, of one length. Immutable. */
 public final class KeyNames {
+  /** Keeps a load away from other keys. It leaves 9 digits in a key of the default length. */
+  public static final String PREFIX = "_bench/";
+
+  private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
   private static final int SCANNED_DIGITS = 2;
 
   private final int keyBytes;
@@ -13,12 +19,12 @@ public final class KeyNames {
     this.keyBytes = keyBytes;
   }
 
-  /** An inserted key whose number needs more digits gets longer, so that keys stay unique. */
+  /** A key whose number needs more digits gets longer, so that keys stay unique. */
   public ByteString key(long number) {
-    int digits = digits(number);
-    byte[] name = new byte[Math.max(keyBytes, digits)];
+    byte[] name =
+        Arrays.copyOf(PREFIX_BYTES, Math.max(keyBytes, PREFIX_BYTES.length + digits(number)));
     long rest = number;
-    for (int at = name.length - 1; at >= 0; at--) {
+    for (int at = name.length - 1; at >= PREFIX_BYTES.length; at--) {
       name[at] = (byte) ('0' + rest % 10);
       rest /= 10;
     }
@@ -28,7 +34,7 @@ public final class KeyNames {
   /** The prefix that a key shares with up to 99 neighbours. */
   ByteString neighbourhood(long number) {
     ByteString key = key(number);
-    return key.substring(0, Math.max(0, key.size() - SCANNED_DIGITS));
+    return key.substring(0, Math.max(PREFIX_BYTES.length, key.size() - SCANNED_DIGITS));
   }
 
   private static int digits(long number) {

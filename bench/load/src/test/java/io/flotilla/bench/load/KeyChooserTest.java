@@ -88,9 +88,10 @@ class KeyChooserTest {
 
   @Test
   void keysHaveTheLengthThatWasAskedFor() {
-    assertThat(new KeyNames(16).key(1234).toStringUtf8()).isEqualTo("0000000000001234");
-    assertThat(new KeyNames(16).neighbourhood(1234).toStringUtf8()).isEqualTo("00000000000012");
-    assertThat(new KeyNames(2).key(1234).toStringUtf8()).isEqualTo("1234");
+    assertThat(new KeyNames(16).key(1234).toStringUtf8()).isEqualTo("_bench/000001234");
+    assertThat(new KeyNames(16).neighbourhood(1234).toStringUtf8()).isEqualTo("_bench/0000012");
+    assertThat(new KeyNames(2).key(1234).toStringUtf8()).isEqualTo("_bench/1234");
+    assertThat(new KeyNames(2).neighbourhood(7).toStringUtf8()).isEqualTo("_bench/");
   }
 
   private double share(Workload workload, Step step) {

@@ -148,7 +148,7 @@ class SlotsTest {
       target.endNext(Ending.REFUSED).answerOne();
       target.answerOne();
     }
-    assertThat(target.keys().get(0)).isEqualTo("00000100");
+    assertThat(target.keys().get(0)).isEqualTo("_bench/100");
   }
 
   @Test

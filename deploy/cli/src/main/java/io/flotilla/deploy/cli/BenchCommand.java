@@ -2,6 +2,7 @@ package io.flotilla.deploy.cli;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.flotilla.bench.load.Crowd;
+import io.flotilla.bench.load.KeyNames;
 import io.flotilla.bench.load.LoadConfig;
 import io.flotilla.bench.load.LoadPage;
 import io.flotilla.bench.load.LoadReport;
@@ -9,6 +10,9 @@ import io.flotilla.bench.load.LoadRun;
 import io.flotilla.bench.load.Progress;
 import io.flotilla.bench.load.Protocol;
 import io.flotilla.bench.load.Workload;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.deploy.command.Await;
 import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Converters;
 import io.flotilla.deploy.command.EndpointsCommand;
@@ -33,7 +37,9 @@ import picocli.CommandLine.Option;
     description =
         "Measure throughput and latency: a closed loop with N operations outstanding,"
             + " or an open loop at --rate. Several N are measured one after the other, over"
-            + " the same keys. Exit code 1 if any operation failed.")
+            + " the same keys. It writes only keys that start with "
+            + KeyNames.PREFIX
+            + ". Exit code 1 if any operation failed.")
 final class BenchCommand extends EndpointsCommand {
   @Option(
       names = "--workload",
@@ -79,11 +85,14 @@ final class BenchCommand extends EndpointsCommand {
   @Option(names = "--no-preload", description = "Use the keys that an earlier run wrote.")
   private boolean skipsPreload;
 
+  @Option(names = "--clean", description = "Afterwards remove the keys of this and earlier runs.")
+  private boolean cleans;
+
   @Option(
       names = "--key-bytes",
       converter = Converters.IntBytes.class,
       paramLabel = "SIZE",
-      description = "Default 16.")
+      description = "The prefix included (default 16).")
   private int keyBytes = LoadConfig.KEY_BYTES_DEFAULT;
 
   @Option(
@@ -144,14 +153,34 @@ final class BenchCommand extends EndpointsCommand {
         shell().out().print(LoadReport.table(reports));
       }
       LoadPage.write(loads, reports, sink);
+      if (cleans) {
+        clean();
+      }
       judge(reports);
-      return Exit.DONE;
     } catch (IOException refused) {
       throw unwritable("--report", refused);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw CommandFailure.of(Exit.UNKNOWN, "the load was interrupted");
     }
+    if (!cleans) {
+      shell()
+          .say("the keys that start with %s stay for --no-preload%s", KeyNames.PREFIX, removal());
+    }
+    return Exit.DONE;
+  }
+
+  private void clean() {
+    try (FlotillaClient client = FlotillaClient.connect(config())) {
+      long count = Await.end(client.deleteRange(Range.prefix(KeyNames.PREFIX)));
+      shell().say("removed %d keys that start with %s", count, KeyNames.PREFIX);
+    }
+  }
+
+  private String removal() {
+    return protocol() == Protocol.ETCD
+        ? ""
+        : "; --clean or 'delete --prefix " + KeyNames.PREFIX + "' removes them";
   }
 
   private void judge(List<LoadReport> reports) {
@@ -206,6 +235,9 @@ final class BenchCommand extends EndpointsCommand {
     if (skipsPreload && history.isPresent()) {
       throw CommandFailure.usage("--history needs the first values: leave out --no-preload");
     }
+    if (cleans && protocol() == Protocol.ETCD) {
+      throw CommandFailure.usage("--clean does not work with --protocol etcd");
+    }
     List<ProcessHandle> processes = servers.stream().map(BenchCommand::process).toList();
     List<LoadConfig> loads;
     try {
@@ -215,6 +247,10 @@ final class BenchCommand extends EndpointsCommand {
     }
     if (connections < 1 || connections > Collections.min(concurrencies)) {
       throw CommandFailure.usage("--connections must be 1 to --concurrency");
+    }
+    int longest = new KeyNames(keyBytes).key(keys - 1L).size();
+    if (longest > keyBytes) {
+      shell().warn("with their prefix, the keys have up to " + longest + " bytes");
     }
     return loads;
   }
