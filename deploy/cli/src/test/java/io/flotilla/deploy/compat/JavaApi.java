@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
@@ -51,10 +53,24 @@ final class JavaApi {
 
   private JavaApi() {}
 
+  /**
+   * {@code FILE PACKAGE...} lists these packages in the file. Modules that depend on this one run
+   * it from its source, so this file must need no other.
+   */
+  public static void main(String[] arguments) throws IOException {
+    Files.write(
+        Path.of(arguments[0]), list(List.of(arguments).subList(1, arguments.length), List.of()));
+  }
+
   static SortedSet<String> list() throws IOException {
+    return list(PACKAGES, TYPES);
+  }
+
+  private static SortedSet<String> list(List<String> packages, List<String> types)
+      throws IOException {
     SortedSet<String> lines = new TreeSet<>();
     ClassPath.from(JavaApi.class.getClassLoader()).getTopLevelClasses().stream()
-        .filter(each -> PACKAGES.contains(each.getPackageName()) || TYPES.contains(each.getName()))
+        .filter(each -> packages.contains(each.getPackageName()) || types.contains(each.getName()))
         .forEach(each -> add(each.load(), lines));
     return lines;
   }
