@@ -263,6 +263,23 @@ class BlockingTest {
   }
 
   @Test
+  void anErrorInAListenerIsTold() throws Exception {
+    Error error = new NoClassDefFoundError("in the listener");
+    CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
+    stock
+        .watch(WatchSpec.key("mug"))
+        .listen(
+            change -> {
+              throw error;
+            },
+            failure::complete);
+
+    stock.put("mug", 3L);
+
+    assertEquals(error, failure.get(1, TimeUnit.MINUTES).getCause());
+  }
+
+  @Test
   void aFencedTransactionFailsIfItsLockIsLostBeforeTheCommit() {
     try (HeldLock lock = stock.lock("count")) {
       assertEquals(Optional.empty(), store.tryLock("stock/count", Duration.ZERO));

@@ -1,5 +1,6 @@
 package io.flotilla.client.blocking;
 
+import java.util.concurrent.CompletionException;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
@@ -39,7 +40,8 @@ public final class BlockingWatch<K, V> implements AutoCloseable {
    * Passes each change to {@code listener} on a daemon thread of this watch, where it may block.
    *
    * @param onFailure gets the failure of the watch or the exception of the listener. Either ends
-   *     the watch. It is not called for {@link #close}.
+   *     the watch. An {@link Error} or a checked exception arrives as the cause of a {@link
+   *     CompletionException}. It is not called for {@link #close}.
    */
   public BlockingWatch<K, V> listen(
       Consumer<Change<K, V>> listener, Consumer<RuntimeException> onFailure) {
@@ -73,9 +75,10 @@ public final class BlockingWatch<K, V> implements AutoCloseable {
       while (!isClosed) {
         next(LISTENER_POLL).stream().takeWhile(change -> !isClosed).forEach(listener);
       }
-    } catch (RuntimeException failure) {
+    } catch (Throwable failure) {
       if (!isClosed) {
-        onFailure.accept(failure);
+        onFailure.accept(
+            failure instanceof RuntimeException own ? own : new CompletionException(failure));
       }
     } finally {
       close();
