@@ -336,9 +336,11 @@ public final class AdminClient {
 
     void close() {
       boolean mayHaveHappened = isAsking && !isReadOnly;
-      fail(
-          mayHaveHappened ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
-          "the client was closed before there was an answer");
+      pending.remove(this);
+      future.completeExceptionally(
+          FlotillaException.closed(
+              mayHaveHappened ? Code.UNKNOWN_OUTCOME : Code.UNAVAILABLE,
+              "the client was closed before there was an answer"));
     }
 
     private void send() {

@@ -11,6 +11,8 @@ import io.flotilla.client.session.Sessions;
 import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.Watchers;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Assembles and closes the parts of one client, which all its variants share. Any thread. */
@@ -32,11 +34,18 @@ final class ClientCore {
   private final MapWatch watch;
   private final Sessions sessions;
   private final Inbox<PendingCall> inbox;
-  private final Runnable onClosed;
+  private final Optional<Runnable> stopLoop;
+  private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
-  ClientCore(ClientSeams seams, ClientConfig config, Runnable onClosed) {
+  /** Owned by the loop. */
+  private boolean isShuttingDown;
+
+  /**
+   * @param stopLoop empty if the loop is the caller's, so that nobody here may wait for it
+   */
+  ClientCore(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
     this.seams = seams;
-    this.onClosed = onClosed;
+    this.stopLoop = stopLoop;
     long deadlineNanos = config.deadline().toNanos();
     this.admission = new Admission(seams.loop(), config.maxPending());
     Endpoints endpoints = new Endpoints(config.endpoints(), seams.random());
@@ -48,7 +57,7 @@ final class ClientCore {
     this.admin =
         new AdminClient(seams, new Endpoints(config.endpoints(), seams.random()), deadlineNanos);
     this.replicas = new ReplicaClient(seams, deadlineNanos);
-    this.coordination = new Tasks(seams.loop());
+    this.coordination = new Tasks(seams.loop(), () -> router.map().isPresent());
     this.inbox = new Inbox<>(seams.loop(), calls::submit, PendingCall::refuse);
     endpoints.onDenied(this::deny);
     issuers.onDenied(this::deny);
@@ -77,7 +86,11 @@ final class ClientCore {
 
   void close() {
     refuse();
-    seams.loop().execute(this::disconnect);
+    seams.loop().execute(this::shutDown);
+    // The process may end next, and the loop's thread with it.
+    if (stopLoop.isPresent() && !seams.loop().inLoop() && !coordination.leases().isEmpty()) {
+      disconnected.join();
+    }
   }
 
   private void forgetCluster() {
@@ -100,23 +113,47 @@ final class ClientCore {
     transactions.failAll(failure);
   }
 
-  private void disconnect() {
-    watch.close();
-    sessions.close();
-    calls.close();
+  /** Fails the calls at once, and disconnects when the nodes have heard of leases and views. */
+  private void shutDown() {
+    if (!isShuttingDown) {
+      isShuttingDown = true;
+      failCalls();
+      var unusedRevokes =
+          LastRevokes.send(seams.loop(), calls, coordination.leases()).thenRun(this::disconnect);
+      views.close(
+          () -> {
+            var unused = disconnected.thenRun(() -> stopLoop.ifPresent(Runnable::run));
+          });
+    }
+  }
+
+  private void failCalls() {
+    calls.refuse();
     watchers.close("the client is closed");
     failRuns(Calls.closed());
     transactions.close();
     admin.close();
     replicas.close();
-    views.close(onClosed);
+  }
+
+  private void disconnect() {
+    watch.close();
+    sessions.close();
+    calls.close();
+    disconnected.complete(null);
   }
 
   /** Fails all calls after the loop has died, so that no caller waits forever. */
   void abandon() {
-    refuse();
-    views.abandon();
-    disconnect();
+    try {
+      refuse();
+      views.abandon();
+      failCalls();
+      disconnect();
+      stopLoop.ifPresent(Runnable::run);
+    } finally {
+      disconnected.complete(null);
+    }
   }
 
   private void refuse() {

@@ -12,12 +12,14 @@ import io.flotilla.client.cut.PinRequest;
 import io.flotilla.client.feed.BufferedFeed;
 import io.flotilla.client.feed.Feed;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.handoff.ResourceFuture;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.ChangeCheck;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
@@ -62,8 +64,8 @@ public final class FlotillaClient implements KeyValueStore {
     this.options = options;
   }
 
-  private FlotillaClient(ClientSeams seams, ClientConfig config, Runnable onClosed) {
-    this(new ClientCore(seams, config, onClosed), CallOptions.of(config));
+  private FlotillaClient(ClientSeams seams, ClientConfig config, Optional<Runnable> stopLoop) {
+    this(new ClientCore(seams, config, stopLoop), CallOptions.of(config));
   }
 
   /**
@@ -92,17 +94,18 @@ public final class FlotillaClient implements KeyValueStore {
         new FlotillaClient(
             seams,
             config,
-            () -> {
-              rpc.close();
-              loop.close();
-            });
+            Optional.of(
+                () -> {
+                  rpc.close();
+                  loop.close();
+                }));
     onBroken.set(client.core::abandon);
     return client;
   }
 
   /** Creates a client on the given seams, which the caller still owns. Not for applications. */
   public static FlotillaClient over(ClientSeams seams, ClientConfig config) {
-    return new FlotillaClient(seams, config, () -> {});
+    return new FlotillaClient(seams, config, Optional.empty());
   }
 
   @Override
@@ -186,7 +189,8 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<Watch> watch(WatchSpec spec) {
-    return core.watchers.watch(spec, options.deadlineNanos());
+    return ResourceFuture.of(
+        core.seams.loop(), core.watchers.watch(spec, options.deadlineNanos()), Watch::close);
   }
 
   /**
@@ -292,11 +296,7 @@ public final class FlotillaClient implements KeyValueStore {
 
   @Override
   public CompletableFuture<View> view() {
-    return options.deliver(
-        core.views.open(
-            new PinRequest("", /* isBackup= */ false),
-            options.deadlineNanos(),
-            opened -> new ClientView(core, options, opened)));
+    return openView(/* isBackup= */ false, opened -> new ClientView(core, options, opened));
   }
 
   /**
@@ -305,11 +305,18 @@ public final class FlotillaClient implements KeyValueStore {
    */
   @Internal
   public CompletableFuture<BackupView> backupView() {
-    return options.deliver(
-        core.views.open(
-            new PinRequest("", /* isBackup= */ true),
-            options.deadlineNanos(),
-            opened -> new BackupView(new ClientView(core, options, opened), opened.groups())));
+    return openView(
+        /* isBackup= */ true,
+        opened -> new BackupView(new ClientView(core, options, opened), opened.groups()));
+  }
+
+  private <T> CompletableFuture<T> openView(boolean isBackup, Function<Views.Opened, T> view) {
+    return ResourceFuture.of(
+        core.seams.loop(),
+        core.views.open(new PinRequest("", isBackup), options.deadlineNanos(), opened -> opened),
+        view,
+        options.executor().orElse(Runnable::run),
+        opened -> new ClientView(core, options, opened).close());
   }
 
   /**
@@ -319,8 +326,10 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public CompletableFuture<Feed> feed(FeedSpec spec) {
     long deadlineNanos = options.deadlineNanos();
-    return BufferedFeed.open(
-        core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos);
+    return ResourceFuture.of(
+        core.seams.loop(),
+        BufferedFeed.open(core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos),
+        Feed::close);
   }
 
   /** The controller's operations. */
@@ -345,7 +354,11 @@ public final class FlotillaClient implements KeyValueStore {
         core.seams);
   }
 
-  /** Fails all pending and future calls, and disconnects. Idempotent. */
+  /**
+   * Fails all pending and future calls, releases the locks and kept leases of this client, and
+   * disconnects. It waits up to 3 s for that release, except on the client's own thread.
+   * Idempotent.
+   */
   @Override
   public void close() {
     core.close();

@@ -10,7 +10,10 @@ public final class FlotillaException extends RuntimeException {
   public enum Code {
     /** The arguments are outside the limits; nothing happened. */
     INVALID_ARGUMENT,
-    /** The call was not served before its deadline. It has not taken effect and never will. */
+    /**
+     * The call was not served before its deadline, or its client is closed. It has not taken effect
+     * and never will.
+     */
     UNAVAILABLE,
     /** The call was sent but not answered before its deadline. It may or may not take effect. */
     UNKNOWN_OUTCOME,
@@ -52,6 +55,7 @@ public final class FlotillaException extends RuntimeException {
   }
 
   private final Code code;
+  private boolean isOfClosed;
 
   /** Public for other client implementations and for test fakes. */
   public FlotillaException(Code code, String message) {
@@ -63,6 +67,20 @@ public final class FlotillaException extends RuntimeException {
   public FlotillaException(Code code, String message, Throwable cause) {
     super(message, cause);
     this.code = code;
+  }
+
+  /** UNAVAILABLE for good, because the client, or the watch, feed or cache, is closed. */
+  @Internal
+  public static FlotillaException closed(String message) {
+    return closed(Code.UNAVAILABLE, message);
+  }
+
+  /** The same with another code, for a call that was under way. */
+  @Internal
+  public static FlotillaException closed(Code code, String message) {
+    FlotillaException failure = new FlotillaException(code, message);
+    failure.isOfClosed = true;
+    return failure;
   }
 
   /** The failure for a {@link RpcFailure#isDenial denial} by a node. */
@@ -84,12 +102,20 @@ public final class FlotillaException extends RuntimeException {
     return code != Code.UNKNOWN_OUTCOME;
   }
 
-  /** Whether the cause may pass by itself, so that the same call can succeed later. */
+  /**
+   * Whether the cause may pass by itself, so that the same call can succeed later. It is false if
+   * the client, or the watch, feed or cache, is closed.
+   */
   public boolean isTransient() {
-    return code == Code.UNAVAILABLE
-        || code == Code.UNKNOWN_OUTCOME
-        || code == Code.SESSION_EXPIRED
-        || code == Code.BUSY;
+    return !isOfClosed()
+        && (code == Code.UNAVAILABLE
+            || code == Code.UNKNOWN_OUTCOME
+            || code == Code.SESSION_EXPIRED
+            || code == Code.BUSY);
+  }
+
+  private boolean isOfClosed() {
+    return isOfClosed || (getCause() instanceof FlotillaException cause && cause.isOfClosed());
   }
 
   /** Shows the code before the message, as stack traces and logs then do. */

@@ -100,7 +100,7 @@ final class Flushes {
     flush
         .result()
         .completeExceptionally(
-            new FlotillaException(
+            FlotillaException.closed(
                 FlotillaException.Code.UNKNOWN_OUTCOME,
                 "the client was closed before the flush ended"));
   }

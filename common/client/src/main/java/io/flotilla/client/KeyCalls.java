@@ -2,6 +2,7 @@ package io.flotilla.client;
 
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
+import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
 import io.flotilla.client.request.Bulk;
 import io.flotilla.client.request.RangeDelete;
@@ -105,12 +106,7 @@ final class KeyCalls {
     @Override
     public void answered(Outcome outcome) {
       admission.leave(bytes);
-      try {
-        future.complete(convert.apply(outcome));
-      } catch (RuntimeException unconvertible) {
-        // The function is the caller's, and must not stop the loop.
-        future.completeExceptionally(unconvertible);
-      }
+      Futures.complete(future, () -> convert.apply(outcome));
     }
 
     @Override

@@ -88,7 +88,10 @@ public interface KeyValueStore extends AutoCloseable {
     return BlockingStore.over(this, () -> false);
   }
 
-  /** Fails all pending and future calls. Idempotent. */
+  /**
+   * Fails all pending and future calls, with failures that are not transient, and releases the
+   * locks and kept leases of this store. Idempotent.
+   */
   @Override
   void close();
 

@@ -51,7 +51,7 @@ package io.flotilla.client;
 // The map for contributors. ClientCore assembles the subpackages for all variants of one client,
 // and CallOptions holds what differs between variants. KeyCalls, ScanCalls and TransactionCalls
 // start the calls that Admission has room for. Flushes waits for the writes, and Listeners reports
-// the calls of a variant that is observed.
+// the calls of a variant that is observed. LastRevokes frees the locks of a client that closes.
 //
 //   blocking      waits for the calls of KeyValueStore, and converts keys and values
 //   atomically    runs an application's function until it commits

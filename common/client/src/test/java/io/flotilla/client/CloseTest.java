@@ -23,8 +23,12 @@ final class CloseTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
   private static Code codeOf(CompletableFuture<?> future) {
+    return failureOf(future).code();
+  }
+
+  private static FlotillaException failureOf(CompletableFuture<?> future) {
     CompletionException thrown = catchThrowableOfType(CompletionException.class, future::join);
-    return ((FlotillaException) thrown.getCause()).code();
+    return (FlotillaException) thrown.getCause();
   }
 
   @Test
@@ -45,6 +49,8 @@ final class CloseTest {
     assertThat(codeOf(unsent)).isEqualTo(Code.UNAVAILABLE);
     assertThat(codeOf(scan)).isEqualTo(Code.UNAVAILABLE);
     assertThat(codeOf(after)).isEqualTo(Code.UNAVAILABLE);
+    assertThat(List.of(sent, read, unsent, scan, after))
+        .noneMatch(call -> failureOf(call).isTransient());
     cluster.simulation.runFor(100 * SECOND);
     assertThat(cluster.received).hasSize(2);
   }
@@ -67,6 +73,7 @@ final class CloseTest {
       for (CompletableFuture<?> call : calls) {
         assertThat(call.handle((value, failure) -> failure).get(5, TimeUnit.SECONDS))
             .isInstanceOf(FlotillaException.class);
+        assertThat(failureOf(call).isTransient()).isFalse();
       }
     }
   }

@@ -55,7 +55,7 @@ final class FakeConnection {
   <S> S send(Supplier<S> call) {
     synchronized (rows) {
       if (isClosed) {
-        throw new FlotillaException(Code.UNAVAILABLE, "the client is closed; nothing was changed");
+        throw FlotillaException.closed("the client is closed; nothing was changed");
       } else if (!isConnected) {
         throw new FlotillaException(
             Code.UNAVAILABLE, "deadline exceeded; nothing was changed: " + NO_ANSWER);

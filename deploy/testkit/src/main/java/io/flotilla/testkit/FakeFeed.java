@@ -147,6 +147,6 @@ final class FakeFeed implements Feed {
   }
 
   private static FlotillaException closed() {
-    return new FlotillaException(Code.UNAVAILABLE, "the feed is closed");
+    return FlotillaException.closed("the feed is closed");
   }
 }

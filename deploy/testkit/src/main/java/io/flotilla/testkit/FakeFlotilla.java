@@ -6,6 +6,7 @@ import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.Lease;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionLimits;
@@ -277,6 +278,14 @@ public final class FakeFlotilla implements KeyValueStore {
   public void close() {
     connection.close();
     connections.remove(connection);
+    if (connection.isConnected()) {
+      // The closed connection takes no more calls.
+      FakeFlotilla last =
+          new FakeFlotilla(this, new FakeConnection(rows, timers), deadline, executor);
+      for (Lease lease : connection.coordination.leases()) {
+        var unused = last.revoke(lease);
+      }
+    }
   }
 
   /** The deadline passes by either clock, because a test may wait or advance. */

@@ -61,7 +61,7 @@ final class FakeWatch implements Watch {
   }
 
   void end(String cause) {
-    buffer.fail(new FlotillaException(FlotillaException.Code.UNAVAILABLE, cause));
+    buffer.fail(FlotillaException.closed(cause));
   }
 
   boolean hasEnded() {

@@ -9,24 +9,31 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
+import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.Watch;
+import io.flotilla.client.watch.WatchSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link StoreContract} about locks, elections, kept leases and caches. */
 interface CoordinationContract {
   KeyValueStore store();
 
+  /** A new client with the keys of {@link #store}. */
   KeyValueStore storeToClose();
 
   @Test
@@ -98,6 +105,10 @@ interface CoordinationContract {
     BlockingQueue<ByteString> changed = new LinkedBlockingQueue<>();
     PrefixCache cache = store().coordination().cache(copyFromUtf8("cached/")).join();
     cache.onChange(key -> Integer.parseInt(key.toStringUtf8()));
+    cache.onChange(
+        key -> {
+          throw new NoClassDefFoundError("in a listener");
+        });
     cache.onChange(changed::add);
     assertThat(cache.get("cached/old")).contains("1");
 
@@ -113,18 +124,51 @@ interface CoordinationContract {
   }
 
   @Test
-  default void closingTheStoreEndsHoldersWaitersAndCaches() {
+  default void closingTheStoreEndsHoldersWaitersAndCachesForGood() {
     KeyValueStore store = storeToClose();
     HeldLock held = store.coordination().lock("closing").join();
     CompletableFuture<HeldLock> waiting = store.coordination().lock("closing");
     PrefixCache cache = store.coordination().cache(copyFromUtf8("closing/none")).join();
+    Watch watch = store.watch(WatchSpec.key("closing")).join();
 
     store.close();
 
+    Stream.<Runnable>of(
+            () -> store.blocking().get("closing"),
+            () -> store.blocking().putAll(Map.of("closing", "")),
+            () -> store.blocking().atomically(tx -> tx.get("closing")),
+            () -> store.blocking().count(Range.prefix("closing")),
+            () -> store.blocking().lock("closing"),
+            () -> store.blocking().watch(WatchSpec.key("closing")),
+            () -> store.blocking().feed(FeedSpec.prefix(copyFromUtf8("closing"))),
+            () -> store.blocking().view(),
+            cache::rows)
+        .forEach(call -> assertThatThrownBy(call::run).matches(CoordinationContract::isForGood));
+    assertThatThrownBy(watch.next()::join).cause().matches(CoordinationContract::isForGood);
     assertThat(held.lost().join()).hasMessageContaining("closed");
     assertThatThrownBy(waiting::join).hasMessageContaining("closed");
     assertThatThrownBy(cache::rows).hasMessageContaining("closed");
     assertThatThrownBy(store.coordination().lock("closing")::join).hasMessageContaining("closed");
+  }
+
+  private static boolean isForGood(Throwable thrown) {
+    return thrown instanceof FlotillaException failure
+        && failure.code() == Code.UNAVAILABLE
+        && !failure.isTransient();
+  }
+
+  @Test
+  default void theLocksAndKeptLeasesOfAStoreAreGoneWhenItsCloseReturns() {
+    KeyValueStore other = storeToClose();
+    ByteString key = copyFromUtf8("{parting}address");
+    other.coordination().campaign("parting", "old").join();
+    KeptLease kept = other.coordination().lease(key).join();
+    other.put(key, key, PutOptions.lease(kept.lease())).join();
+
+    other.close();
+
+    assertThat(store().coordination().leader("parting").join()).isEmpty();
+    assertThat(store().exists(key).join()).isFalse();
   }
 
   @Test

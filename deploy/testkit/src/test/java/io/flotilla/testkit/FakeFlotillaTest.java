@@ -38,7 +38,7 @@ class FakeFlotillaTest extends StoreContract {
 
   @Override
   public KeyValueStore storeToClose() {
-    return new FakeFlotilla();
+    return FAKE.newClient();
   }
 
   @Test

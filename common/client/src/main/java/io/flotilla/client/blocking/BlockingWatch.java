@@ -1,10 +1,10 @@
 package io.flotilla.client.blocking;
 
-import java.util.concurrent.CompletionException;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 

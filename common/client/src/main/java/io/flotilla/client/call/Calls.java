@@ -110,10 +110,15 @@ public final class Calls {
     if (isClosed) {
       call.refuse();
     } else {
-      pending.add(call);
-      dispatch(call);
-      sweepBy(call.dueNanos());
+      submitEvenIfClosing(call);
     }
+  }
+
+  /** For the client's own last calls, between {@link #refuse} and {@link #close}. */
+  public void submitEvenIfClosing(PendingCall call) {
+    pending.add(call);
+    dispatch(call);
+    sweepBy(call.dueNanos());
   }
 
   public List<PendingCall> pending() {
@@ -129,14 +134,22 @@ public final class Calls {
 
   /** The failure of a call made after the client was closed. */
   public static FlotillaException closed() {
-    return new FlotillaException(Code.UNAVAILABLE, "the client is closed; nothing was changed");
+    return FlotillaException.closed("the client is closed; nothing was changed");
+  }
+
+  /** Fails the pending calls and all later ones, but stays connected. */
+  public void refuse() {
+    isClosed = true;
+    while (!pending.isEmpty()) {
+      FlotillaException failure = pending.first().failure("the client was closed");
+      fail(
+          pending.first(),
+          FlotillaException.closed(failure.code(), String.valueOf(failure.getMessage())));
+    }
   }
 
   public void close() {
-    isClosed = true;
-    while (!pending.isEmpty()) {
-      fail(pending.first(), pending.first().failure("the client was closed"));
-    }
+    refuse();
     waiting.clear();
     sweep.ifPresent(Timeout::cancel);
     streams.close();

@@ -1,6 +1,7 @@
 package io.flotilla.client.coordination;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -21,6 +22,12 @@ import java.util.function.Consumer;
  * waiter that loses its lease lines up again. Owned by the loop.
  */
 final class Contender {
+  /** Even a caller without patience waits this long for the queue, which outlasts an election. */
+  private static final long FIRST_LOOK_NANOS = 3_000_000_000L;
+
+  /** A caller whose patience is over waits this long for its key to go. */
+  private static final long LEAVE_NANOS = 500_000_000;
+
   private final KeyValueStore store;
   private final Tasks tasks;
   private final LockQueue queue;
@@ -33,6 +40,7 @@ final class Contender {
 
   private Optional<Place> current = Optional.empty();
   private boolean hasSeenQueue;
+  private boolean isPatienceOver;
 
   Contender(
       KeyValueStore store,
@@ -54,7 +62,11 @@ final class Contender {
   CompletableFuture<Optional<HeldLock>> start() {
     tasks.track(result, result::completeExceptionally);
     tasks.then(result, lock -> {}, failure -> current.ifPresent(place -> place.lease.leave()));
-    tasks.loop.execute(this::enter);
+    tasks.loop.execute(
+        () -> {
+          patience.ifPresent(this::keepTime);
+          enter();
+        });
     return result;
   }
 
@@ -63,38 +75,65 @@ final class Contender {
       tasks.then(
           KeptLease.grant(store, tasks, queue.prefix(), ttl),
           lease -> new Place(lease).take(),
-          failure -> retry(failure, this::enter));
+          this::retry);
     }
   }
 
   /** A cluster that was never reached fails the call. Later outages are waited out. */
-  private void retry(FlotillaException failure, Runnable step) {
-    if (hasSeenQueue && Tasks.passes(failure)) {
-      tasks.loop.schedule(Tasks.RETRY_NANOS, step);
+  private void retry(FlotillaException failure) {
+    if (current.isPresent() && Tasks.passes(failure)) {
+      tasks.loop.schedule(Tasks.RETRY_NANOS, this::enter);
     } else {
       result.completeExceptionally(failure);
     }
   }
 
-  /** The patience counts from here, so that even none is enough to get a free lock. */
-  private void beginToWait() {
-    hasSeenQueue = true;
-    patience.ifPresent(
-        time -> {
-          Runnable cancel = tasks.loop.schedule(time.toNanos(), this::giveUp)::cancel;
-          var unused = result.whenComplete((lock, failure) -> cancel.run());
+  private void keepTime(Duration wait) {
+    isPatienceOver = wait.isZero();
+    if (!isPatienceOver) {
+      unlessDoneIn(
+          wait.toNanos(),
+          () -> {
+            isPatienceOver = true;
+            if (hasSeenQueue) {
+              giveUp();
+            }
+          });
+    }
+    if (tasks.isConnected()) {
+      limitFirstLook(wait);
+    }
+  }
+
+  /** An empty result would say that others have the lock, which only the queue can show. */
+  private void limitFirstLook(Duration wait) {
+    unlessDoneIn(
+        Math.max(wait.toNanos(), FIRST_LOOK_NANOS),
+        () -> {
+          if (!hasSeenQueue) {
+            result.completeExceptionally(
+                new FlotillaException(
+                    Code.UNAVAILABLE,
+                    "the cluster has not said in time who has the lock " + queue.name()));
+          }
         });
   }
 
-  /** Answers after the key is gone, so that a caller that then exits leaves nothing in the way. */
+  /** Answers after the key is gone, so that it is not in the way of the caller's next try. */
   private void giveUp() {
+    Runnable answer = () -> result.complete(Optional.empty());
     Optional<Place> waiting = current.filter(place -> place.lease.isAlive());
     if (waiting.isEmpty()) {
-      result.complete(Optional.empty());
+      answer.run();
     } else if (!waiting.get().isHolder) {
-      Runnable answer = () -> result.complete(Optional.empty());
+      unlessDoneIn(LEAVE_NANOS, answer);
       tasks.then(waiting.get().lease.release(), done -> answer.run(), failure -> answer.run());
     }
+  }
+
+  private void unlessDoneIn(long nanos, Runnable step) {
+    Timeout timer = tasks.loop.schedule(nanos, step);
+    var unused = result.whenComplete((lock, failure) -> timer.cancel());
   }
 
   /** A key in the queue. Its steps stop when its lease has ended. */
@@ -115,6 +154,10 @@ final class Contender {
         lease.leave();
         return;
       }
+      if (current.isEmpty()) {
+        // A client that was still connecting has no such limit yet.
+        patience.ifPresent(Contender.this::limitFirstLook);
+      }
       current = Optional.of(this);
       tasks.then(lease.ended, ended -> watch.ifPresent(Watch::close), never -> {});
       tasks.then(lease.lost(), this::lost, never -> {});
@@ -129,7 +172,7 @@ final class Contender {
 
     private void lost(FlotillaException cause) {
       if (!isHolder) {
-        retry(cause, Contender.this::enter);
+        retry(cause);
       }
     }
 
@@ -141,8 +184,10 @@ final class Contender {
 
     private void seen(List<Row> rows) {
       int place = rows.stream().map(row -> row.value().version()).toList().indexOf(version);
-      if (!hasSeenQueue) {
-        beginToWait();
+      hasSeenQueue = true;
+      if (place != 0 && isPatienceOver && !isHolder) {
+        giveUp();
+        return;
       }
       if (place < 0) {
         lease.lose(new FlotillaException(Code.LEASE_EXPIRED, "the key of the lock was removed"));
@@ -192,7 +237,7 @@ final class Contender {
     }
 
     private void failed(FlotillaException failure) {
-      if (hasSeenQueue && Tasks.passes(failure)) {
+      if (Tasks.passes(failure)) {
         tasks.loop.schedule(Tasks.RETRY_NANOS, this::look);
       } else {
         lease.lose(failure);

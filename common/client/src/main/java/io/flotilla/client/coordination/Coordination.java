@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.KeyValueStore;
-import io.flotilla.client.handoff.Futures;
+import io.flotilla.client.handoff.ResourceFuture;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Starts locks, elections, leases that renew themselves, and caches. Immutable and thread-safe.
  *
  * <p>A call fails if it cannot reach the cluster at its start. After that, a waiter or a cache
- * waits out every outage. Cancelling a future ends its wait.
+ * waits out every outage. A future that is cancelled, timed out or otherwise completed by its
+ * caller ends its wait, and what it would have returned is released.
  */
 public final class Coordination {
   private static final Duration TTL_DEFAULT = Duration.ofSeconds(15);
@@ -63,10 +65,15 @@ public final class Coordination {
     return campaign(name, "");
   }
 
-  /** The same, but empty if others still have the lock after {@code wait}, which may be zero. */
+  /**
+   * The same, but empty if others still have the lock after {@code wait}, which may be zero. It
+   * fails with UNAVAILABLE if the cluster has not said who has the lock within {@code wait} or 3 s,
+   * whichever is longer. A client that is still connecting gets its deadline for that.
+   */
   public CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration wait) {
     Duration patience = wait.isNegative() ? Duration.ZERO : wait;
-    return contend(name, "", Optional.of(patience).filter(time -> time.compareTo(TIME_MAX) < 0));
+    return contend(
+        name, "", Optional.of(patience).filter(time -> time.compareTo(TIME_MAX) < 0), lock -> lock);
   }
 
   /**
@@ -74,15 +81,7 @@ public final class Coordination {
    * address.
    */
   public CompletableFuture<HeldLock> campaign(String election, String candidate) {
-    CompletableFuture<Optional<HeldLock>> won = contend(election, candidate, Optional.empty());
-    CompletableFuture<HeldLock> lock = Futures.map(won, Optional::orElseThrow);
-    // The lock may be won between the two futures, just as the caller gives up.
-    Futures.onCancel(
-        lock,
-        () -> {
-          var unused = won.thenAccept(late -> late.ifPresent(HeldLock::leave));
-        });
-    return lock;
+    return contend(election, candidate, Optional.empty(), Optional::orElseThrow);
   }
 
   /** The leader of an election, or the holder of a lock; empty if there is none. */
@@ -105,18 +104,27 @@ public final class Coordination {
 
   /** Grants a lease for {@code key} and the keys with its {@code {tag}}, and keeps it alive. */
   public CompletableFuture<KeptLease> lease(ByteString key) {
-    return KeptLease.grant(store, tasks, key, ttl);
+    return ResourceFuture.of(tasks.loop, KeptLease.grant(store, tasks, key, ttl), KeptLease::leave);
   }
 
   /** Loads all keys with a prefix, up to 256 MiB, and keeps them fresh. */
   public CompletableFuture<PrefixCache> cache(ByteString prefix) {
-    return new CacheLoader(store, tasks, prefix).start();
+    return ResourceFuture.of(
+        tasks.loop, new CacheLoader(store, tasks, prefix).start(), PrefixCache::close);
   }
 
-  private CompletableFuture<Optional<HeldLock>> contend(
-      String name, String owner, Optional<Duration> patience) {
+  private <T> CompletableFuture<T> contend(
+      String name,
+      String owner,
+      Optional<Duration> patience,
+      Function<Optional<HeldLock>, T> result) {
     try {
-      return new Contender(store, tasks, new LockQueue(name), owner, ttl, patience).start();
+      return ResourceFuture.of(
+          tasks.loop,
+          new Contender(store, tasks, new LockQueue(name), owner, ttl, patience).start(),
+          result,
+          Runnable::run,
+          lock -> lock.ifPresent(HeldLock::leave));
     } catch (FlotillaException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }

@@ -21,8 +21,17 @@ public final class KeptLease implements AutoCloseable {
   /** The last part of the TTL is left for stopping, and for clocks that run at different rates. */
   private static final int MARGIN_OF = 10;
 
+  /** A grant whose answer took the whole TTL is of no use, and is tried this often in all. */
+  private static final int GRANTS_MAX = 3;
+
+  /** An outage also keeps a lease from expiring, so the tries must outlast a long one. */
+  private static final int REVOKES_MAX = 1_000;
+
   /** Completes at the loss or release. */
   final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** Completes when no further revoke is needed, or of use. */
+  private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
   private final KeyValueStore store;
   private final Tasks tasks;
@@ -51,19 +60,38 @@ public final class KeptLease implements AutoCloseable {
       KeyValueStore store, Tasks tasks, ByteString key, Duration ttl) {
     CompletableFuture<KeptLease> granted = tasks.loop.newFuture();
     tasks.track(granted, granted::completeExceptionally);
+    grant(store, tasks, key, ttl, granted, GRANTS_MAX);
+    return granted;
+  }
+
+  private static void grant(
+      KeyValueStore store,
+      Tasks tasks,
+      ByteString key,
+      Duration ttl,
+      CompletableFuture<KeptLease> granted,
+      int triesLeft) {
     long sentNanos = tasks.loop.nanoTime();
     tasks.then(
         store.grantLease(key, ttl),
         lease -> {
           KeptLease kept = new KeptLease(store, tasks, lease, ttl.toNanos(), sentNanos);
+          tasks.remember(lease, kept.revoked);
           tasks.track(kept.ended, kept::lose);
           kept.renewed(sentNanos);
-          if (!granted.complete(kept)) {
-            kept.leave();
+          if (kept.isAlive()) {
+            if (!granted.complete(kept)) {
+              kept.leave();
+            }
+          } else if (triesLeft > 1 && !granted.isDone()) {
+            grant(store, tasks, key, ttl, granted, triesLeft - 1);
+          } else {
+            granted.completeExceptionally(
+                new FlotillaException(
+                    Code.UNAVAILABLE, "the cluster takes longer than the TTL to grant a lease"));
           }
         },
         granted::completeExceptionally);
-    return granted;
   }
 
   /** The lease, for {@link io.flotilla.client.PutOptions#lease}. */
@@ -85,17 +113,23 @@ public final class KeptLease implements AutoCloseable {
     return lost.copy();
   }
 
-  /** Stops the renewals, and removes the lease with its keys. */
+  /**
+   * Stops the renewals, and removes the lease with its keys. If the future fails or is cancelled,
+   * the client goes on trying in the background.
+   */
   public CompletableFuture<Void> release() {
     isOver.set(true);
-    CompletableFuture<Void> revoked = Futures.map(store.revoke(lease), existed -> null);
+    CompletableFuture<Void> released = tasks.loop.newFuture();
+    CompletableFuture<Boolean> first = revoke(REVOKES_MAX);
+    Futures.onFailure(first, released::completeExceptionally);
+    var unused = first.thenRun(() -> released.complete(null));
     stop();
-    return revoked;
+    return released;
   }
 
   /**
-   * Releases the lease, and waits for that unless it is lost or the caller is a continuation. If
-   * the release fails, the lease ends after its TTL.
+   * Releases the lease. It waits for the first try, unless the lease is lost or the caller is a
+   * continuation.
    */
   @Override
   public void close() {
@@ -122,6 +156,27 @@ public final class KeptLease implements AutoCloseable {
   /** Releases the lease without waiting. */
   void leave() {
     var unused = release();
+  }
+
+  private CompletableFuture<Boolean> revoke(int triesLeft) {
+    CompletableFuture<Boolean> call = store.revoke(lease);
+    tasks.then(
+        call,
+        existed -> revoked.complete(null),
+        failure -> {
+          if (triesLeft > 1 && Tasks.passes(failure)) {
+            tasks.loop.schedule(Tasks.RETRY_NANOS, () -> revokeAgain(triesLeft - 1));
+          } else if (!tasks.isClosed()) {
+            revoked.complete(null);
+          }
+        });
+    return call;
+  }
+
+  private void revokeAgain(int triesLeft) {
+    if (!revoked.isDone()) {
+      var unused = revoke(triesLeft);
+    }
   }
 
   private void stop() {

@@ -58,7 +58,7 @@ public final class PrefixCache implements AutoCloseable {
   public NavigableMap<ByteString, VersionedValue> rows() {
     if (ended.isDone()) {
       FlotillaException cause = ended.join();
-      throw new FlotillaException(cause.code(), String.valueOf(cause.getMessage()));
+      throw new FlotillaException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }
     return Collections.unmodifiableNavigableMap(rows);
   }
@@ -70,7 +70,6 @@ public final class PrefixCache implements AutoCloseable {
 
   @Override
   public void close() {
-    ended.complete(
-        new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the cache is closed"));
+    ended.complete(FlotillaException.closed("the cache is closed"));
   }
 }

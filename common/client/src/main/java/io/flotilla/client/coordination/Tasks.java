@@ -3,11 +3,14 @@ package io.flotilla.client.coordination;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.Lease;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +23,8 @@ public final class Tasks {
 
   final EventLoop loop;
   private final Map<Long, Consumer<FlotillaException>> running = new ConcurrentSkipListMap<>();
+  private final Map<Long, Lease> unrevoked = new ConcurrentSkipListMap<>();
+  private final BooleanSupplier isConnected;
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean isClosed;
 
@@ -27,13 +32,44 @@ public final class Tasks {
    * @param loop runs one task at a time
    */
   public Tasks(EventLoop loop) {
-    this.loop = loop;
+    this(loop, () -> true);
   }
 
-  /** Ends all work. The loop may have stopped already. */
+  /**
+   * @param isConnected whether the store has found its cluster; it is asked on the loop
+   */
+  public Tasks(EventLoop loop, BooleanSupplier isConnected) {
+    this.loop = loop;
+    this.isConnected = isConnected;
+  }
+
+  /**
+   * Ends all work, and tells the holders that their leases are lost. The store then revokes the
+   * {@link #leases}. The loop may have stopped already.
+   */
   public void close() {
     isClosed = true;
     running.values().forEach(end -> end.accept(closed()));
+  }
+
+  /** The kept leases that may still exist in the cluster. */
+  public List<Lease> leases() {
+    return List.copyOf(unrevoked.values());
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  boolean isConnected() {
+    return isConnected.getAsBoolean();
+  }
+
+  /** Counts {@code lease} among the {@link #leases} until {@code revoked} completes. */
+  void remember(Lease lease, CompletableFuture<Void> revoked) {
+    long number = numbers.incrementAndGet();
+    unrevoked.put(number, lease);
+    var unused = revoked.thenRun(() -> unrevoked.remove(number));
   }
 
   /** Calls {@code end} if the store is closed before {@code ended} completes. */
@@ -64,7 +100,7 @@ public final class Tasks {
         () -> {
           try {
             listener.run();
-          } catch (RuntimeException failure) {
+          } catch (Throwable failure) {
             System.getLogger(Tasks.class.getName())
                 .log(Level.WARNING, "a listener has failed", failure);
           }
@@ -73,10 +109,9 @@ public final class Tasks {
 
   /** Whether a later attempt can succeed without anybody's help. */
   static boolean passes(FlotillaException failure) {
-    return switch (failure.code()) {
-      case UNAVAILABLE, UNKNOWN_OUTCOME, BUSY, SESSION_EXPIRED, LEASE_EXPIRED, TOO_OLD -> true;
-      default -> false;
-    };
+    return failure.isTransient()
+        || failure.code() == Code.LEASE_EXPIRED
+        || failure.code() == Code.TOO_OLD;
   }
 
   private static FlotillaException typed(Throwable failure) {
@@ -89,6 +124,6 @@ public final class Tasks {
   }
 
   private static FlotillaException closed() {
-    return new FlotillaException(Code.UNAVAILABLE, "the client is closed");
+    return FlotillaException.closed("the client is closed");
   }
 }

@@ -75,7 +75,7 @@ public final class BufferedFeed implements Feed, FeedSink {
 
   @Override
   public void close() {
-    failed(new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the feed is closed"));
+    failed(FlotillaException.closed("the feed is closed"));
     loop.execute(run::close);
   }
 

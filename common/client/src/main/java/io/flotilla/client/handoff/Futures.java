@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Dependent futures that pass their cancellation back to the call, which the JDK's stages do not.
@@ -21,6 +22,18 @@ public final class Futures {
   public static <S, T> CompletableFuture<T> map(
       CompletableFuture<S> source, Function<S, T> result, Executor executor) {
     CompletableFuture<T> mapped = source.newIncompleteFuture();
+    forward(source, mapped, result, executor, unwanted -> {});
+    onCancel(mapped, () -> source.cancel(false));
+    return mapped;
+  }
+
+  /** Completes {@code mapped} after {@code source}, or gives the value to {@code onUnwanted}. */
+  static <S, T> void forward(
+      CompletableFuture<S> source,
+      CompletableFuture<T> mapped,
+      Function<S, T> result,
+      Executor executor,
+      Consumer<S> onUnwanted) {
     // The JDK runs this stage after the next one. If a stage of the mapped future blocks in there,
     // the loop's new thread comes here and runs the mapped future's other stages.
     var unusedResume =
@@ -35,12 +48,29 @@ public final class Futures {
             (value, failure) -> {
               Runnable complete =
                   failure == null
-                      ? () -> mapped.complete(result.apply(value))
+                      ? () -> {
+                        if (!complete(mapped, () -> result.apply(value))) {
+                          onUnwanted.accept(value);
+                        }
+                      }
                       : () -> mapped.completeExceptionally(failure);
               execute(executor, complete);
             });
-    onCancel(mapped, () -> source.cancel(false));
-    return mapped;
+  }
+
+  /**
+   * Completes {@code future} with a result, or with whatever its computation throws. That may be an
+   * application's code, which must neither stop the loop nor leave the future open.
+   *
+   * @return whether the future has taken the result
+   */
+  public static <T> boolean complete(CompletableFuture<T> future, Supplier<T> result) {
+    try {
+      return future.complete(result.get());
+    } catch (Throwable thrown) {
+      future.completeExceptionally(thrown);
+      return false;
+    }
   }
 
   /** Runs {@code task} on {@code executor}, or in place if it rejects the task. */

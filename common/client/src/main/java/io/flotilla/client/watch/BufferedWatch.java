@@ -44,7 +44,7 @@ final class BufferedWatch implements Watch, WatchSink {
 
   @Override
   public void close() {
-    failed(new FlotillaException(FlotillaException.Code.UNAVAILABLE, "the watch is closed"));
+    failed(FlotillaException.closed("the watch is closed"));
     loop.execute(watcher::close);
   }
 

@@ -64,7 +64,11 @@ public final class Watcher {
 
   /** Fails a watch that has not started. Any thread. */
   void refuse(FlotillaException.Code code, String message) {
-    sink.failed(new FlotillaException(code, message));
+    refuse(new FlotillaException(code, message));
+  }
+
+  void refuse(FlotillaException failure) {
+    sink.failed(failure);
   }
 
   /** Returns false if the watch is over already. */

@@ -54,14 +54,16 @@ public final class Watchers {
   /** Fails all watches, because their positions mean nothing in another cluster. On the loop. */
   public void forgetCluster() {
     routes.forget();
-    failAll("a different cluster took over the endpoints");
+    failAll(
+        new FlotillaException(
+            FlotillaException.Code.UNAVAILABLE, "a different cluster took over the endpoints"));
   }
 
   /** Fails all present and future watches. On the loop. */
   public void close(String cause) {
     closedBy = Optional.of(cause);
     refuseArriving(cause);
-    failAll(cause);
+    failAll(FlotillaException.closed(cause));
     links.close();
   }
 
@@ -119,16 +121,12 @@ public final class Watchers {
 
   private void refuseArriving(String cause) {
     for (Watcher watcher = arriving.poll(); watcher != null; watcher = arriving.poll()) {
-      watcher.refuse(FlotillaException.Code.UNAVAILABLE, cause);
+      watcher.refuse(FlotillaException.closed(cause));
     }
   }
 
   /** Fails all present watches. On the loop. */
   public void failAll(FlotillaException failure) {
     List.copyOf(open).forEach(watcher -> watcher.fail(failure));
-  }
-
-  private void failAll(String cause) {
-    failAll(new FlotillaException(FlotillaException.Code.UNAVAILABLE, cause));
   }
 }

@@ -9,6 +9,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
 import io.flotilla.v1.Operation;
 import java.time.Duration;
@@ -17,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Locks and caches in virtual time: their order, their cost, pauses and outages. */
@@ -65,6 +68,83 @@ final class CoordinationTest extends WatchScene {
     assertThat(scene.await(client.count(Range.prefix(LOCK)))).isEqualTo(2);
     scene.await(holder.release());
     assertThat(scene.await(SECOND, third).isHeld()).isTrue();
+  }
+
+  @Test
+  void aWaiterLeavesTheQueueHoweverItsCallerGivesUp() {
+    HeldLock holder = scene.await(locks.lock(LOCK));
+    List<CompletableFuture<HeldLock>> waiters =
+        Stream.generate(() -> locks.campaign(LOCK, "late")).limit(3).toList();
+    CompletableFuture<Long> stage = waiters.get(2).thenApply(HeldLock::token);
+    CompletableFuture<Optional<HeldLock>> attempt = locks.tryLock(LOCK, Duration.ofHours(1));
+    scene.pass(SECOND);
+
+    waiters.get(0).completeExceptionally(new TimeoutException());
+    waiters.get(1).complete(null);
+    stage.completeExceptionally(new TimeoutException());
+    attempt.complete(Optional.empty());
+    scene.pass(SECOND);
+
+    scene.await(holder.release());
+    assertThat(scene.await(locks.leader(LOCK))).isEmpty();
+  }
+
+  @Test
+  void aLockAndALeaseOutlastAFirstAnswerThatTakesLongerThanTheirTtl() {
+    scene.await(client.put("warm", ""));
+    scene.nodes(1, 6).forEach(node -> node.pause(4 * SECOND));
+
+    CompletableFuture<HeldLock> lock = locks.lock(LOCK);
+    CompletableFuture<KeptLease> lease = locks.lease(copyFromUtf8(KEY));
+
+    assertThat(scene.await(lock).isHeld()).isTrue();
+    assertThat(scene.await(lease).isAlive()).isTrue();
+  }
+
+  @Test
+  void aTryKeepsItsTimeWhileTheServersPauseAndItsKeyGoesAfterwards() {
+    Coordination lasting = locks.withTtl(Duration.ofMinutes(5));
+    HeldLock holder = scene.await(lasting.lock(LOCK));
+    CompletableFuture<Optional<HeldLock>> early = lasting.tryLock(LOCK, Duration.ofSeconds(3));
+    scene.pass(2 * SECOND);
+
+    scene.nodes(1, 6).forEach(node -> node.pause(25 * SECOND));
+    CompletableFuture<Optional<HeldLock>> late = lasting.tryLock(LOCK, Duration.ZERO);
+
+    assertThat(scene.await(2 * SECOND, early)).isEmpty();
+    scene.within(2 * SECOND, "the late try ends", late::isDone);
+    expectFailure(late, FlotillaException.Code.UNAVAILABLE);
+    scene.pass(30 * SECOND);
+    scene.await(holder.release());
+    assertThat(scene.await(locks.leader(LOCK))).isEmpty();
+  }
+
+  @Test
+  void aReleaseThatFailsIsRepeated() {
+    HeldLock holder = scene.await(locks.withTtl(Duration.ofMinutes(5)).lock(LOCK));
+
+    scene.nodes(1, 6).forEach(node -> node.crash(true));
+    CompletableFuture<Void> released = holder.release();
+    scene.pass(25 * SECOND);
+    IntStream.rangeClosed(1, 6).forEach(scene::restart);
+
+    assertThat(released).isCompletedExceptionally();
+    assertThat(scene.await(15 * SECOND, locks.lock(LOCK)).isHeld()).isTrue();
+  }
+
+  @Test
+  void aClosedClientPassesItsLockOnAfterItsHolderWasTold() {
+    HeldLock holder = scene.await(client.coordination().lock(LOCK));
+    CompletableFuture<HeldLock> own = client.coordination().lock(LOCK);
+    scene.pass(SECOND);
+    CompletableFuture<HeldLock> next = scene.operator().coordination().lock(LOCK);
+    scene.pass(SECOND);
+
+    client.close();
+
+    assertThat(holder.isHeld()).isFalse();
+    expectFailure(own, FlotillaException.Code.UNAVAILABLE);
+    assertThat(scene.await(SECOND, next).isHeld()).isTrue();
   }
 
   @Test

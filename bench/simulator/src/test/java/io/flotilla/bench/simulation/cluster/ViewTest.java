@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,6 +161,20 @@ final class ViewTest {
     world.process("dying").crash(false);
     assertFails(client.view(), Code.BUSY, "64 views are open on node");
     scene.pass(61 * SECOND);
+    scene.await(client.view());
+  }
+
+  @Test
+  void aViewWhoseCallerHasGivenUpFreesItsPlace() {
+    open(VIEWS_MAX - 1);
+    List<Runnable> executor = new ArrayList<>();
+    CompletableFuture<View> late = client.withExecutor(executor::add).view();
+    scene.until("the view is on its way", () -> !executor.isEmpty());
+
+    late.completeExceptionally(new TimeoutException());
+    executor.remove(0).run();
+    scene.pass(SECOND);
+
     scene.await(client.view());
   }
 

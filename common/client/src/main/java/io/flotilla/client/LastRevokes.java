@@ -1,0 +1,54 @@
+package io.flotilla.client;
+
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.KeySlot;
+import io.flotilla.client.call.Calls;
+import io.flotilla.client.call.PendingCall;
+import io.flotilla.v1.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Revokes the leases of a client that is closing, so that others need not wait for their TTL. Owned
+ * by the loop.
+ */
+final class LastRevokes {
+  /** A cluster that does not answer must not hold up the end of the application for long. */
+  private static final long DEADLINE_NANOS = 3_000_000_000L;
+
+  private LastRevokes() {}
+
+  /** The result never fails, and its stages run in a task of the loop. */
+  static CompletableFuture<Void> send(EventLoop loop, Calls calls, List<Lease> leases) {
+    return CompletableFuture.allOf(
+        leases.stream()
+            .map(lease -> send(loop, calls, lease))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static CompletableFuture<Void> send(EventLoop loop, Calls calls, Lease lease) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    calls.submitEvenIfClosing(
+        new PendingCall(
+            ExpiryRequests.revoke(lease),
+            /* isMutation= */ true,
+            KeySlot.slot(lease.key()),
+            loop.nanoTime() + DEADLINE_NANOS,
+            new AnyEnd(loop, ended)));
+    return ended;
+  }
+
+  /** It takes a task of its own, because the stages close the stream that brings the answer. */
+  private record AnyEnd(EventLoop loop, CompletableFuture<Void> ended)
+      implements PendingCall.Completion {
+    @Override
+    public void answered(Outcome outcome) {
+      loop.execute(() -> ended.complete(null));
+    }
+
+    @Override
+    public void failed(FlotillaException failure) {
+      loop.execute(() -> ended.complete(null));
+    }
+  }
+}
