@@ -703,7 +703,8 @@
               <configLocation>${maven.multiModuleProjectDirectory}/.build/determinism.xml</configLocation>
               <cacheFile>${project.build.directory}/checkstyle-determinism-cache</cacheFile>
               <!-- The rooms that touch the real world: nothing here runs in the simulator,
-                   except LoopPool, whose lock has no effect in one thread. -->
+                   except LoopPool and CurrentRun, whose lock and thread-local have no effect in
+                   one thread. -->
               <excludes>
                 io/flotilla/base/runtime/ThreadEventLoop.java,
                 io/flotilla/base/runtime/BriefLock.java,
@@ -712,6 +713,7 @@
                 io/flotilla/base/tls/**,
                 io/flotilla/base/port/**,
                 io/flotilla/base/grpc/**,
+                io/flotilla/client/atomically/CurrentRun.java,
                 io/flotilla/client/blocking/**,
                 io/flotilla/bench/load/**,
                 io/flotilla/bench/jmh/**,

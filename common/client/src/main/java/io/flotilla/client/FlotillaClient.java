@@ -236,10 +236,14 @@ public final class FlotillaClient implements KeyValueStore {
   @Override
   public <T> CompletableFuture<T> atomically(
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    return observed(
-        "atomically",
+    Function<CallOptions, CompletableFuture<T>> start =
         own ->
-            core.transactions.atomically(own, function, new FlotillaClient(core, own.forParts())));
+            core.transactions.atomically(own, function, new FlotillaClient(core, own.forParts()));
+    // One that joins another is no call of its own. It could wait for ever for a place in a window.
+    return core.transactions
+        .runner(options)
+        .join(function)
+        .orElseGet(() -> observed("atomically", start));
   }
 
   @Override

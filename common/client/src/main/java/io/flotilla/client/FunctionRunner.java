@@ -3,7 +3,10 @@ package io.flotilla.client;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.CallerLoop;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.atomically.CurrentRun;
+import io.flotilla.client.atomically.JoinedTransaction;
 import io.flotilla.client.atomically.OptimisticTransaction;
+import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.request.Requests;
 import io.flotilla.v1.Operation;
@@ -33,11 +36,26 @@ public abstract class FunctionRunner {
   /** The runs of a store that does not back off. */
   private static final int IMMEDIATE_RUNS_MAX = 100;
 
-  FunctionRunner() {}
+  final OptimisticTransaction.Setting setting;
+
+  FunctionRunner(OptimisticTransaction.Setting setting) {
+    this.setting = setting;
+  }
 
   /** Runs {@code function}, with its reads and commits going to {@code store}. */
-  public abstract <T> CompletableFuture<T> run(
+  abstract <T> CompletableFuture<T> start(
       KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function);
+
+  /** Runs {@code function} as a part of the transaction that has called it, if there is one. */
+  final <T> Optional<CompletableFuture<T>> join(
+      Function<TransactionScope, ? extends CompletionStage<T>> function) {
+    return JoinedTransaction.join(TransactionScope.around(function), setting);
+  }
+
+  /** False if two stores belong to different clients. Two of an unknown kind count as the same. */
+  public static boolean isSameClient(KeyValueStore first, KeyValueStore second) {
+    return clientOf(first).equals(clientOf(second));
+  }
 
   /** Whether a store should answer {@code operation} with {@link #asAnswer}. */
   public static boolean isAskedFor(Operation.Builder operation) {
@@ -53,10 +71,12 @@ public abstract class FunctionRunner {
   /**
    * A runner that repeats a run at once, up to 100 times or until {@code isLate}.
    *
+   * @param client is equal for all variants of one client, and for no other store
    * @param priorities gives each run a new number for {@link Operation#getPriority}, or 0 for no
    *     priorities
    */
   public static FunctionRunner immediate(
+      Object client,
       EventLoop loop,
       Optional<Executor> executor,
       BooleanSupplier isLate,
@@ -76,10 +96,10 @@ public abstract class FunctionRunner {
         };
     OptimisticTransaction.Setting setting =
         new OptimisticTransaction.Setting(
-            schedule, loop, executor.orElse(Runnable::run), executor.orElse(loop::execute));
-    return new FunctionRunner() {
+            client, schedule, loop, executor.orElse(Runnable::run), executor.orElse(loop::execute));
+    return new FunctionRunner(setting) {
       @Override
-      public <T> CompletableFuture<T> run(
+      <T> CompletableFuture<T> start(
           KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function) {
         return new OptimisticTransaction<>(
                 store, TransactionScope.around(function), setting, loop.<T>newFuture())
@@ -90,19 +110,21 @@ public abstract class FunctionRunner {
 
   static <T> CompletableFuture<T> runThrough(
       KeyValueStore store, Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    CompletableFuture<Object> answer =
-        store.call(KEY, () -> Requests.exists(KEY).setCall(QUESTION), outcome -> outcome);
+    Optional<RunKeys> caller = CurrentRun.get();
+    Function<FunctionRunner, CompletableFuture<T>> run =
+        found ->
+            CurrentRun.within(
+                caller, () -> found.join(function).orElseGet(() -> found.start(store, function)));
     CompletableFuture<FunctionRunner> runner =
-        answer.handle(
-            (found, failure) -> found instanceof FunctionRunner own ? own : ofUnknownStore());
+        ask(store).thenApply(found -> found.orElseGet(() -> ofUnknownStore(store)));
     if (runner.isDone()) {
-      return runner.join().run(store, function);
+      return run.apply(runner.join());
     }
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
     CompletableFuture<T> result =
         runner.thenCompose(
             found -> {
-              CompletableFuture<T> call = found.run(store, function);
+              CompletableFuture<T> call = run.apply(found);
               Futures.onCancel(cancelled, () -> call.cancel(false));
               return call;
             });
@@ -110,7 +132,19 @@ public abstract class FunctionRunner {
     return result;
   }
 
-  private static FunctionRunner ofUnknownStore() {
-    return immediate(new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
+  private static Optional<Object> clientOf(KeyValueStore store) {
+    return ask(store).join().map(runner -> runner.setting.client());
+  }
+
+  private static CompletableFuture<Optional<FunctionRunner>> ask(KeyValueStore store) {
+    CompletableFuture<Object> answer =
+        store.call(KEY, () -> Requests.exists(KEY).setCall(QUESTION), outcome -> outcome);
+    return answer.handle(
+        (found, failure) ->
+            found instanceof FunctionRunner own ? Optional.of(own) : Optional.empty());
+  }
+
+  private static FunctionRunner ofUnknownStore(KeyValueStore store) {
+    return immediate(store, new CallerLoop(), Optional.of(Runnable::run), () -> false, () -> 0);
   }
 }

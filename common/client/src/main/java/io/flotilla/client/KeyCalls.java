@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.call.PendingCall;
 import io.flotilla.client.handoff.CallTrace;
 import io.flotilla.client.handoff.Futures;
@@ -49,6 +50,9 @@ final class KeyCalls {
         return transactions.runner(options).asAnswer();
       }
       isWrite = !Requests.isRead(operation);
+      if (isWrite) {
+        CurrentRun.noteWrite();
+      }
       int bytes = Requests.bytes(operation);
       admission.enter(options, bytes);
       PendingCall call =

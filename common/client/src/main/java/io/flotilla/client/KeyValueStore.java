@@ -72,6 +72,10 @@ public interface KeyValueStore extends AutoCloseable {
    * the reads that the function has started and for their stages, and fails if one of those stages
    * fails unhandled.
    *
+   * <p>A call in the function of another transaction of the same client, or in a stage of one of
+   * its reads, joins that transaction. Its writes then commit with the outer ones, and are dropped
+   * if either function fails.
+   *
    * <p>A wrapper that forwards only the abstract methods keeps the deadline, back-off and executor
    * of the store behind it. It sees one more {@link #call}, which that store answers by itself.
    *

@@ -1,6 +1,7 @@
 package io.flotilla.client;
 
 import io.flotilla.client.atomically.ConflictBackoff;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.OptimisticTransaction;
 import io.flotilla.client.handoff.Futures;
 import io.flotilla.client.handoff.Inbox;
@@ -46,6 +47,9 @@ final class TransactionCalls {
       Optional<Supplier<CompletableFuture<Boolean>>> check) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();
+    if (request.getThenCount() + request.getOtherwiseCount() > 0) {
+      CurrentRun.noteWrite();
+    }
     try {
       Optional<String> problem = TransactionLimits.problemOf(request);
       if (problem.isPresent()) {
@@ -81,7 +85,7 @@ final class TransactionCalls {
       Function<TransactionScope, ? extends CompletionStage<T>> function,
       KeyValueStore parts) {
     return flushes.track(
-        options, admission.counted(options, () -> start(options, parts, function)));
+        options, admission.counted(options, () -> run(setting(options), parts, function)));
   }
 
   /**
@@ -89,9 +93,9 @@ final class TransactionCalls {
    * themselves.
    */
   FunctionRunner runner(CallOptions options) {
-    return new FunctionRunner() {
+    return new FunctionRunner(setting(options)) {
       @Override
-      public <T> CompletableFuture<T> run(
+      <T> CompletableFuture<T> start(
           KeyValueStore wrapper,
           Function<TransactionScope, ? extends CompletionStage<T>> function) {
         try {
@@ -99,7 +103,7 @@ final class TransactionCalls {
         } catch (FlotillaException busy) {
           return flushes.track(options, CompletableFuture.failedFuture(busy));
         }
-        return flushes.track(options, start(options, wrapper, function));
+        return flushes.track(options, run(setting, wrapper, function));
       }
     };
   }
@@ -120,14 +124,16 @@ final class TransactionCalls {
     conflicts.close();
   }
 
-  private <T> CompletableFuture<T> start(
-      CallOptions options,
+  private OptimisticTransaction.Setting setting(CallOptions options) {
+    Executor executor = options.executor().orElse(Runnable::run);
+    return new OptimisticTransaction.Setting(
+        this, conflicts.within(options.deadlineNanos()), seams.loop(), executor, executor);
+  }
+
+  private <T> CompletableFuture<T> run(
+      OptimisticTransaction.Setting setting,
       KeyValueStore store,
       Function<TransactionScope, ? extends CompletionStage<T>> function) {
-    Executor executor = options.executor().orElse(Runnable::run);
-    OptimisticTransaction.Setting setting =
-        new OptimisticTransaction.Setting(
-            conflicts.within(options.deadlineNanos()), seams.loop(), executor, executor);
     CompletableFuture<T> result = seams.loop().newFuture();
     return new OptimisticTransaction<>(store, TransactionScope.around(function), setting, result)
         .start();

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.atomically.RunKeys;
 import io.flotilla.client.request.FirstRows;
 import io.flotilla.client.request.Utf8;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The reads and writes of one run of {@link KeyValueStore#atomically}. Thread-safe.
@@ -27,6 +30,12 @@ public final class TransactionScope {
     return keys -> function.apply(new TransactionScope(keys));
   }
 
+  /** Executes {@code code} as a part of this run, so that its transactions join the run. */
+  @Internal
+  public <T> T asCurrent(Supplier<T> code) {
+    return keys.asCurrent(code);
+  }
+
   /**
    * Reads {@code key} as this run's earlier writes left it. The store is asked once for each key.
    */
@@ -37,6 +46,11 @@ public final class TransactionScope {
   /** Reads text. */
   public CompletableFuture<Optional<String>> get(String key) {
     return keys.read(Utf8.encode(key), ByteString::toStringUtf8);
+  }
+
+  /** Reads many keys in one round trip. The result has those that exist, in the same order. */
+  public CompletableFuture<Map<ByteString, ByteString>> getAll(Collection<ByteString> all) {
+    return keys.readAll(all);
   }
 
   /** The stored version of {@code key}, or 0 if it is absent. This counts as a read of the key. */

@@ -3,6 +3,7 @@ package io.flotilla.testkit;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.coordination.Tasks;
 import java.util.List;
 import java.util.Queue;
@@ -66,6 +67,7 @@ final class FakeConnection {
 
   /** Runs a write within {@link #send}, and applies the next loss to it. */
   <S> S write(Supplier<S> write) {
+    CurrentRun.noteWrite();
     Loss loss = losses.poll();
     if (loss == null) {
       return write.get();

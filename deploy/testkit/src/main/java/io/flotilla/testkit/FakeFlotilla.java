@@ -293,6 +293,7 @@ public final class FakeFlotilla implements KeyValueStore {
     Instant end = now().plus(deadline);
     long startNanos = loop.nanoTime();
     return FunctionRunner.immediate(
+        connection,
         loop,
         executor,
         () -> !now().isBefore(end) || loop.nanoTime() - startNanos >= deadline.toNanos(),

@@ -38,6 +38,7 @@ abstract class StoreContract
         ViewContract,
         WatchContract,
         AtomicallyContract,
+        NestingContract,
         LimitsContract {
   static final ByteString A = copyFromUtf8("a");
   static final ByteString B = copyFromUtf8("b");

@@ -36,6 +36,14 @@ record KeyWrites(List<Write> writes) {
     return new KeyWrites(all);
   }
 
+  KeyWrites then(KeyWrites later) {
+    KeyWrites all = this;
+    for (Write next : later.writes) {
+      all = all.then(next);
+    }
+    return all;
+  }
+
   /** The value after these writes. Throws INVALID_ARGUMENT if an increment cannot add. */
   Optional<ByteString> after(Optional<ByteString> stored) {
     Optional<ByteString> value = stored;

@@ -2,6 +2,7 @@ package io.flotilla.client.atomically;
 
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
@@ -9,10 +10,12 @@ import io.flotilla.client.handoff.Futures;
 import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -32,16 +35,24 @@ public final class OptimisticTransaction<T> {
   /**
    * Where and when the function runs.
    *
+   * @param client is equal for all variants of one client, and for no other store
    * @param loop the loop on which the function must not wait for a read
    * @param runs executes the function
    * @param deliveries completes its reads
    */
-  public record Setting(Schedule schedule, EventLoop loop, Executor runs, Executor deliveries) {}
+  public record Setting(
+      Object client, Schedule schedule, EventLoop loop, Executor runs, Executor deliveries) {}
 
   private final KeyValueStore store;
   private final Function<RunKeys, ? extends CompletionStage<T>> function;
   private final Setting setting;
   private final CompletableFuture<T> result;
+
+  /** Where the function of another client's transaction has started this one. */
+  private final Optional<Throwable> foreignStart =
+      CurrentRun.get()
+          .map(run -> new Throwable("a transaction of another client was started here"));
+
   private volatile long shortestRunNanos = Long.MAX_VALUE;
 
   public OptimisticTransaction(
@@ -69,7 +80,7 @@ public final class OptimisticTransaction<T> {
         .next(conflicts, priority -> takePriorities(conflicts, keys, priority))) {
       fail(
           new FlotillaException(
-              FlotillaException.Code.BUSY,
+              Code.BUSY,
               "other writers changed the keys that the transaction read, in all "
                   + conflicts
                   + " runs"));
@@ -91,8 +102,8 @@ public final class OptimisticTransaction<T> {
     private final int conflicts;
     private final KeyPriorities priorities;
     private final long startNanos = setting.loop().nanoTime();
-    private final RunStages stages = new RunStages(setting.loop());
-    private final RunKeys keys = new RunKeys(store, setting.deliveries(), stages);
+    private final StoredReads reads = new StoredReads(store);
+    private final RunKeys keys = new RunKeys(reads, setting, Optional.empty());
 
     Run(int conflicts, KeyPriorities priorities) {
       this.conflicts = conflicts;
@@ -104,62 +115,73 @@ public final class OptimisticTransaction<T> {
         priorities.end();
         return;
       }
-      var unused =
-          CompletableFuture.completedFuture(keys)
-              .thenCompose(function)
-              .whenComplete(
-                  (value, failure) -> {
-                    if (failure == null) {
-                      stages.succeeded();
-                      var unusedEnd = stages.ended().thenRun(() -> ended(value));
-                    } else {
-                      failed(failure);
-                    }
-                    stages.leave();
-                  });
+      keys.run(function, this::succeeded, this::failed);
     }
 
-    private void ended(T value) {
-      stages
-          .lostFailure()
-          .ifPresentOrElse(this::failed, () -> commit(keys.writes(), () -> result.complete(value)));
+    private void succeeded(T value) {
+      List<Write> writes = keys.writes();
+      if (writes.isEmpty()) {
+        validate(() -> result.complete(value));
+      } else {
+        foreignStart.ifPresent(CurrentRun::warnOfWrite);
+        commit(writes, () -> result.complete(value), this::refused);
+      }
     }
 
     private void failed(Throwable failure) {
-      if (causeOf(failure) instanceof FlotillaException) {
+      if (failure instanceof FlotillaException known
+          && (known.isTransient() || known.code() == Code.INTERRUPTED)) {
         priorities.end();
         fail(failure);
       } else {
         // The function may have failed only because its reads were of different moments.
-        commit(List.of(), () -> fail(failure));
+        validate(() -> fail(failure));
       }
     }
 
-    private void commit(List<Write> writes, Runnable done) {
-      List<Compare> compares = keys.compares();
+    /** Writes may be invalid only because the reads that they come from are out of date. */
+    private void refused(Throwable failure) {
+      if (causeOf(failure) instanceof FlotillaException known
+          && (known.code() == Code.INVALID_ARGUMENT || known.code() == Code.LEASE_EXPIRED)
+          && !reads.compares().isEmpty()) {
+        commit(List.of(), () -> fail(failure), other -> fail(failure));
+      } else {
+        fail(failure);
+      }
+    }
+
+    private void validate(Runnable done) {
+      List<Compare> compares = reads.compares();
       // One get is atomic by itself. A page is not, because it may miss a transaction that holds
       // locks.
-      boolean isOneGet = compares.size() <= 1 && compares.stream().noneMatch(Compare::hasRange);
-      if (result.isDone() || (writes.isEmpty() && isOneGet)) {
+      if (compares.size() <= 1 && compares.stream().noneMatch(Compare::hasRange)) {
         priorities.end();
         done.run();
+      } else {
+        commit(List.of(), done, OptimisticTransaction.this::fail);
+      }
+    }
+
+    private void commit(List<Write> writes, Runnable done, Consumer<Throwable> failed) {
+      if (result.isDone()) {
+        priorities.end();
         return;
       }
       CompletableFuture<TransactionResult> commit =
-          send(priorities.pass(Transaction.when(compares).then(writes)));
+          send(priorities.pass(Transaction.when(reads.compares()).then(writes)));
       Futures.onCancel(result, () -> commit.cancel(false));
       var unused =
           commit.whenComplete(
               (outcome, failure) -> {
                 priorities.end();
                 if (failure != null) {
-                  fail(failure);
+                  failed.accept(failure);
                 } else if (outcome.succeeded()) {
                   done.run();
                 } else {
                   shortestRunNanos =
                       Math.min(shortestRunNanos, setting.loop().nanoTime() - startNanos);
-                  next(conflicts + 1, keys.used());
+                  next(conflicts + 1, reads.usedWith(keys.writes()));
                 }
               });
     }
@@ -177,7 +199,7 @@ public final class OptimisticTransaction<T> {
     result.completeExceptionally(causeOf(failure));
   }
 
-  private static Throwable causeOf(Throwable failure) {
+  static Throwable causeOf(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }

@@ -1,90 +1,117 @@
 package io.flotilla.client.atomically;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.shard.KeySlot;
-import io.flotilla.client.KeyValueStore;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
-import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.VersionedValue;
-import io.flotilla.v1.Compare;
 import io.flotilla.v1.Write;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /**
  * The reads and the buffered writes of one run, behind its {@link TransactionScope}. Any thread.
  */
 public final class RunKeys {
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
+  private final StoredReads stored;
+  private final OptimisticTransaction.Setting setting;
 
-  private final KeyValueStore store;
-  private final Executor deliveries;
+  /** The run that this one has joined. Its writes lie between this run and the store. */
+  private final Optional<RunKeys> outer;
+
   private final RunStages stages;
   private final Map<ByteString, RunRead<Optional<VersionedValue>>> reads =
-      new ConcurrentSkipListMap<>(ORDER);
-  private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(ORDER);
-  private final Queue<Page> pages = new ConcurrentLinkedQueue<>();
+      new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
+  private final Map<ByteString, KeyWrites> writes = new ConcurrentSkipListMap<>(KeyOrder.UNSIGNED);
 
-  private record Page(Range range, CompletableFuture<ScanPage> stored) {}
+  /** Completes when all transactions that have joined this run so far have ended. */
+  private final AtomicReference<CompletableFuture<Void>> joined =
+      new AtomicReference<>(CompletableFuture.allOf());
 
-  RunKeys(KeyValueStore store, Executor deliveries, RunStages stages) {
-    this.store = store;
-    this.deliveries = deliveries;
-    this.stages = stages;
+  RunKeys(StoredReads stored, OptimisticTransaction.Setting setting, Optional<RunKeys> outer) {
+    this.stored = stored;
+    this.setting = setting;
+    this.outer = outer;
+    this.stages = new RunStages(setting.loop());
   }
 
-  KeyPriorities.Used used() {
-    return new KeyPriorities.Used(
-        Stream.concat(reads.keySet().stream(), writes.keySet().stream()).toList(),
-        pages.stream()
-            .map(page -> page.range().request().getPrefix())
-            .filter(KeySlot::hasTag)
-            .toList());
+  /** Runs the function, and reports its value after its last stage, or its first failure. */
+  <T> void run(
+      Function<RunKeys, ? extends CompletionStage<T>> function,
+      Consumer<T> succeeded,
+      Consumer<Throwable> failed) {
+    // What follows the run may start the caller's next transaction, which must not join this one.
+    Consumer<Throwable> fail =
+        failure ->
+            CurrentRun.execute(
+                Optional.empty(), () -> failed.accept(OptimisticTransaction.causeOf(failure)));
+    Consumer<T> succeed =
+        value -> CurrentRun.execute(Optional.empty(), () -> succeeded.accept(value));
+    var unused =
+        asCurrent(() -> CompletableFuture.completedFuture(this).thenCompose(function))
+            .whenComplete(
+                (value, failure) -> {
+                  if (failure == null) {
+                    stages.succeeded();
+                    Runnable end =
+                        () ->
+                            stages.lostFailure().ifPresentOrElse(fail, () -> succeed.accept(value));
+                    var unusedEnd = stages.ended().thenRun(end);
+                  } else {
+                    fail.accept(failure);
+                  }
+                  stages.leave();
+                });
+  }
+
+  /** Executes {@code code} as a part of this run, so that its transactions join the run. */
+  public <T> T asCurrent(Supplier<T> code) {
+    return CurrentRun.within(Optional.of(this), code);
+  }
+
+  void execute(Runnable code) {
+    CurrentRun.execute(Optional.of(this), code);
+  }
+
+  boolean isOnLoop() {
+    return setting.loop().inLoop();
+  }
+
+  boolean isOf(Object client) {
+    return setting.client().equals(client);
+  }
+
+  /** The keys of a transaction that joins this run. */
+  RunKeys inner(OptimisticTransaction.Setting ofInner) {
+    return new RunKeys(stored, ofInner, Optional.of(this));
+  }
+
+  /** Completes when the earlier turns have ended. Later ones wait for {@code turn} too. */
+  CompletableFuture<Void> lineUp(CompletableFuture<Void> turn) {
+    return joined.getAndUpdate(earlier -> CompletableFuture.allOf(earlier, turn));
   }
 
   List<Write> writes() {
     return writes.values().stream().flatMap(each -> each.writes().stream()).toList();
   }
 
-  /** The versions as read. The function cannot have used a read that has no result. */
-  List<Compare> compares() {
-    List<Compare> compares = new ArrayList<>();
-    reads.forEach(
-        (key, read) -> {
-          CompletableFuture<Optional<VersionedValue>> stored = read.stored;
-          if (stored.isDone() && !stored.isCompletedExceptionally()) {
-            // SAFETY reads-become-compares: the writes may depend on any of them
-            compares.add(
-                Transaction.version(key, stored.join().map(VersionedValue::version).orElse(0L)));
-          }
-        });
-    for (Page page : pages) {
-      if (page.stored().isDone() && !page.stored().isCompletedExceptionally()) {
-        // SAFETY scans-become-compares: the writes may depend on a key that is there, or is not
-        compares.add(Transaction.unchanged(page.range(), page.stored().join()));
-      }
-    }
-    return compares;
-  }
-
   /** Reads {@code key} as the earlier writes of this run left it. */
   public <T> CompletableFuture<Optional<T>> read(ByteString key, Function<ByteString, T> convert) {
     enter();
     try {
-      KeyWrites own = writes.getOrDefault(key, KeyWrites.NONE);
+      KeyWrites own = writesOf(key);
       CompletableFuture<Optional<VersionedValue>> before;
       if (!own.needsStored()) {
         before = stages.newRead(() -> {});
@@ -97,8 +124,37 @@ public final class RunKeys {
           .thenApply(found -> own.after(found.map(VersionedValue::value)).map(convert))
           .toCompletableFuture();
     } finally {
-      stages.leave();
+      leave();
     }
+  }
+
+  /** Reads {@code keys} side by side. The result has those that exist, in the same order. */
+  public CompletableFuture<Map<ByteString, ByteString>> readAll(Collection<ByteString> keys) {
+    enter();
+    try {
+      Map<ByteString, CompletableFuture<Optional<ByteString>>> values = new LinkedHashMap<>();
+      keys.forEach(key -> values.put(key, value(key)));
+      return deliver(CompletableFuture.allOf(values.values().toArray(CompletableFuture<?>[]::new)))
+          .delivered
+          .thenApply(all -> existing(values))
+          .toCompletableFuture();
+    } finally {
+      leave();
+    }
+  }
+
+  private CompletableFuture<Optional<ByteString>> value(ByteString key) {
+    KeyWrites own = writesOf(key);
+    CompletableFuture<Optional<VersionedValue>> before =
+        own.needsStored() ? stored.get(key) : CompletableFuture.completedFuture(Optional.empty());
+    return before.thenApply(found -> own.after(found.map(VersionedValue::value)));
+  }
+
+  private static Map<ByteString, ByteString> existing(
+      Map<ByteString, CompletableFuture<Optional<ByteString>>> values) {
+    Map<ByteString, ByteString> found = new LinkedHashMap<>();
+    values.forEach((key, value) -> value.join().ifPresent(bytes -> found.put(key, bytes)));
+    return found;
   }
 
   /** The version of {@code key} before this run's writes. */
@@ -109,7 +165,7 @@ public final class RunKeys {
           .thenApply(found -> found.map(VersionedValue::version).orElse(0L))
           .toCompletableFuture();
     } finally {
-      stages.leave();
+      leave();
     }
   }
 
@@ -117,29 +173,45 @@ public final class RunKeys {
   public CompletableFuture<ScanPage> scan(Range range) {
     enter();
     try {
-      RunScan scan = new RunScan(range, writes);
-      RunRead<ScanPage> read = new RunRead<>(scan.ask(store), deliveries, stages);
-      pages.add(new Page(scan.stored(), read.stored));
-      return read.delivered.thenApply(scan::merged).toCompletableFuture();
+      RunScan scan = new RunScan(range, allWrites());
+      return deliver(stored.page(scan)).delivered.thenApply(scan::merged).toCompletableFuture();
     } finally {
-      stages.leave();
+      leave();
     }
   }
 
   private CompletableFuture<Optional<VersionedValue>> stored(ByteString key) {
-    return reads.computeIfAbsent(
-            key, any -> new RunRead<>(store.getVersioned(key), deliveries, stages))
-        .delivered;
+    return reads.computeIfAbsent(key, any -> deliver(stored.get(key))).delivered;
+  }
+
+  private <T> RunRead<T> deliver(CompletableFuture<T> answer) {
+    return new RunRead<>(answer, setting.deliveries(), this::execute, stages);
   }
 
   /** Buffers a write, and merges it with an earlier one of the same key. */
   public void write(Write write) {
     enter();
     writes.merge(write.getKey(), KeyWrites.NONE.then(write), (earlier, any) -> earlier.then(write));
-    stages.leave();
+    leave();
   }
 
-  private void enter() {
+  private KeyWrites writesOf(ByteString key) {
+    KeyWrites own = writes.getOrDefault(key, KeyWrites.NONE);
+    return outer.map(run -> run.writesOf(key).then(own)).orElse(own);
+  }
+
+  private Map<ByteString, KeyWrites> allWrites() {
+    if (outer.isEmpty()) {
+      return writes;
+    }
+    Map<ByteString, KeyWrites> all = new TreeMap<>(KeyOrder.UNSIGNED);
+    all.putAll(outer.get().allWrites());
+    writes.forEach((key, own) -> all.merge(key, own, KeyWrites::then));
+    return all;
+  }
+
+  /** Keeps the run open until {@link #leave}, or throws if it has ended. */
+  void enter() {
     if (!stages.enter()) {
       IllegalStateException late =
           new IllegalStateException(
@@ -149,5 +221,9 @@ public final class RunKeys {
           .log(System.Logger.Level.WARNING, "a call is missing from its transaction", late);
       throw late;
     }
+  }
+
+  void leave() {
+    stages.leave();
   }
 }

@@ -1,6 +1,7 @@
 package io.flotilla.client.atomically;
 
 import io.flotilla.client.handoff.Futures;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,19 +11,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * thread.
  */
 final class RunRead<T> {
-  /** The store's answer. */
-  final CompletableFuture<T> stored;
-
-  /** The same answer, on the function's threads. */
+  /** The store's answer, on the function's threads. */
   final CompletableFuture<T> delivered;
 
+  private final Executor inRun;
   private final RunStages stages;
   private final CompletableFuture<Runnable> completion = new CompletableFuture<>();
   private final AtomicBoolean isDelivered = new AtomicBoolean();
 
-  /** The caller keeps the run open meanwhile. */
-  RunRead(CompletableFuture<T> stored, Executor deliveries, RunStages stages) {
-    this.stored = stored;
+  /**
+   * The caller keeps the run open meanwhile.
+   *
+   * @param inRun executes the stages at once, as a part of the run
+   */
+  RunRead(CompletableFuture<T> stored, Executor deliveries, Executor inRun, RunStages stages) {
+    this.inRun = inRun;
     this.stages = stages;
     this.delivered = stages.newRead(this::deliver);
     stages.enter();
@@ -39,10 +42,10 @@ final class RunRead<T> {
 
   /** Waits for the store, whose call has a deadline. */
   private void deliver() {
-    Runnable complete = completion.join();
+    Runnable complete = CurrentRun.within(Optional.empty(), completion::join);
     if (isDelivered.compareAndSet(false, true)) {
       stages.noteCombined();
-      complete.run();
+      inRun.execute(complete);
       stages.leave();
     }
   }

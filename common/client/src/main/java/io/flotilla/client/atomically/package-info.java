@@ -5,10 +5,13 @@
  * <pre>
  * OptimisticTransaction   runs the function, and commits if its reads are still current
  * ├ RunKeys, RunRead      the reads and writes of one run; one of its reads
- * │ └ KeyWrites, RunScan  the writes of one key; a page with those writes
+ * │ ├ KeyWrites, RunScan  the writes of one key; a page with those writes
+ * │ └ StoredReads         the answers of the store, which the commit compares
  * ├ RunStages             the stages that a run waits for
  * ├ KeyPriorities         gives a run priority after conflicts
  * └ ConflictBackoff       delays runs on a client's loop
+ * JoinedTransaction       runs a function as a part of the run that has called it
+ * └ CurrentRun            knows that run, and warns of writes that pass it by
  * </pre>
  */
 package io.flotilla.client.atomically;

@@ -3,6 +3,7 @@ package io.flotilla.client.blocking;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.FunctionRunner;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
@@ -11,6 +12,7 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ReadLevel;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.TransactionResult;
+import io.flotilla.client.VersionedValue;
 import io.flotilla.client.View;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
@@ -45,10 +47,10 @@ import java.util.stream.Stream;
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
-public final class BlockingStore<K, V> {
+public final class BlockingStore<K, V> implements Keyspace<K, V> {
   final Layout<K, V> layout;
+  final Waits waits;
   private final KeyValueStore store;
-  private final Waits waits;
   private final Optional<Duration> ttl;
 
   private BlockingStore(
@@ -77,6 +79,15 @@ public final class BlockingStore<K, V> {
     return new BlockingStore<>(store, waits, new Layout<>(below(prefix), keys, values), ttl);
   }
 
+  @Override
+  public <L, W> BlockingStore<L, W> on(BlockingStore<L, W> other) {
+    // Stores that were derived from each other share their waits.
+    if (!other.waits.equals(waits)) {
+      requireOwn(other.store, "store");
+    }
+    return other;
+  }
+
   /** The same store with another deadline for each call: above 0, at most 1 h. */
   public BlockingStore<K, V> withDeadline(Duration deadline) {
     return new BlockingStore<>(store.withDeadline(deadline), waits, layout, ttl);
@@ -88,6 +99,7 @@ public final class BlockingStore<K, V> {
   }
 
   /** Reads {@code key} linearizably. The result is empty if the key is absent. */
+  @Override
   public Optional<V> get(K key) {
     return get(key, ReadLevel.LINEARIZABLE);
   }
@@ -105,6 +117,7 @@ public final class BlockingStore<K, V> {
   }
 
   /** Whether {@code key} exists. Its value is not transferred. */
+  @Override
   public boolean exists(K key) {
     return waits.read(() -> store.exists(layout.key(key)));
   }
@@ -158,14 +171,9 @@ public final class BlockingStore<K, V> {
   }
 
   /** Reads many keys, but not as a snapshot. The result has those that exist, in the same order. */
+  @Override
   public Map<K, V> getAll(Collection<K> keys) {
-    Map<ByteString, K> asked = new LinkedHashMap<>();
-    keys.forEach(key -> asked.put(layout.key(key), key));
-    Map<K, V> found = new LinkedHashMap<>();
-    waits
-        .read(() -> store.getAll(asked.keySet()))
-        .forEach((row, value) -> found.put(asked.get(row), layout.valueOf(row, value.value())));
-    return found;
+    return layout.getAll(keys, rows -> waits.read(() -> store.getAll(rows)), VersionedValue::value);
   }
 
   /** Sets any number of keys, but not atomically. If one is invalid, none is set. */
@@ -206,6 +214,7 @@ public final class BlockingStore<K, V> {
    * it needs one, and need not be closed. {@link Range#first} limits the number of rows. A scan is
    * not a snapshot.
    */
+  @Override
   public Stream<Row<K, V>> scan(Range range) {
     return Pages.stream(layout, range, page -> waits.read(() -> store.scan(page)));
   }
@@ -217,26 +226,27 @@ public final class BlockingStore<K, V> {
 
   /** Opens a view, whose reads all show one moment of this call. Close it when you are done. */
   public BlockingView<K, V> view() {
-    return new BlockingView<>(waits.open(store::view, View::close), layout, waits);
+    return new BlockingView<>(waits.open(store::view, View::close), this);
   }
 
   /**
    * Runs {@code function} on this thread, commits its writes together, and returns its result. If a
    * key that it read has changed, it runs again, so it should have no other effects. If it throws,
    * nothing is written. Conflicts that last beyond the deadline end the call with BUSY.
+   *
+   * <p>A call in the function of another transaction of the same client joins that transaction. Its
+   * writes then commit with the outer ones, and are dropped if either function throws.
    */
+  @Override
   public <T> T atomically(Function<Tx<K, V>, T> function) {
     waits.admit();
-    return new CallerRuns<>(scope -> function.apply(new Tx<>(scope, layout, waits))).runIn(store);
+    return new CallerRuns<>(scope -> function.apply(new Tx<>(scope, this))).runIn(store);
   }
 
   /** Like {@link #atomically}, for a function without a result. */
+  @Override
   public void runAtomically(Consumer<Tx<K, V>> function) {
-    atomically(
-        tx -> {
-          function.accept(tx);
-          return true;
-        });
+    Keyspace.super.runAtomically(function);
   }
 
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */
@@ -312,6 +322,19 @@ public final class BlockingStore<K, V> {
   public CachedKeys<K, V> cache(String prefix) {
     PrefixCache cache = waits.open(() -> coordination().cache(below(prefix)), PrefixCache::close);
     return new CachedKeys<>(cache, layout);
+  }
+
+  /** For a transaction or view, which keeps its own way to the client. */
+  <L, W> BlockingStore<L, W> withLayoutOf(BlockingStore<L, W> other) {
+    return new BlockingStore<>(store, waits, on(other).layout, ttl);
+  }
+
+  /** Another client may belong to another cluster, where the same keys mean something else. */
+  void requireOwn(KeyValueStore other, String what) {
+    if (!FunctionRunner.isSameClient(store, other)) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, "the " + what + " belongs to another client; nothing was changed");
+    }
   }
 
   private void requireNoPrefix(String call) {

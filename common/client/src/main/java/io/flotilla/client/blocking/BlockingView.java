@@ -1,6 +1,7 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.View;
 import io.flotilla.client.cut.Cut;
@@ -11,18 +12,24 @@ import java.util.stream.Stream;
 /** A {@link View} of the whole store at one moment, with the prefix and codecs of its store. */
 public final class BlockingView<K, V> implements AutoCloseable {
   private final View view;
+  private final BlockingStore<K, V> store;
   private final Layout<K, V> layout;
   private final Waits waits;
 
-  BlockingView(View view, Layout<K, V> layout, Waits waits) {
+  BlockingView(View view, BlockingStore<K, V> store) {
     this.view = view;
-    this.layout = layout;
-    this.waits = waits;
+    this.store = store;
+    this.layout = store.layout;
+    this.waits = store.waits;
   }
 
-  /** The same view with the prefix and codecs of another store. Closing either closes both. */
-  public <L, W> BlockingView<L, W> on(BlockingStore<L, W> store) {
-    return new BlockingView<>(view, store.layout, waits);
+  /**
+   * The same view with the prefix and codecs of another store. Closing either closes both.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a store of another client
+   */
+  public <L, W> BlockingView<L, W> on(BlockingStore<L, W> other) {
+    return new BlockingView<>(view, store.withLayoutOf(other));
   }
 
   /** The moment that this view shows. A watch from its token sees every later change. */

@@ -57,7 +57,7 @@ final class CallerRuns<T> {
   private void run(Run<T> run) {
     hasReturned = false;
     try {
-      T value = function.apply(run.scope());
+      T value = run.scope().asCurrent(() -> function.apply(run.scope()));
       if (Thread.currentThread().isInterrupted()) {
         throw Waits.interrupted();
       }

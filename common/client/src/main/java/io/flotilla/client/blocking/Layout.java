@@ -7,7 +7,11 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.ScanRequest;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 /** How the keys and values of a typed store become rows. */
 record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
@@ -25,6 +29,19 @@ record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
 
   V valueOf(ByteString key, ByteString value) {
     return decode(values, value, "the value of ", key);
+  }
+
+  /** Reads the rows of {@code wanted} with {@code read}, and decodes those that it finds. */
+  <R> Map<K, V> getAll(
+      Collection<K> wanted,
+      Function<Collection<ByteString>, Map<ByteString, R>> read,
+      Function<R, ByteString> bytes) {
+    Map<ByteString, K> asked = new LinkedHashMap<>();
+    wanted.forEach(key -> asked.put(key(key), key));
+    Map<K, V> found = new LinkedHashMap<>();
+    read.apply(asked.keySet())
+        .forEach((row, value) -> found.put(asked.get(row), valueOf(row, bytes.apply(value))));
+    return found;
   }
 
   /** Moves a range below the prefix. */

@@ -7,33 +7,63 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.TransactionScope;
 import io.flotilla.client.coordination.HeldLock;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The reads and writes of one run of {@link BlockingStore#atomically}. Reads see the run's own
  * writes, and the writes take effect together when the function returns.
  */
-public final class Tx<K, V> {
+public final class Tx<K, V> implements Keyspace<K, V> {
   private final TransactionScope scope;
+  private final BlockingStore<K, V> store;
   private final Layout<K, V> layout;
   private final Waits waits;
 
-  Tx(TransactionScope scope, Layout<K, V> layout, Waits waits) {
+  Tx(TransactionScope scope, BlockingStore<K, V> store) {
     this.scope = scope;
-    this.layout = layout;
-    this.waits = waits;
+    this.store = store;
+    this.layout = store.layout;
+    this.waits = store.waits;
   }
 
-  /** The same transaction with the prefix and codecs of another store of the same client. */
-  public <L, W> Tx<L, W> on(BlockingStore<L, W> store) {
-    return new Tx<>(scope, store.layout, waits);
+  /**
+   * The same transaction with the prefix and codecs of another store.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a store of another client
+   */
+  @Override
+  public <L, W> Tx<L, W> on(BlockingStore<L, W> other) {
+    return new Tx<>(scope, store.withLayoutOf(other));
+  }
+
+  /** Runs {@code function} as a part of this transaction. If it throws, its writes are dropped. */
+  @Override
+  public <T> T atomically(Function<Tx<K, V>, T> function) {
+    return scope.asCurrent(() -> store.atomically(function));
   }
 
   /** Reads {@code key}. If another writer changes it before the commit, the function runs again. */
+  @Override
   public Optional<V> get(K key) {
     ByteString row = layout.key(key);
     return waits.read(() -> scope.get(row)).map(value -> layout.valueOf(row, value));
+  }
+
+  /** Reads many keys in one round trip. The result has those that exist, in the same order. */
+  @Override
+  public Map<K, V> getAll(Collection<K> keys) {
+    return layout.getAll(keys, rows -> waits.read(() -> scope.getAll(rows)), value -> value);
+  }
+
+  /** Whether {@code key} exists. This counts as a read of the key. */
+  @Override
+  public boolean exists(K key) {
+    ByteString row = layout.key(key);
+    return waits.read(() -> scope.get(row)).isPresent();
   }
 
   /** Sets {@code key} to {@code value}. */
@@ -59,9 +89,11 @@ public final class Tx<K, V> {
   /**
    * Lets the transaction commit only while no other process can have {@code lock}.
    *
-   * @throws FlotillaException LEASE_EXPIRED if the lock is lost or released
+   * @throws FlotillaException LEASE_EXPIRED if the lock is lost or released, and INVALID_ARGUMENT
+   *     if another client has taken it
    */
   public void fence(HeldLock lock) {
+    store.requireOwn(lock.store(), "lock");
     long token = lock.token();
     if (waits.read(() -> scope.version(lock.fence().getKey())) != token) {
       throw new FlotillaException(
@@ -78,6 +110,7 @@ public final class Tx<K, V> {
    * The rows of a range within one {@code {tag}}, with this run's writes. The run commits only if
    * no key was created, changed or removed in the pages that the stream has read.
    */
+  @Override
   public Stream<Row<K, V>> scan(Range range) {
     return Pages.stream(layout, range, page -> waits.read(() -> scope.scan(page)));
   }

@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
+import io.flotilla.client.atomically.CurrentRun;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ record Waits(BooleanSupplier isOnLoop) {
       Consumer<T> discard) {
     admit();
     CompletableFuture<T> future = call.get();
+    Runnable resume = CurrentRun.suspend();
     try {
       // A read of a transaction heeds an interrupt only in a wait with a timeout.
       return future.get(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
@@ -78,6 +80,8 @@ record Waits(BooleanSupplier isOnLoop) {
       var unused = future.thenAccept(discard);
       Thread.currentThread().interrupt();
       throw onInterrupt.get();
+    } finally {
+      resume.run();
     }
   }
 

@@ -38,6 +38,9 @@
  * });
  * }</pre>
  *
+ * <p>A transaction inside another joins it. A method that takes a {@link Keyspace} accepts both a
+ * store and a {@link Tx}.
+ *
  * <h2>Follow changes</h2>
  *
  * <p>Poll a {@link BlockingWatch} for each {@link Change}, or give it a listener. {@link

@@ -2,6 +2,8 @@ package io.flotilla.client.coordination;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
+import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Transaction;
 import io.flotilla.v1.Compare;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +69,12 @@ public final class HeldLock implements AutoCloseable {
   @Override
   public void close() {
     lease.close();
+  }
+
+  /** The store through which the lock was taken. */
+  @Internal
+  public KeyValueStore store() {
+    return lease.store;
   }
 
   void leave() {

@@ -33,7 +33,7 @@ public final class KeptLease implements AutoCloseable {
   /** Completes when no further revoke is needed, or of use. */
   private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
-  private final KeyValueStore store;
+  final KeyValueStore store;
   private final Tasks tasks;
   private final Lease lease;
   private final long ttlNanos;

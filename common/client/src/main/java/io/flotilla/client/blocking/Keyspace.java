@@ -1,0 +1,54 @@
+package io.flotilla.client.blocking;
+
+import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Range;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What a {@link BlockingStore} and a {@link Tx} have in common. A method that takes this type works
+ * by itself, and as a part of its caller's transaction. It writes through {@link #atomically}, so
+ * its reads and writes belong together in both cases.
+ *
+ * <pre>{@code
+ * void charge(Keyspace<String, Long> accounts, String name) {
+ *   accounts.runAtomically(tx -> tx.put(name, tx.get(name).orElseThrow() - 1));
+ * }
+ * }</pre>
+ */
+public sealed interface Keyspace<K, V> permits BlockingStore, Tx {
+  /** Reads {@code key}. The result is empty if the key is absent. */
+  Optional<V> get(K key);
+
+  /** Reads many keys side by side. The result has those that exist, in the same order. */
+  Map<K, V> getAll(Collection<K> keys);
+
+  /** Whether {@code key} exists. */
+  boolean exists(K key);
+
+  /** The rows of {@code range}. In a transaction, the range must be within one {@code {tag}}. */
+  Stream<Row<K, V>> scan(Range range);
+
+  /** Runs {@code function} as a transaction, or as a part of the one that is running. */
+  <T> T atomically(Function<Tx<K, V>, T> function);
+
+  /** Like {@link #atomically}, for a function without a result. */
+  default void runAtomically(Consumer<Tx<K, V>> function) {
+    atomically(
+        tx -> {
+          function.accept(tx);
+          return true;
+        });
+  }
+
+  /**
+   * The keys of another store of the same client, in the same transaction if this is one.
+   *
+   * @throws FlotillaException INVALID_ARGUMENT for a store of another client
+   */
+  <L, W> Keyspace<L, W> on(BlockingStore<L, W> other);
+}
