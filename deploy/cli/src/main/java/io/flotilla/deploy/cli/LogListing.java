@@ -8,6 +8,7 @@ import io.flotilla.raft.LogPosition;
 import io.flotilla.raft.wal.WalDump;
 import io.flotilla.raft.wal.WalRecord;
 import io.flotilla.shardctrler.state.CommandCodec;
+import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.KvCommand;
 import io.flotilla.shardkv.rules.txn.Part;
@@ -125,7 +126,16 @@ final class LogListing implements Consumer<WalDump.Batch> {
 
   private static String controller(ByteString bytes) {
     try {
-      return cut(CommandCodec.decode(bytes).toString());
+      CtrlCommand command = CommandCodec.decode(bytes);
+      // The change itself may hold the hash of a password or token.
+      return cut(
+          command instanceof CtrlCommand.ChangeUser user
+              ? "ChangeUser "
+                  + user.change().getChangeCase()
+                  + " \""
+                  + user.change().getName()
+                  + '"'
+              : command.toString());
     } catch (InvalidProtocolBufferException malformed) {
       return "NOT DECODED: " + bytes.size() + " bytes";
     }

@@ -8,6 +8,8 @@ import io.flotilla.raft.Entry;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.wal.WalDump;
 import io.flotilla.raft.wal.WalRecord;
+import io.flotilla.shardctrler.state.CommandCodec;
+import io.flotilla.shardctrler.state.CtrlCommand;
 import io.flotilla.shardkv.group.KvCommandCodec;
 import io.flotilla.shardkv.rules.Change;
 import io.flotilla.shardkv.rules.KvCommand;
@@ -15,6 +17,7 @@ import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.OpId;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
+import io.flotilla.v1.UserChange;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -37,9 +40,23 @@ final class LogListingTest {
             text -> assertThat(text).contains("\"name\"").doesNotContain("secret", "ByteString"));
   }
 
+  @Test
+  void changeOfAUserShowsNoHash() {
+    UserChange.Builder change = UserChange.newBuilder().setName("ada");
+    change.getPasswordBuilder().setHash(ByteString.copyFromUtf8("secret"));
+
+    assertThat(listing(0, CommandCodec.encode(new CtrlCommand.ChangeUser(change.build(), true))))
+        .contains("ChangeUser PASSWORD \"ada\"")
+        .doesNotContain("secret");
+  }
+
   private static String listing(KvCommand command) {
-    Entry entry = new Entry(1, 1, Entry.Kind.COMMAND, KvCommandCodec.encode(command));
-    WalRecord record = new WalRecord.Entries(new GroupId(1, 1), List.of(entry));
+    return listing(1, KvCommandCodec.encode(command));
+  }
+
+  private static String listing(int gid, ByteString command) {
+    Entry entry = new Entry(1, 1, Entry.Kind.COMMAND, command);
+    WalRecord record = new WalRecord.Entries(new GroupId(gid, 1), List.of(entry));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new LogListing(new PrintStream(out, true, UTF_8), -1, false)
         .accept(
