@@ -9,6 +9,9 @@ import io.flotilla.raft.transport.PeerLinks;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import java.util.TreeSet;
 
 /**
@@ -28,6 +31,9 @@ final class LinkWatch implements LinkObserver {
   private final PeerLinks links;
   private final TreeMap<Integer, LinkHealth> watched = new TreeMap<>();
   private final TreeSet<Integer> down = new TreeSet<>();
+
+  /** The peers behind a dead link that have answered the last call. */
+  private final TreeSet<Integer> running = new TreeSet<>();
 
   private LinkWatch(NodeAccess node, PeerLinks links) {
     this.node = node;
@@ -94,9 +100,24 @@ final class LinkWatch implements LinkObserver {
       links.probe(peer, LinkProbe.PING);
       report(peer, link);
     }
-    node.host().setLinksDown(down);
+    running.retainAll(down);
+    down.forEach(this::askWhetherRunning);
+    node.host().setLinksDown(down, running);
     seams.meter().gauge("flotilla_raft_peers_unreachable", down.size());
     seams.loop().schedule(node.config().raft().electionMaxNanos(), this::round);
+  }
+
+  /** The call also finds a detour to the peer, before a client needs one. */
+  private void askWhetherRunning(int peer) {
+    RpcReply reply =
+        Replies.onLoop(seams.loop(), hello -> running.add(peer), failure -> running.remove(peer));
+    long timeoutNanos = node.config().raft().electionMaxNanos();
+    node.find(peer)
+        .ifPresent(
+            found ->
+                seams
+                    .rpc()
+                    .ask(found.client(), PeerDiscovery.HELLO, ByteString.EMPTY, timeoutNanos, reply));
   }
 
   private void report(int peer, LinkHealth link) {

@@ -23,6 +23,10 @@ import io.flotilla.raft.wal.WalRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import io.flotilla.raft.detour.Detours;
+import io.flotilla.raft.detour.Relay;
+import java.util.SortedSet;
+import java.util.function.Supplier;
 import java.util.Optional;
 
 /**
@@ -281,7 +285,7 @@ public final class Node {
     }
     NodeAccess access =
         new NodeAccess(
-            seams,
+            startDetours(),
             identity,
             config,
             started,
@@ -301,6 +305,23 @@ public final class Node {
     } catch (StartFailure failure) {
       fail(reasonOf(failure));
     }
+  }
+
+  /** Relays the calls of other nodes. Returns the seams for the roles, whose calls take detours. */
+  private Seams startDetours() {
+    Supplier<SortedSet<String>> others = () -> directory.clientsBeside(config.node());
+    new Relay(seams.loop(), seams.rpc(), others).bind(seams.server());
+    return new Seams(
+        seams.loop(),
+        seams.logLoop(),
+        seams.fileLoop(),
+        seams.readLoop(),
+        seams.disk(),
+        new Detours(seams.loop(), seams.rpc(), others, seams.meter()),
+        seams.server(),
+        seams.wire(),
+        seams.random(),
+        seams.meter());
   }
 
   private void startGuard(GuardedNode node) {

@@ -2,6 +2,7 @@ package io.flotilla.raft.host;
 
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.raft.transport.PeerDirectory;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,6 +42,11 @@ public record NodeAccess(
   /** Learns a node or its new address, so that frames to and from it are accepted. */
   public void learn(NodeAddress address) {
     directory.put(address);
+  }
+
+  /** Learns the nodes of all groups, so that calls can take a detour to them or through them. */
+  public void learnCallable(List<NodeAddress> nodes) {
+    directory.putCallable(nodes);
   }
 
   /** Where {@code other} is now, as far as this node knows. */

@@ -72,6 +72,7 @@ public final class RaftHost {
   private MissingReplica missing = (group, replica) -> {};
   private HostObserver observer = HostObserver.NONE;
   private SortedSet<Integer> linksDown = Collections.emptySortedSet();
+  private SortedSet<Integer> cutOff = Collections.emptySortedSet();
   private boolean isLatched;
 
   /**
@@ -279,7 +280,13 @@ public final class RaftHost {
     return linksDown;
   }
 
-  void setLinksDown(SortedSet<Integer> peers) {
+  /** Those of {@link #linksDown} that still answer calls, if need be through a third node. */
+  public SortedSet<Integer> cutOffPeers() {
+    return cutOff;
+  }
+
+  void setLinksDown(SortedSet<Integer> peers, SortedSet<Integer> running) {
+    cutOff = Collections.unmodifiableSortedSet(new TreeSet<>(running));
     linksDown = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
   }
 

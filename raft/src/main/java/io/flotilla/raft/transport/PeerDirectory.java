@@ -4,6 +4,10 @@ import io.flotilla.base.shard.NodeAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.TreeMap;
 
 /**
@@ -13,6 +17,10 @@ import java.util.TreeMap;
 public final class PeerDirectory {
   private final TreeMap<Integer, NodeAddress> nodes = new TreeMap<>();
   private final TreeMap<Integer, NodeAddress> introduced = new TreeMap<>();
+  private List<NodeAddress> callable = List.of();
+
+  /** Empty after a change. */
+  private Optional<SortedSet<String>> clients = Optional.empty();
 
   /**
    * Learns an address second-hand. Addresses replayed at a start may be stale, so they replace a
@@ -27,6 +35,7 @@ public final class PeerDirectory {
     if (met == null || met.store() != address.store()) {
       introduced.remove(address.node());
       nodes.put(address.node(), address);
+      clients = Optional.empty();
     }
   }
 
@@ -34,6 +43,25 @@ public final class PeerDirectory {
   public void introduce(NodeAddress address) {
     introduced.put(address.node(), address);
     nodes.put(address.node(), address);
+    clients = Optional.empty();
+  }
+
+  /** Learns the nodes of all groups. They may be called, but their frames are not accepted yet. */
+  public void putCallable(List<NodeAddress> all) {
+    callable = all;
+    clients = Optional.empty();
+  }
+
+  /** The client addresses of all nodes but {@code self}, which is the same at every call. */
+  public SortedSet<String> clientsBeside(int self) {
+    if (clients.isEmpty()) {
+      TreeSet<String> addresses = new TreeSet<>();
+      Stream.concat(nodes.values().stream(), callable.stream())
+          .filter(node -> node.node() != self && !node.client().isEmpty())
+          .forEach(node -> addresses.add(node.client()));
+      clients = Optional.of(Collections.unmodifiableSortedSet(addresses));
+    }
+    return clients.get();
   }
 
   /** Where {@code node} is, if known. */

@@ -201,6 +201,7 @@ public final class MethodRights {
         "ChangeMembers");
     add(MethodRights::node, INTERNAL + "Node", "Register", "LeaseBlock", "SyncUsers");
     add(MethodRights::node, INTERNAL + "Forward", "Controller");
+    add(MethodRights::node, INTERNAL + "Relay", "Call", "Stream");
   }
 
   private void add(Rule rule, String service, String... methods) {

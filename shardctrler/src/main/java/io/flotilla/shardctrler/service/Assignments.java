@@ -10,6 +10,8 @@ import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.ReplaceRequest;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -18,8 +20,8 @@ import java.util.stream.Stream;
  * returns, even if the move is aborted. Owned by the loop.
  */
 final class Assignments {
-  /** Longer than a group takes to elect a leader. */
-  private static final long LEADER_WAIT_NANOS = 2_000_000_000L;
+  /** Longer than a group takes to elect a leader, and than this node takes to find a detour. */
+  private static final long LEADER_WAIT_NANOS = 3_000_000_000L;
 
   private static final long RETRY_NANOS = 200_000_000L;
 
@@ -94,14 +96,20 @@ final class Assignments {
           } else if (loop.nanoTime() - untilNanos < 0) {
             loop.schedule(RETRY_NANOS, () -> assign(assign, untilNanos, reply));
           } else {
-            reply.fail(
-                Failures.invalid(
-                    String.format(
-                        Locale.ROOT,
-                        "group %d has no leader and cannot take shard %d",
-                        assign.gid(),
-                        assign.shard())));
+            reply.fail(Failures.invalid(withoutLeader(assign, group.get(), replicas.keySet())));
           }
         });
+  }
+
+  /** A silent node may be a healthy leader, so the message names it. */
+  private static String withoutLeader(Assign assign, GroupMembers group, Set<Integer> answering) {
+    List<Integer> silent =
+        group.nodeIds().stream().filter(node -> !answering.contains(node)).toList();
+    return String.format(
+        Locale.ROOT,
+        "group %d has no leader that answers, and cannot take shard %d%s",
+        assign.gid(),
+        assign.shard(),
+        silent.isEmpty() ? "" : "; the controller gets no answer from nodes " + silent);
   }
 }

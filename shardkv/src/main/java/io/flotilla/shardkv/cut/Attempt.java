@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.function.Supplier;
 
 /**
@@ -60,6 +61,7 @@ final class Attempt {
   private final TreeMap<Integer, GroupLook> groups = new TreeMap<>();
 
   private final BitSet foundShards = new BitSet();
+  private final TreeSet<Integer> heardNodes = new TreeSet<>();
   private final TreeSet<Integer> awaitedNodes = new TreeSet<>();
   private final TreeSet<Integer> awaitedGroups = new TreeSet<>();
   private final TreeMap<Long, String> refusedPins = new TreeMap<>();
@@ -123,10 +125,21 @@ final class Attempt {
       return unfound.values().stream()
           .filter(obstacle -> obstacle.cause() != Cause.NO_LEADER)
           .findFirst()
-          .orElseGet(() -> Obstacle.withoutLeader(List.copyOf(unfound.keySet())));
+          .orElseGet(() -> Obstacle.withoutLeader(List.copyOf(unfound.keySet()), silentMembers()));
     }
     GroupLook group = Objects.requireNonNull(groups.get(awaitedGroups.first()));
     return Obstacle.of(group.getGid(), Cause.NO_ANSWER).on(group.getNode());
+  }
+
+  /** The nodes of the groups without a known leader that have not answered. One may be leading. */
+  private List<Integer> silentMembers() {
+    return unfound.keySet().stream()
+        .flatMap(gid -> Stream.ofNullable(map.groups().get(gid)))
+        .flatMap(group -> group.nodeIds().stream())
+        .filter(node -> !heardNodes.contains(node))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** The groups at the cut. */
@@ -192,6 +205,7 @@ final class Attempt {
         response -> {
           if (round == sent) {
             awaitedNodes.remove(node);
+            response.ifPresent(any -> heardNodes.add(node));
             response.ifPresent(this::noteRefusedPins);
             if (sent == Round.ANNOUNCE) {
               announced(node, response.orElse(CutRoundResponse.getDefaultInstance()));

@@ -216,8 +216,11 @@ public final class CutService {
                 failure -> loop.execute(() -> then.accept(Optional.empty()))));
   }
 
-  private static TakeCutResponse.Builder noCoordinator(int gid) {
-    return Coordinator.failure(Outcome.NO_COORDINATOR, Obstacle.of(gid, Cause.NO_LEADER).text());
+  /** Names this node, because the leader may be healthy and answer all others. */
+  private TakeCutResponse.Builder noCoordinator(int gid) {
+    return Coordinator.failure(
+        Outcome.NO_COORDINATOR,
+        Obstacle.of(gid, Cause.NO_LEADER).text() + " node " + node.identity().node());
   }
 
   private static void refuseStranger(RpcReply reply) {

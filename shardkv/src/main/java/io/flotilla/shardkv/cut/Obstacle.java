@@ -20,15 +20,23 @@ public record Obstacle(Cause cause, String text) {
     return new Obstacle(cause, "group " + gid + " " + predicate(cause));
   }
 
-  /** Names several groups, because a node answers for all of its groups when the last is ready. */
-  static Obstacle withoutLeader(List<Integer> gids) {
-    if (gids.size() == 1) {
-      return of(gids.get(0), Cause.NO_LEADER);
-    }
-    String named =
-        gids.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
-    String more = gids.size() > NAMED_MAX ? " and " + (gids.size() - NAMED_MAX) + " more" : "";
-    return new Obstacle(Cause.NO_LEADER, "groups " + named + more + " have no leader that answers");
+  /**
+   * Names several groups, because a node answers for all of its groups when the last is ready.
+   *
+   * @param silent those of their nodes that have not answered
+   */
+  static Obstacle withoutLeader(List<Integer> gids, List<Integer> silent) {
+    String groups = named("group", gids) + (gids.size() == 1 ? " has" : " have");
+    String nodes =
+        silent.isEmpty() ? "" : "; the coordinator gets no answer from " + named("node", silent);
+    return new Obstacle(Cause.NO_LEADER, groups + " no leader that answers" + nodes);
+  }
+
+  private static String named(String noun, List<Integer> ids) {
+    String first =
+        ids.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "));
+    String more = ids.size() > NAMED_MAX ? " and " + (ids.size() - NAMED_MAX) + " more" : "";
+    return noun + (ids.size() == 1 ? " " : "s ") + first + more;
   }
 
   /** An obstacle that the group's leader on {@code node} has reported. */

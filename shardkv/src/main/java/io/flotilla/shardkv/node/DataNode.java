@@ -42,6 +42,7 @@ import java.util.function.Supplier;
 
 /** A running data node: follows the map and serves the groups assigned to it. Owned by the loop. */
 public final class DataNode {
+  private final NodeAccess node;
   private final Seams seams;
   private final MapMemory memory;
   private final Operations operations;
@@ -66,6 +67,7 @@ public final class DataNode {
       long historyBytes,
       Optional<HistoryLimits> onDisk,
       WallClock clock) {
+    this.node = node;
     this.seams = node.seams();
     List<String> controllers = controllersOf(node);
     ClientSeams clientSeams = new ClientSeams(seams.loop(), seams.rpc(), seams.random());
@@ -105,7 +107,7 @@ public final class DataNode {
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
-    KvService kv = new KvService(seams.loop(), seams.rpc(), operations, scans);
+    KvService kv = new KvService(seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
     kv.bind(seams.server());
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =
@@ -136,7 +138,7 @@ public final class DataNode {
       WallClock clock) {
     DataNode started = new DataNode(node, sizes, store, historyBytes, onDisk, clock);
     started.watch.onMap(started::mapChanged);
-    started.memory.recall(map -> started.recalled(map, node));
+    started.memory.recall(started::recalled);
     started.sessions.start();
     started.chains.start();
     started.time.run();
@@ -189,9 +191,8 @@ public final class DataNode {
   /**
    * Starts the map watch only now, because an earlier response could be older than the stored map.
    */
-  private void recalled(Optional<ShardMap> map, NodeAccess node) {
-    map.ifPresent(operations::mapChanged);
-    map.ifPresent(watches::mapChanged);
+  private void recalled(Optional<ShardMap> map) {
+    map.ifPresent(this::follow);
     map.ifPresent(groups::reconcile);
     groups.start();
     watch.start();
@@ -220,10 +221,16 @@ public final class DataNode {
 
   private void mapChanged(ShardMap map) {
     if (isNewer(map)) {
-      operations.mapChanged(map);
-      watches.mapChanged(map);
+      follow(map);
       memory.remember(map);
     }
+  }
+
+  private void follow(ShardMap map) {
+    node.learnCallable(
+        map.groups().values().stream().flatMap(group -> group.nodes().stream()).toList());
+    operations.mapChanged(map);
+    watches.mapChanged(map);
   }
 
   /** A controller node may serve an older map than this node saw before its restart. */

@@ -35,7 +35,9 @@ final class SettleNotes {
 
   /** Whether {@code peer} exchanges frames with this node, and reads the notes in them. */
   boolean reach(int peer) {
-    return node.level().value() >= FeatureLevel.FOURTH && node.host().peers().contains(peer);
+    return node.level().value() >= FeatureLevel.FOURTH
+        && node.host().peers().contains(peer)
+        && !node.host().linksDown().contains(peer);
   }
 
   /** Calls {@code then} once. The response is empty if none has come in time. */

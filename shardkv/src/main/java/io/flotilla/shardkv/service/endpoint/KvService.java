@@ -26,6 +26,8 @@ import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import java.util.EnumSet;
 import java.util.Optional;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.Set;
 
 /**
@@ -49,6 +51,7 @@ public final class KvService {
   private final Rpc rpc;
   private final Operations operations;
   private final FlotillaClient scans;
+  private final Supplier<Set<Integer>> cutOffPeers;
   private final Forwarding forwarding;
   private final Set<Operation.RequestCase> unaryCases = EnumSet.noneOf(Operation.RequestCase.class);
   private final Leaders leaders = new Leaders();
@@ -56,8 +59,10 @@ public final class KvService {
 
   /**
    * @param scans merges plain scans over the cluster, and coordinates plain transactions
+   * @param cutOffPeers the nodes that run, but exchange no messages of Raft with this one
    */
-  public KvService(EventLoop loop, Rpc rpc, Operations operations, FlotillaClient scans) {
+  public KvService(EventLoop loop, Rpc rpc, Operations operations, FlotillaClient scans, Supplier<Set<Integer>> cutOffPeers) {
+    this.cutOffPeers = cutOffPeers;
     this.loop = loop;
     this.rpc = rpc;
     this.operations = operations;
@@ -170,13 +175,23 @@ public final class KvService {
     if (here.isPresent()) {
       // The local replica's view of the leader is fresher than the cache.
       int leader = here.get().raft().status().leader();
-      if (leader == 0) {
-        refuse(Refusals.unavailable("the shard's group has no leader"), caller);
+      if (leader != 0) {
+        leaders.led(members, leader);
+      } else if (!guessBehindDeadLink(members)) {
+        refuse(Refusals.unavailable("this node knows no leader of the shard's group"), caller);
         return;
       }
-      leaders.led(members, leader);
     }
     forward(operation, members, leaders.guess(members), remainingNanos, caller);
+  }
+
+  /** A replica never hears of a leader behind a dead link, so such a member is worth a try. */
+  private boolean guessBehindDeadLink(GroupMembers members) {
+    List<Integer> cutOff = members.nodeIds().stream().filter(cutOffPeers.get()::contains).toList();
+    if (!cutOff.isEmpty() && !cutOff.contains(leaders.guess(members).node())) {
+      leaders.led(members, cutOff.get(0));
+    }
+    return !cutOff.isEmpty();
   }
 
   private void execute(Operation operation, long remainingNanos, Caller caller) {

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Unary and batched calls to a node, over the wire. */
@@ -65,7 +66,7 @@ class KvServiceTest {
 
   @BeforeEach
   void serve() {
-    new KvService(loop, own, operations, scans).bind(simulation.network().server(node, ADDRESS));
+    new KvService(loop, own, operations, scans, Set::of).bind(simulation.network().server(node, ADDRESS));
     operations.opened(group.open());
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));

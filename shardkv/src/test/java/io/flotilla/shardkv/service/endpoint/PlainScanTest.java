@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Plain scans over many groups, which are all led from one node here. */
@@ -62,7 +63,7 @@ class PlainScanTest {
     FlotillaClient scans =
         FlotillaClient.over(
             new ClientSeams(loop, own, node.random("scans")), ClientConfig.of(List.of(ADDRESS)));
-    new KvService(loop, own, operations, scans).bind(server);
+    new KvService(loop, own, operations, scans, Set::of).bind(server);
     for (SoloGroup group : groups) {
       int shard = group.id().gid() - 1;
       operations.opened(group.open());

@@ -73,6 +73,7 @@ public final class ClusterNode {
   private Optional<AccessGuard> guard = Optional.empty();
   private Optional<HistoryLimits> history = Optional.empty();
   private boolean servesRedis;
+  private boolean isRelaying = true;
   private Optional<RedisRole> redis = Optional.empty();
   private long wallErrorMillis;
   private long sleptMillis;
@@ -249,6 +250,11 @@ public final class ClusterNode {
     serverWrapper = wrapper;
   }
 
+  /** Refuses to be the third node of a detour from now on. */
+  public void stopRelaying() {
+    isRelaying = false;
+  }
+
   /** Passes the rounds of cuts that arrive here to {@code interceptor}, from now on. */
   public void interceptCuts(CutRounds.Interceptor interceptor) {
     cutInterceptor = interceptor;
@@ -336,7 +342,7 @@ public final class ClusterNode {
         new RunningNode.Wrappers(
             (rpc, loop) -> rpcWrapper.apply(frames.client(rpc, loop, process), loop),
             (server, loop) ->
-                new CutRounds(serverWrapper.apply(frames.server(server, loop, process)), this),
+                new CutRounds(new RelaySwitch(serverWrapper.apply(frames.server(server, loop, process)), () -> isRelaying), this),
             wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     ControllerRole controller =

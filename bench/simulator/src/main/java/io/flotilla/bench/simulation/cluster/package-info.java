@@ -9,6 +9,7 @@
  * ReplicaObserver, ReplicaViews        show the replicas to the judges
  * TappedWire, MoveTap, InterceptedRpc  observe what a node or a client sends
  * CutRounds                            intercepts the rounds of cuts, and checks their limits
+ * RelaySwitch                          turns the detours through a node off
  * FramedBatches                        runs the batch streams as frames
  * Liveness                             waits until the cluster has recovered
  * </pre>

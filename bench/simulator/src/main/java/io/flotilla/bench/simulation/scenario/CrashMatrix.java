@@ -135,6 +135,7 @@ final class CrashMatrix implements Scenario {
   }
 
   private static void part(Scene scene, int side, int other) {
+    scene.forbidDetours();
     scene.simulation().network().partition(nodes(scene, side), nodes(scene, other));
   }
 

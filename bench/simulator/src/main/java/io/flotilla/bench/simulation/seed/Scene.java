@@ -127,6 +127,11 @@ public final class Scene {
         .toList();
   }
 
+  /** Lets a partition separate two sides although a third node reaches both. */
+  public void forbidDetours() {
+    cluster.nodes().forEach(ClusterNode::stopRelaying);
+  }
+
   /** Starts the dead node {@code id}. */
   public void restart(int id) {
     cluster.nodes().get(id - 1).restart();

@@ -120,7 +120,9 @@ final class CutTest {
       FlotillaException failure = cuts.failureWithin(millis);
       assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
       assertThat(failure)
-          .hasMessage("no cut before the deadline: group 4 has no leader that answers");
+          .hasMessageStartingWith(
+              "no cut before the deadline: group 4 has no leader that answers; the coordinator gets"
+                  + " no answer from nodes ");
     }
     repeat(client::cut);
     scene.await(20 * MILLI, client.put(A, bytes("value")));
@@ -132,7 +134,7 @@ final class CutTest {
     scene.nodes(1, 2).forEach(node -> node.crash(false));
     scene.pass(3 * SECOND);
     assertThat(cuts.failureWithin(2_000))
-        .hasMessageEndingWith("group 1 has no leader that answers");
+        .hasMessageContaining("group 1 has no leader that answers node ");
   }
 
   @Test

@@ -105,6 +105,7 @@ final class LostControllerTest {
   void decisionReceivedByOnlyOneGroupIsKept(int cutOff) {
     for (boolean isCancelled : List.of(false, true)) {
       begin(cutOff);
+      scene.forbidDetours();
       scene.await(scene.operator().admin().transferLeader(4, 4));
       scene.await(scene.operator().admin().transferLeader(5, 7));
       scene.load();

@@ -146,6 +146,7 @@ final class PlacementTest {
     cluster.enable(3);
     cluster.awaitBalance();
     Scene scene = cluster.scene;
+    scene.forbidDetours();
     scene.simulation().network().partition(scene.nodes(1, 3), scene.nodes(6, 6));
 
     cluster.requireNoMoveFor(2 * REPLACE_AFTER);

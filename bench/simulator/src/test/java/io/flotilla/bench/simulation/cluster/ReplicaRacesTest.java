@@ -26,6 +26,7 @@ final class ReplicaRacesTest {
   void delayedRequestDoesNotAddRemovedReplicaAgain() {
     scene.begin();
     replace(6, ELSEWHERE);
+    scene.forbidDetours();
     List<SimNode> controllers = scene.nodes(1, 3);
     scene.simulation().network().partition(controllers, scene.nodes(ELSEWHERE, ELSEWHERE));
     replace(ELSEWHERE, 6);

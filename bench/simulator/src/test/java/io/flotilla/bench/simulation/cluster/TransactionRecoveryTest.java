@@ -153,6 +153,7 @@ final class TransactionRecoveryTest {
 
   @Test
   void aDecisionFindsAMovedLockAfterALostPoll() {
+    scene.forbidDetours();
     scene.await(world.client.admin().transferLeader(RIGHT, 5));
     scene
         .nodes(1, 3)
