@@ -1,11 +1,11 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;

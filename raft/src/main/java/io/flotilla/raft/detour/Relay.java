@@ -2,7 +2,6 @@ package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.rpc.Call;
 import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Replies;
@@ -10,6 +9,7 @@ import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcServer;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.RelayRequest;
 import java.util.Optional;
 import java.util.SortedSet;

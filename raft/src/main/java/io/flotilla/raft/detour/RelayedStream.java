@@ -2,10 +2,10 @@ package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.internal.v1.RelayRequest;
 import java.util.ArrayDeque;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcReply;
+import io.flotilla.base.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -135,7 +135,9 @@ final class Route {
     return List.copyOf(chosen);
   }
 
-  /** The streams end, because a dead one would stay silent for long, and a relayed one costs more. */
+  /**
+   * The streams end, because a dead one would stay silent for long, and a relayed one costs more.
+   */
   private void change(Optional<String> next) {
     if (!next.equals(relay)) {
       relay = next;

@@ -1,10 +1,10 @@
 package io.flotilla.raft.detour;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
+import io.flotilla.base.runtime.EventLoop;
 import java.util.Optional;
 
 /** A stream that tells its route what it hears, and that the route can end. Used on the loop. */

@@ -1,6 +1,7 @@
 /**
  * Carries a node's calls and streams around a dead link, by way of a third node. The code above
- * sees an ordinary {@code Rpc}. Raft's frames take no detour, because a group needs only a majority.
+ * sees an ordinary {@code Rpc}. Raft's frames take no detour, because a group needs only a
+ * majority.
  *
  * <pre>
  * Detours          the node's Rpc; sends each call along the route to its address

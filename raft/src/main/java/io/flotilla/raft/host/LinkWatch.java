@@ -1,6 +1,9 @@
 package io.flotilla.raft.host;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.base.FeatureLevel;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.LinksResponse;
 import io.flotilla.raft.transport.LinkObserver;
@@ -9,9 +12,6 @@ import io.flotilla.raft.transport.PeerLinks;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import com.google.protobuf.ByteString;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.base.rpc.RpcReply;
 import java.util.TreeSet;
 
 /**
@@ -117,7 +117,12 @@ final class LinkWatch implements LinkObserver {
             found ->
                 seams
                     .rpc()
-                    .ask(found.client(), PeerDiscovery.HELLO, ByteString.EMPTY, timeoutNanos, reply));
+                    .ask(
+                        found.client(),
+                        PeerDiscovery.HELLO,
+                        ByteString.EMPTY,
+                        timeoutNanos,
+                        reply));
   }
 
   private void report(int peer, LinkHealth link) {

@@ -6,6 +6,8 @@ import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.internal.v1.HelloResponse;
 import io.flotilla.raft.GroupId;
+import io.flotilla.raft.detour.Detours;
+import io.flotilla.raft.detour.Relay;
 import io.flotilla.raft.directory.Ballast;
 import io.flotilla.raft.directory.BootFile;
 import io.flotilla.raft.directory.DirectoryWatch;
@@ -23,11 +25,9 @@ import io.flotilla.raft.wal.WalRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import io.flotilla.raft.detour.Detours;
-import io.flotilla.raft.detour.Relay;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Supplier;
-import java.util.Optional;
 
 /**
  * One node: seams, configuration and roles put together. The same class is a server process and a

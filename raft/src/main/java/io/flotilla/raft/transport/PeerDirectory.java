@@ -2,13 +2,13 @@ package io.flotilla.raft.transport;
 
 import io.flotilla.base.shard.NodeAddress;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Collections;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import java.util.TreeMap;
 
 /**
  * The known nodes and their addresses. A node's own announcement takes precedence over addresses

@@ -8,9 +8,9 @@ import io.flotilla.shardctrler.state.CtrlCommand.Assign;
 import io.flotilla.shardctrler.state.CtrlCommand.Replace;
 import io.flotilla.v1.MoveRequest;
 import io.flotilla.v1.ReplaceRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 

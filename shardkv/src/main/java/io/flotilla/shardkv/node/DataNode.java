@@ -107,7 +107,8 @@ public final class DataNode {
     this.watches =
         new WatchService(
             clientSeams, seams.meter(), operations, watch, historyBytes, disk, groups::isOpening);
-    KvService kv = new KvService(seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
+    KvService kv =
+        new KvService(seams.loop(), seams.rpc(), operations, scans, node.host()::cutOffPeers);
     kv.bind(seams.server());
     Rpc local = kv.withoutSocketTo(node.config().clientAddress());
     this.localClients =

@@ -25,10 +25,10 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.Refusal;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The entry point for client calls: batched streams for groups led by this node, and unary calls
@@ -61,7 +61,12 @@ public final class KvService {
    * @param scans merges plain scans over the cluster, and coordinates plain transactions
    * @param cutOffPeers the nodes that run, but exchange no messages of Raft with this one
    */
-  public KvService(EventLoop loop, Rpc rpc, Operations operations, FlotillaClient scans, Supplier<Set<Integer>> cutOffPeers) {
+  public KvService(
+      EventLoop loop,
+      Rpc rpc,
+      Operations operations,
+      FlotillaClient scans,
+      Supplier<Set<Integer>> cutOffPeers) {
     this.cutOffPeers = cutOffPeers;
     this.loop = loop;
     this.rpc = rpc;

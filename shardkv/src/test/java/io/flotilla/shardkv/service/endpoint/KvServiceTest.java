@@ -40,9 +40,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Unary and batched calls to a node, over the wire. */
@@ -66,7 +66,8 @@ class KvServiceTest {
 
   @BeforeEach
   void serve() {
-    new KvService(loop, own, operations, scans, Set::of).bind(simulation.network().server(node, ADDRESS));
+    new KvService(loop, own, operations, scans, Set::of)
+        .bind(simulation.network().server(node, ADDRESS));
     operations.opened(group.open());
     group.apply(new KvCommand.BeginImport(List.of(group.stamp(1, 0, 1)), 0));
     group.apply(new KvCommand.Activate(List.of(group.stamp(1, 0, 1))));

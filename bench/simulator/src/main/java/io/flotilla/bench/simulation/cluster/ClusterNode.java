@@ -342,7 +342,11 @@ public final class ClusterNode {
         new RunningNode.Wrappers(
             (rpc, loop) -> rpcWrapper.apply(frames.client(rpc, loop, process), loop),
             (server, loop) ->
-                new CutRounds(new RelaySwitch(serverWrapper.apply(frames.server(server, loop, process)), () -> isRelaying), this),
+                new CutRounds(
+                    new RelaySwitch(
+                        serverWrapper.apply(frames.server(server, loop, process)),
+                        () -> isRelaying),
+                    this),
             wire -> new TappedWire(wire, item -> tap.sent(this, item)));
     Seams seams = RunningNode.seams(simulation, process, listening, wrappers, simulation.meter());
     ControllerRole controller =

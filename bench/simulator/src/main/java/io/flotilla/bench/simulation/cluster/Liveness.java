@@ -8,9 +8,12 @@ import io.flotilla.bench.simulation.judge.ObservedReplica;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.raft.GroupId;
 import io.flotilla.raft.Membership;
+import io.flotilla.raft.RaftConfig;
 import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.rules.Phase;
 import io.flotilla.shardkv.rules.ShardState;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -22,8 +25,25 @@ import java.util.TreeMap;
  * leader, every shard is served, all moves finish, and only its owner holds a shard.
  */
 public final class Liveness {
+  /**
+   * docs/understand/raft.md: "A group that has a majority has a leader within five of the longest
+   * election timeouts, and serves its shards within ten."
+   */
+  public static final int SERVED_TIMEOUTS = 10;
+
+  /** The same sentence grants it. */
   private static final int LEADER_TIMEOUTS = 5;
-  private static final int SERVED_TIMEOUTS = 10;
+
+  /** docs/run/disks.md: "A node measures its free space at least once a second". */
+  private static final long MEASURE_NANOS = 1_000_000_000L;
+
+  /** docs/run/disks.md: "its groups act on that within three heartbeats". */
+  private static final int REPORT_HEARTBEATS = 3;
+
+  /**
+   * docs/use/transactions.md: "After 1 s, or up to 8 s in retries, the leader of a lock asks the
+   * home". The judge grants less, because the last calls have ended seconds before it asks.
+   */
   private static final long TRANSACTIONS_NANOS_MAX = 5_000_000_000L;
 
   private final SimCluster cluster;
@@ -43,6 +63,29 @@ public final class Liveness {
     within(LEADER_TIMEOUTS * timeout, () -> withoutLeader(true));
     served.clear();
     within((SERVED_TIMEOUTS - LEADER_TIMEOUTS) * timeout, this::unserved);
+  }
+
+  /** Runs until the nodes have seen the space that has just returned to their disks. */
+  public void awaitSpace() {
+    RaftConfig raft = cluster.config().raft();
+    cluster.simulation().runFor(MEASURE_NANOS + REPORT_HEARTBEATS * raft.heartbeatNanos());
+    // A measurement needs the read loop, whose last stall may outlast the repair.
+    within(SERVED_TIMEOUTS * raft.electionMaxNanos(), this::shortage);
+  }
+
+  private Optional<Problem> shortage() {
+    for (ClusterNode node : cluster.nodes()) {
+      for (OpenGroup group : node.operations().map(Operations::groups).orElse(List.of())) {
+        Optional<String> shortage =
+            group.isLedHere()
+                ? node.host().orElseThrow().space().shortage(group.raft())
+                : Optional.empty();
+        if (shortage.isPresent()) {
+          return Problem.of("writes are still refused", shortage.get());
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Runs until the cluster has settled, at most for {@code nanosMax}. */

@@ -74,6 +74,8 @@ public enum FaultKind {
   TORN_SECTORS(false),
   /** The run ends with a {@link StarvedMajority}. */
   STARVED_MAJORITY(false),
+  /** The run ends with a {@link LastingFault}. */
+  LASTING_FAULT(false),
   /** Shards and replicas move, and groups join and leave. */
   MOVES(false);
 

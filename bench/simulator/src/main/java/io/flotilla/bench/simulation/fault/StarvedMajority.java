@@ -3,9 +3,9 @@ package io.flotilla.bench.simulation.fault;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.GroupMembers;
-import io.flotilla.base.shard.KeySlot;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.bench.simulation.cluster.ClusterNode;
+import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.sim.DiskTiming;
@@ -32,10 +32,11 @@ public final class StarvedMajority {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** As many as a healthy cluster gets from {@code Liveness}. */
-  private static final int ELECTION_TIMEOUTS = 10;
-
-  /** Two elections of two fsyncs, a first entry, a session block with its retries, and the put. */
+  /**
+   * Two elections, a first entry, a session block with its retries, and the put.
+   * docs/understand/raft.md: "An election needs two fsyncs in a row", and "slow disks, connections
+   * and processors add their delays" to the time until a group serves.
+   */
   private static final int SYNCS = 10;
 
   /** Each fsync may queue behind another one, and a log may sync twice for one batch. */
@@ -122,20 +123,18 @@ public final class StarvedMajority {
 
   private void requireService(ShardMap map) {
     long boundNanos =
-        ELECTION_TIMEOUTS * cluster.config().raft().electionMaxNanos()
+        Liveness.SERVED_TIMEOUTS * cluster.config().raft().electionMaxNanos()
             + 2 * connectNanos
             + SYNCS * commitNanos(syncNanos, stallNanos);
     FlotillaClient client = cluster.client("late client", Duration.ofNanos(boundNanos));
     TreeMap<Integer, CompletableFuture<Boolean>> calls = new TreeMap<>();
-    for (int shard = 0; shard < map.shardCount(); shard++) {
-      ByteString key = keyOf(shard, map.shardCount());
-      calls.computeIfAbsent(
-          map.shard(shard).owner(),
-          gid ->
-              client
-                  .put(key, key)
-                  .thenCompose(done -> client.get(key))
-                  .handle((found, failure) -> failure == null && found.isPresent()));
+    for (ByteString key : Demands.keyOfEachGroup(map, "starved-")) {
+      calls.put(
+          map.shard(map.shardOf(key)).owner(),
+          client
+              .put(key, key)
+              .thenCompose(done -> client.get(key))
+              .handle((found, failure) -> failure == null && found.isPresent()));
     }
     simulation.runUntil(
         () -> calls.values().stream().allMatch(CompletableFuture::isDone), boundNanos);
@@ -163,14 +162,5 @@ public final class StarvedMajority {
         stallNanos / MILLI,
         syncNanos / MILLI,
         connectNanos / MILLI);
-  }
-
-  private static ByteString keyOf(int shard, int shards) {
-    for (int number = 0; ; number++) {
-      ByteString key = ByteString.copyFromUtf8("starved-" + number);
-      if (KeySlot.shard(key, shards) == shard) {
-        return key;
-      }
-    }
   }
 }

@@ -7,6 +7,8 @@
  * └ LinkFaults, DiskFaults, BitFlips  broken links, failing disks, flipped bits
  * MoveStepTrigger, MoveStep           a fault at a chosen step of a move
  * StarvedMajority                     starves a majority, which must still serve
+ * LastingFault                        a dead link or node that is never repaired
+ * └ Demands                           what the cluster must get done beside it
  * Timeline                            the faults of a run and what followed, as text
  * </pre>
  */

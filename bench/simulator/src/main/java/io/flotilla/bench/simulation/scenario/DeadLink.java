@@ -1,11 +1,16 @@
 package io.flotilla.bench.simulation.scenario;
 
+import io.flotilla.bench.simulation.fault.Demands;
 import io.flotilla.bench.simulation.seed.Scenario;
 import io.flotilla.bench.simulation.seed.Scene;
 import java.util.List;
 
-/** An idle cluster shows the operator a link that is down, and only while it is. */
+/**
+ * An idle cluster shows the operator a link that is down, and only while it is. Then a link between
+ * nodes that share no group dies, and everything must go on.
+ */
 final class DeadLink implements Scenario {
+  /** docs/run/monitoring.md: "After 6 unanswered pings, the link counts as down". */
   private static final long NOTICED_NANOS = 7_000_000_000L;
 
   @Override
@@ -28,6 +33,10 @@ final class DeadLink implements Scenario {
     scene.simulation().network().heal();
     scene.pass(NOTICED_NANOS);
     requireDown(scene, List.of());
+
+    Demands demands = new Demands(scene.cluster(), scene.truth(), "progress", true);
+    scene.simulation().network().partition(scene.nodes(1, 1), scene.nodes(6, 6));
+    demands.require();
   }
 
   private static void requireDown(Scene scene, List<String> expected) {

@@ -9,6 +9,7 @@ import io.flotilla.bench.simulation.cluster.MoveTap;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.fault.FaultKind;
+import io.flotilla.bench.simulation.fault.LastingFault;
 import io.flotilla.bench.simulation.fault.Nemesis;
 import io.flotilla.bench.simulation.fault.StarvedMajority;
 import io.flotilla.bench.simulation.fault.Timeline;
@@ -51,14 +52,26 @@ public final class SeedRun {
   /** The maximum number of outstanding operations. */
   static final int CLIENTS = MACHINES * CLIENTS_EACH;
 
-  /** One in this many seeds ends with a {@link StarvedMajority}. */
-  private static final int STARVED_EVERY = 4;
+  /**
+   * Of so many seeds, one ends with a {@link StarvedMajority} and one with a {@link LastingFault}.
+   */
+  private static final int ENDINGS = 4;
 
   private static final long OPERATIONS_MIN = 680;
   private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
   private static final int COLD_KEYS_PER_STYLE = 14;
   private static final long BOOTSTRAP_NANOS_MAX = 10 * SECOND;
+
+  /**
+   * docs/use/clients.md: "A call is retried until its deadline, which is 10 s by default". This
+   * covers six such calls in a row, because the load goes on until it has made enough.
+   */
   private static final long LOAD_NANOS_MAX = 60 * SECOND;
+
+  /**
+   * docs/ARCHITECTURE.md: a copy "is always allowed one piece in 20 ms". This is the time of 1,500
+   * pieces. The manual promises no time for a move as a whole.
+   */
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
   /** Longer than a leader needs to remove the keys that are due. */
@@ -171,12 +184,21 @@ public final class SeedRun {
     recover();
     judge();
     compareReplicas();
-    if (simulation.seed() % STARVED_EVERY == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
-      // A delayed request may have begun another change, during which a group may need every node.
-      run.liveness.await(HEAL_NANOS_MAX);
-      nemesis.stopRestarting();
+    long ending = simulation.seed() % ENDINGS;
+    if (ending == 0 && exclusions.has(FaultKind.STARVED_MAJORITY)) {
+      settleForGood();
       new StarvedMajority(cluster).judge(truth.controller().orElseThrow().map());
+    } else if (ending == 2 && exclusions.has(FaultKind.LASTING_FAULT)) {
+      settleForGood();
+      boolean areClocksRight = !activities.containsKey(Feature.WRONG_CLOCK);
+      run.reached(LastingFault.judge(cluster, truth, areClocksRight).label(), 1);
     }
+  }
+
+  /** A delayed request may have begun another change, during which a group may need every node. */
+  private void settleForGood() {
+    run.liveness.await(HEAL_NANOS_MAX);
+    nemesis.stopRestarting();
   }
 
   private void prepare() {
@@ -208,6 +230,9 @@ public final class SeedRun {
   private void recover() {
     workload.thinkFor(SECOND / 50);
     run.liveness.awaitService();
+    if (activities.containsKey(Feature.QUOTA)) {
+      run.liveness.awaitSpace();
+    }
     run.liveness.await(HEAL_NANOS_MAX);
     Check.that(
         simulation.runUntil(() -> workload.isDone() && run.load.isDone(), LOAD_NANOS_MAX),
@@ -236,6 +261,9 @@ public final class SeedRun {
   private Map<String, Long> reached() {
     Map<String, Long> reached = new TreeMap<>(run.reached());
     coverage.counts().forEach((place, count) -> reached.put(place.label(), count));
+    for (LastingFault.Kind kind : LastingFault.Kind.values()) {
+      reached.putIfAbsent(kind.label(), 0L);
+    }
     activities.keySet().forEach(feature -> reached.put(feature.seedsLabel(), 1L));
     return reached;
   }
