@@ -97,7 +97,10 @@ final class OldLevel implements Activity {
     }
     for (Exchange call : run.load.history()) {
       Check.that(
-          !Ranges.needsFourthLevel(call) || !call.isAnswered() || call.end().millis() >= millis,
+          level >= FeatureLevel.FOURTH
+              || !Ranges.needsFourthLevel(call)
+              || !call.isAnswered()
+              || call.end().millis() >= millis,
           "feature levels: an old node could not apply %s",
           call);
     }
