@@ -336,6 +336,14 @@ public final class FlotillaClient implements KeyValueStore {
         Feed::close);
   }
 
+  /** A feed for a copy of the cluster, which began with the keys of locks and must see them go. */
+  @Internal
+  public CompletableFuture<Feed> feedWithLockKeys(FeedSpec spec) {
+    long deadlineNanos = options.deadlineNanos();
+    return BufferedFeed.openWithLockKeys(
+        core.watchers, () -> core.cuts.take(deadlineNanos), spec, deadlineNanos);
+  }
+
   /** The controller's operations. */
   public AdminClient admin() {
     return core.admin;

@@ -331,7 +331,7 @@ public interface KeyValueStore extends AutoCloseable {
     return new RangeDelete(this, new CompletableFuture<>()).start(range);
   }
 
-  /** Removes every key of the store, in the way of {@link #deleteRange}. */
+  /** Removes every key but those of locks, in the way of {@link #deleteRange}. */
   default CompletableFuture<Long> deleteEverything() {
     return new RangeDelete(this, new CompletableFuture<>()).startEverything();
   }

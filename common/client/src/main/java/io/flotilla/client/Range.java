@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Selects the keys of a scan or a count. Immutable. The prefix and both bounds apply together.
+ * Selects the keys of a scan or a count. Immutable. The prefix and both bounds apply together. The
+ * keys of locks are left out, unless the prefix reaches into them.
  *
  * <pre>{@code store.scan(Range.prefix("score/").reverse().first(10))}</pre>
  *

@@ -131,7 +131,7 @@ final class FakeFeed implements Feed {
           IntStream.range(0, positions.length)
               .boxed()
               .flatMap(shard -> rows.changesAfter(shard, positions[shard]).stream())
-              .filter(event -> event.getKey().startsWith(spec.prefix()))
+              .filter(event -> FakeRows.shows(spec.prefix(), event.getKey()))
               .map(FeedChange::of)
               .toList();
       positions = rows.positions();

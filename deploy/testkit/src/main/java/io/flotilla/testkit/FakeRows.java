@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.WatchToken;
@@ -76,9 +77,15 @@ final class FakeRows {
   List<KeyValue> within(ByteString prefix, ByteString from, ByteString to) {
     return rows.tailMap(prefix).values().stream()
         .takeWhile(row -> row.getKey().startsWith(prefix))
+        .filter(row -> shows(prefix, row.getKey()))
         .filter(row -> KeyOrder.compare(row.getKey(), from) >= 0)
         .filter(row -> to.isEmpty() || KeyOrder.compare(row.getKey(), to) < 0)
         .toList();
+  }
+
+  /** Whether a call on the keys with {@code prefix} has {@code key}. */
+  static boolean shows(ByteString prefix, ByteString key) {
+    return key.startsWith(prefix) && (!LockKeys.is(key) || LockKeys.areAskedFor(prefix));
   }
 
   /** Stores a value that does not expire, and returns its version. */

@@ -63,7 +63,9 @@ final class FakeScans {
   }
 
   private static boolean selects(ScanRequest scan, ByteString key) {
-    return key.startsWith(scan.getPrefix())
+    return (scan.getWithLockKeys()
+            ? key.startsWith(scan.getPrefix())
+            : FakeRows.shows(scan.getPrefix(), key))
         && KeyOrder.compare(key, scan.getFrom()) >= 0
         && (scan.getTo().isEmpty() || KeyOrder.compare(key, scan.getTo()) < 0);
   }

@@ -96,7 +96,7 @@ final class FakeWatch implements Watch {
       for (KeyEvent event : rows.changesAfter(firstShard + i, positions[i])) {
         positions[i] = event.getVersion();
         if (spec.isPrefix()
-            ? event.getKey().startsWith(spec.key())
+            ? FakeRows.shows(spec.key(), event.getKey())
             : event.getKey().equals(spec.key())) {
           changes.add(change(event, rows.token(firstShard, positions)));
         }

@@ -10,12 +10,14 @@ import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
 import io.flotilla.client.feed.FeedSpec;
+import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
 import java.time.Duration;
@@ -86,6 +88,34 @@ interface CoordinationContract {
     assertThat(bob.join().token()).isGreaterThan(token);
     assertThat(store().transact(Transaction.when(bob.join().fence())).join().succeeded()).isTrue();
     bob.join().close();
+  }
+
+  @Test
+  default void callsOnARangeLeaveOutTheKeyOfALockUnlessTheyAskForIt() {
+    String prefix = "{beside}/";
+    Range range = Range.prefix(prefix);
+    ByteString ada = copyFromUtf8(prefix + "ada");
+    try (Watch watch = store().watch(WatchSpec.prefix(prefix)).join();
+        HeldLock lock = store().coordination().lock(prefix + "ada").join()) {
+      store().put(ada, ada).join();
+      assertThat(watch.next().join()).extracting(KeyChange::key).containsExactly(ada);
+      ScanPage page = store().scan(range).join();
+      assertThat(page.rows()).extracting(ScanPage.Row::key).containsExactly(ada);
+      assertThat(store().count(range).join()).isOne();
+      Transaction unchanged = Transaction.when(Transaction.unchanged(range, page));
+      assertThat(store().transact(unchanged).join().succeeded()).isTrue();
+      Transaction writing = unchanged.then(Transaction.put(ada, ada));
+      assertThat(store().transact(writing).join().succeeded()).isTrue();
+
+      assertThat(store().deleteRange(range).join()).isOne();
+      assertThat(store().coordination().tryLock(prefix + "ada", Duration.ZERO).join()).isEmpty();
+      Range all = new Range(range.request().toBuilder().setWithLockKeys(true).build());
+      assertThat(store().count(all).join()).isOne();
+      Range asking = Range.prefix(prefix + "ada/{lock");
+      assertThat(store().count(asking).join()).isOne();
+      assertThat(store().deleteRange(asking).join()).isOne();
+      assertThat(lock.lost().join().code()).isEqualTo(Code.LEASE_EXPIRED);
+    }
   }
 
   @Test

@@ -38,6 +38,7 @@ public final class KvCommandCodec {
   private static final byte SETTLE = 42;
   private static final byte DECIDE_ONCE = 43;
   private static final byte DELETE_RANGE = 45;
+  private static final byte DELETE_RANGE_WITHOUT_LOCK_KEYS = 46;
   private static final byte RESERVED = 50;
 
   /** Version and tag. */
@@ -61,7 +62,9 @@ public final class KvCommandCodec {
     } else if (command instanceof KvCommand.Prepare prepare) {
       return tagged(PREPARE, TransactionWriter.encode(prepare));
     } else if (command instanceof KvCommand.DeleteRange step) {
-      return tagged(DELETE_RANGE, TransactionWriter.encode(step));
+      return tagged(
+          step.range().omitsLockKeys() ? DELETE_RANGE_WITHOUT_LOCK_KEYS : DELETE_RANGE,
+          TransactionWriter.encode(step));
     } else if (command instanceof KvCommand.Settle settle) {
       return tagged(SETTLE, TransactionWriter.encode(settle));
     } else if (command instanceof KvCommand.Reserved step) {
@@ -108,11 +111,15 @@ public final class KvCommandCodec {
     boolean isOfTransaction = tag >= PREPARE && tag <= DECIDE_ONCE;
     return bytes.byteAt(0) == VERSION
         && (ChangeCodec.hasTag(tag)
-            || tag == DELETE_RANGE
+            || isOfRangeDelete(tag)
             || isOfTransaction
             || tag == RESERVED
             || isOfGroup
             || ExpiryCodec.hasTag(tag));
+  }
+
+  private static boolean isOfRangeDelete(byte tag) {
+    return tag == DELETE_RANGE || tag == DELETE_RANGE_WITHOUT_LOCK_KEYS;
   }
 
   /** Decodes a command; empty if the bytes are malformed. */
@@ -140,7 +147,8 @@ public final class KvCommandCodec {
         case PREPARE -> TransactionReader.prepare(body).map(KvCommand.class::cast);
         case DECIDE, DECIDE_ONCE ->
             TransactionReader.decide(body, tag == DECIDE_ONCE).map(KvCommand.class::cast);
-        case DELETE_RANGE -> TransactionReader.deleteRange(body).map(KvCommand.class::cast);
+        case DELETE_RANGE, DELETE_RANGE_WITHOUT_LOCK_KEYS ->
+            TransactionReader.deleteRange(body, tag != DELETE_RANGE).map(KvCommand.class::cast);
         case SETTLE -> TransactionReader.settle(body).map(KvCommand.class::cast);
         case RESERVED -> ReservedCodec.command(Operation.parseFrom(body));
         case DIGEST -> {
@@ -168,7 +176,7 @@ public final class KvCommandCodec {
         || bytes.byteAt(1) < CONTROL
         || ChangeCodec.hasTag(bytes.byteAt(1))
         || bytes.byteAt(1) == RESERVED
-        || bytes.byteAt(1) == DELETE_RANGE
+        || isOfRangeDelete(bytes.byteAt(1))
         || bytes.byteAt(1) == PREPARE
         || bytes.byteAt(1) == DECIDE
         || bytes.byteAt(1) == DECIDE_ONCE) {

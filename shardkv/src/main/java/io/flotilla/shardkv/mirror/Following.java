@@ -75,7 +75,7 @@ final class Following {
   CompletableFuture<Void> follow() {
     FeedSpec spec =
         FeedSpec.all().from(WatchToken.parse(state().getToken())).every(setting.interval());
-    return Primary.ask(setting.primary().feed(spec))
+    return Primary.ask(setting.primary().feedWithLockKeys(spec))
         .thenCompose(
             feed -> {
               if (!feed.isDurable()) {

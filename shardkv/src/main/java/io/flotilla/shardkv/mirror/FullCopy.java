@@ -76,7 +76,10 @@ final class FullCopy {
   }
 
   private ScanRequest.Builder page() {
-    return ScanRequest.newBuilder().setAfter(after).setLimit(KeyLimits.SCAN_ROWS_MAX);
+    return ScanRequest.newBuilder()
+        .setAfter(after)
+        .setLimit(KeyLimits.SCAN_ROWS_MAX)
+        .setWithLockKeys(true);
   }
 
   private boolean passed(ScanResponse page) {

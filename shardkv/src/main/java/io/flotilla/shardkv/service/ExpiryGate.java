@@ -173,14 +173,13 @@ final class ExpiryGate {
   }
 
   /** Whether a new lock would hold back a key or lease that only other locks keep alive. */
-  private static boolean holdsBackAgain(OpenGroup group, Operation request, Now now)
-      throws StoreDamage {
+  private boolean holdsBackAgain(OpenGroup group, Operation request, Now now) throws StoreDamage {
     int shard = request.getShard();
     LockIndex locks = group.machine().transactions().index();
     if (locks.isEmpty() || group.machine().shard(shard).tally().time().nextDue() > now.earliest()) {
       return false;
     }
-    KvCommand.Prepare prepare = TransactionIntake.prepare(request, now);
+    KvCommand.Prepare prepare = TransactionIntake.prepare(request, now, level.getAsInt());
     if (locks.get(prepare.lock()).isPresent()) {
       return false;
     }
@@ -312,7 +311,7 @@ final class ExpiryGate {
         deadlines.addKey(shard, key);
       }
     }
-    deadlines.addRanges(TransactionIntake.part(operation.request(), Now.UNKNOWN));
+    deadlines.addRanges(TransactionIntake.part(operation.request(), Now.UNKNOWN, level.getAsInt()));
     return deadlines.isEmpty() || isCurrent(group, operation, deadlines);
   }
 

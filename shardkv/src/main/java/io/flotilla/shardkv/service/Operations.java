@@ -73,8 +73,8 @@ public final class Operations {
     this.expiry = new ExpiryGate(loop, time, level, meter, this::admit);
     this.locks = new LockQueues(loop, meter, this::admit, expiry);
     this.lockedReads = new LockedReads(loop, meter);
-    this.reads = new Reads(loop, gate, expiry, traffic, lockedReads);
-    this.writes = new Writes(loop, expiry, this::admit, locks, shortages, meter);
+    this.reads = new Reads(loop, gate, expiry, traffic, lockedReads, level);
+    this.writes = new Writes(loop, expiry, this::admit, locks, shortages, meter, level);
   }
 
   /** A replica was opened here. */

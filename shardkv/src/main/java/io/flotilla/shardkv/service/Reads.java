@@ -21,6 +21,7 @@ import io.flotilla.v1.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /** Serves gets and scans from the local replicas, at each consistency level. Owned by the loop. */
 final class Reads {
@@ -30,14 +31,22 @@ final class Reads {
   private final Traffic traffic;
   private final Scans scans;
   private final LockedReads locked;
+  private final IntSupplier level;
 
-  Reads(EventLoop loop, ShardGate gate, ExpiryGate expiry, Traffic traffic, LockedReads locked) {
+  Reads(
+      EventLoop loop,
+      ShardGate gate,
+      ExpiryGate expiry,
+      Traffic traffic,
+      LockedReads locked,
+      IntSupplier level) {
+    this.level = level;
     this.locked = locked;
     this.loop = loop;
     this.gate = gate;
     this.expiry = expiry;
     this.traffic = traffic;
-    this.scans = new Scans(loop, traffic);
+    this.scans = new Scans(loop, traffic, level);
   }
 
   /**
@@ -165,12 +174,12 @@ final class Reads {
             readByIndex(group, operation);
           }
         };
-    List<Lock> writers = rows.index().writing(Scans.query(operation.request().getScan()).range());
+    List<Lock> writers = rows.index().writing(scans.query(operation.request().getScan()).range());
     locked.await(group, writers, operation, () -> scans.read(group, operation, answer));
   }
 
   private void look(OpenGroup group, PendingOperation operation) {
-    Part part = TransactionIntake.part(operation.request(), Now.UNKNOWN);
+    Part part = TransactionIntake.part(operation.request(), Now.UNKNOWN, level.getAsInt());
     LockIndex locks = group.machine().transactions().index();
     List<Lock> writers =
         part.claims().stream().flatMap(claim -> locks.blocking(claim).stream()).toList();

@@ -13,6 +13,7 @@ import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.v1.Outcome;
 import io.flotilla.v1.ScanRequest;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * Reads scan pages for local groups, a few at a time, and skips cancelled ones. Owned by the loop.
@@ -33,10 +34,12 @@ public final class Scans {
 
   private final EventLoop loop;
   private final Traffic traffic;
+  private final IntSupplier level;
   private final Pace pace = new Pace(SHARED_BYTES_PER_SECOND);
   private final TaskLimiter limiter;
 
-  public Scans(EventLoop loop, Traffic traffic) {
+  public Scans(EventLoop loop, Traffic traffic, IntSupplier level) {
+    this.level = level;
     this.traffic = traffic;
     this.loop = loop;
     this.limiter = new TaskLimiter(loop, RUNNING_MAX, WAITING_MAX);
@@ -97,14 +100,15 @@ public final class Scans {
   }
 
   /** What a valid scan asks of the rows. */
-  public static PageQuery query(ScanRequest scan) {
-    KeyRange range = KeyRange.ofPrefix(scan.getPrefix()).atOrAfter(scan.getFrom());
+  public PageQuery query(ScanRequest scan) {
+    KeyRange range = KeyRange.of(scan.getPrefix(), scan.getFrom(), scan.getTo(), level.getAsInt());
+    if (scan.getWithLockKeys()) {
+      range = range.omittingLockKeys(false);
+    }
     if (!scan.getAfter().isEmpty()) {
       range = scan.getReverse() ? range.below(scan.getAfter()) : range.after(scan.getAfter());
     }
-    if (!scan.getTo().isEmpty()) {
-      range = range.below(scan.getTo());
-    }
+
     long valueBytes =
         scan.hasValueBytes() ? Integer.toUnsignedLong(scan.getValueBytes()) : Long.MAX_VALUE;
     long bytes =

@@ -23,6 +23,7 @@ import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
 
 /** Proposes admitted writes to their group and answers them once applied. Owned by the loop. */
 final class Writes {
@@ -38,6 +39,7 @@ final class Writes {
   private final SpaceGate space;
   private final DoubleSupplier pressure;
   private final Meter meter;
+  private final IntSupplier level;
 
   Writes(
       EventLoop loop,
@@ -45,7 +47,9 @@ final class Writes {
       Admission admission,
       LockQueues locks,
       Shortages shortages,
-      Meter meter) {
+      Meter meter,
+      IntSupplier level) {
+    this.level = level;
     this.space = new SpaceGate(shortages, admission, meter);
     this.pressure = shortages.pressure();
     this.locks = locks;
@@ -158,15 +162,15 @@ final class Writes {
   private KvCommand command(PendingOperation operation, Now now) {
     Operation request = operation.request();
     if (request.hasDeleteRange()) {
-      return RangeSteps.command(request);
+      return RangeSteps.command(request, level.getAsInt());
     }
     if (request.hasDecide()) {
       KvCommand.Decide decide =
-          TransactionIntake.decide(request, LockQueues.mayWait(operation), now);
+          TransactionIntake.decide(request, LockQueues.mayWait(operation), now, level.getAsInt());
       return locks.mustYield(operation, decide.part()) ? decide.aborted() : decide;
     }
     return request.hasPrepare()
-        ? TransactionIntake.prepare(request, now)
+        ? TransactionIntake.prepare(request, now, level.getAsInt())
         : Intake.command(request, now);
   }
 

@@ -50,7 +50,7 @@ record FiledPage(List<FiledRow> rows, Optional<KeyRange> unread) {
       if (isEnough || keys >= KEYS_MAX || heldBytes >= HELD_BYTES_MAX) {
         return new FiledPage(rows, Optional.of(direction.rest(range, walk.key())));
       }
-      if (walk.row().isPresent()) {
+      if (walk.row().isPresent() && !range.omits(walk.key())) {
         StoredRow row = walk.row().get();
         rows.add(new FiledRow(walk.namespace(), walk.key(), row));
         bytes += query.bytesOf(walk.key(), row);

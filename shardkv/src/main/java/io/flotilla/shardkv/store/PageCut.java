@@ -35,9 +35,9 @@ final class PageCut {
     this.query = query;
   }
 
-  /** Adds a row; false if the page is full. Tombstones are skipped. */
+  /** Adds a row; false if the page is full. Tombstones and omitted keys are skipped. */
   boolean take(ByteString key, StoredRow row) {
-    if (row.row().isTombstone()) {
+    if (row.row().isTombstone() || query.range().omits(key)) {
       return true;
     }
     long more = query.bytesOf(key, row);

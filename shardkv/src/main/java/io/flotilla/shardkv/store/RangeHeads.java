@@ -123,6 +123,9 @@ final class RangeHeads {
     }
 
     private void resume(Search earlier) {
+      if (earlier.range.omitsLockKeys() != range.omitsLockKeys()) {
+        return;
+      }
       if (earlier.range.equals(range)
           || (!range.to().isEmpty() && earlier.range.isBelowEnd(range.to()))) {
         earlier.found.stream().filter(each -> range.isBelowEnd(each.key())).forEach(this::add);

@@ -22,6 +22,7 @@ import io.flotilla.shardkv.service.Operations;
 import io.flotilla.shardkv.service.Scans;
 import io.flotilla.shardkv.service.message.Answers;
 import io.flotilla.shardkv.service.message.Intake;
+import io.flotilla.shardkv.store.PageQuery;
 import io.flotilla.shardkv.store.row.StoreDamage;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -53,7 +54,7 @@ public final class PinService {
     this.loop = node.seams().loop();
     this.operations = operations;
     this.pins = pins;
-    this.reads = new Scans(loop, operations.traffic());
+    this.reads = new Scans(loop, operations.traffic(), operations::level);
   }
 
   /** Binds the methods. */
@@ -148,18 +149,22 @@ public final class PinService {
           reply.fail(ended(request.getView()));
           over.accept(PinResponse.getDefaultInstance());
         };
-    node.seams().fileLoop().execute(() -> look(group.get(), read, timeMillis, then, damaged));
+    PageQuery query = reads.query(read.getScan());
+    node.seams()
+        .fileLoop()
+        .execute(() -> look(group.get(), read, query, timeMillis, then, damaged));
   }
 
   /** Reads on the file loop, and continues on the main loop. */
   private void look(
       PinnedGroup group,
       Operation read,
+      PageQuery query,
       long timeMillis,
       Consumer<PinResponse> then,
       Consumer<StoreDamage> damaged) {
     try {
-      Outcome outcome = read.hasGet() ? get(group, read, timeMillis) : scan(group, read);
+      Outcome outcome = read.hasGet() ? get(group, read, timeMillis) : scan(group, read, query);
       PinResponse response = PinResponse.newBuilder().setOutcome(outcome.toByteString()).build();
       loop.execute(() -> then.accept(response));
     } catch (StoreDamage damage) {
@@ -178,10 +183,11 @@ public final class PinService {
     return read.getGet().getOmitValue() ? Answers.withoutValue(got.build()) : got.build();
   }
 
-  private static Outcome scan(PinnedGroup group, Operation read) throws StoreDamage {
+  private static Outcome scan(PinnedGroup group, Operation read, PageQuery query)
+      throws StoreDamage {
     ScanRequest scan = read.getScan();
     List<Integer> shards = scan.getShardsList().stream().distinct().toList();
-    return Answers.scanned(scan, group.page(shards, Scans.query(scan), read.getShardCount()));
+    return Answers.scanned(scan, group.page(shards, query, read.getShardCount()));
   }
 
   /** The view of a request. If it is empty, the call has been answered. */

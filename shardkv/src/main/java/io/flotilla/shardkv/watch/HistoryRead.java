@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.watch;
 
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.shardkv.history.StoredRun;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollResponse;
@@ -23,17 +24,20 @@ final class HistoryRead {
   private final Poll poll;
   private final WatchStats stats;
   private final byte[] key;
+  private final boolean omitsLockKeys;
   private final PollResponse.Builder response;
   private int bytes;
 
   /** The next change of the poll's shard number {@code index}. */
   private record Next(int index, long address) {}
 
-  HistoryRead(History history, Poll poll, WatchStats stats, PollResponse.Builder response) {
+  HistoryRead(
+      History history, Poll poll, int level, WatchStats stats, PollResponse.Builder response) {
     this.history = history;
     this.poll = poll;
     this.stats = stats;
     this.key = poll.request.getKey().toByteArray();
+    this.omitsLockKeys = poll.omitsLockKeys(level);
     this.response = response;
   }
 
@@ -142,8 +146,11 @@ final class HistoryRead {
   }
 
   private void add(KeyEvent event) {
+    // An omitted change has been copied too, so it counts towards the work of a response.
     bytes += event.getSerializedSize();
-    stats.changesSent++;
-    response.addChanges(event);
+    if (!omitsLockKeys || !LockKeys.is(event.getKey())) {
+      stats.changesSent++;
+      response.addChanges(event);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.shardkv.watch;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.watch.PollLinks;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.v1.PollRequest;
@@ -77,6 +78,13 @@ final class Poll {
             == counter / ShardState.Tally.CHANGES_OF_EPOCH;
     // SAFETY gap-without-the-key: an absent key may have come and gone in the gap
     return version > 0 && (isSameEpoch ? version <= positions[0] : version == positions[0]);
+  }
+
+  /** Whether the changes of locks' keys are left out at this feature level. */
+  boolean omitsLockKeys(int level) {
+    return request.getIsPrefix()
+        && !request.getWithLockKeys()
+        && LockKeys.areLeftOut(request.getKey(), level);
   }
 
   boolean mayWait() {

@@ -77,7 +77,7 @@ final class Polls {
     PollResponse.Builder response = responseFrom(replica);
     Optional<Topic> topic =
         replica.filter(here -> response.getIsLeader()).flatMap(here -> here.topic(poll));
-    HistoryRead read = new HistoryRead(history, poll, stats, response);
+    HistoryRead read = new HistoryRead(history, poll, operations.level(), stats, response);
     if (!poll.request.getIsPrefix() && topic.isPresent() && topic.get().lists(poll.positions[0])) {
       read.readListed(topic.get(), replica.orElseThrow().head(poll.shard(0)).orElseThrow());
     } else {
@@ -102,7 +102,7 @@ final class Polls {
   private PollResponse responseOf(Poll poll, List<StoredRun> runs) {
     Optional<WatchedReplica> replica = replicaOf(poll);
     PollResponse.Builder response = responseFrom(replica);
-    runs.forEach(new HistoryRead(history, poll, stats, response)::readRun);
+    runs.forEach(new HistoryRead(history, poll, operations.level(), stats, response)::readRun);
     for (int i = 0; i < poll.positions.length; i++) {
       describe(poll.shard(i), poll.positions[i], replica, response);
     }

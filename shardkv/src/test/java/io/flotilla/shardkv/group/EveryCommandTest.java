@@ -99,6 +99,8 @@ final class EveryCommandTest {
                   new KvCommand.Settle(STEPS),
                   new KvCommand.Reserved(SHARD, ID, 1, new ReservedStep.Release(7)),
                   new KvCommand.DeleteRange(SHARD, ID, KeyRange.ofPrefix(BYTES), 1, 2, true),
+                  new KvCommand.DeleteRange(
+                      SHARD, ID, new KeyRange(BYTES, BYTES, true), 1, 2, true),
                   new KvCommand.Reap(100, 1, List.of(SHARD)),
                   new KvCommand.ReapKey(100, SHARD, BYTES),
                   new KvCommand.Dated(

@@ -6,6 +6,7 @@ import static io.flotilla.shardkv.rules.TestGroup.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.shardkv.rules.Answer.Kind;
 import io.flotilla.shardkv.rules.txn.Branch;
 import io.flotilla.shardkv.rules.txn.Part;
@@ -57,6 +58,20 @@ final class RangeRulesTest {
   }
 
   @Test
+  void onlyTheCommandsOfTheFifthLevelPassOverTheKeyOfALock() {
+    String lock = LockKeys.prefixOf("{t}b").toStringUtf8() + "7";
+    put("{t}a", lock, "{t}c");
+    KeyRange fifth = RANGE.omittingLockKeys(true);
+    assertThat(group.apply(decide(span(fifth, 2, 3)))).isEqualTo(answered(Kind.TOOK_THEN));
+    assertThat(group.apply(decide(span(fifth, 3, 3)))).isEqualTo(answered(Kind.TOOK_OTHERWISE));
+    assertThat(group.apply(decide(span(3, 3)))).isEqualTo(answered(Kind.TOOK_THEN));
+    assertThat(group.apply(new KvCommand.DeleteRange(SHARD, nextId(), fifth, 2, ANY, true)))
+        .isEqualTo(stepped(Kind.RANGE_ENDED, 2, ""));
+    assertThat(group.value(lock)).isPresent();
+    assertThat(group.apply(step(9, ANY, true))).isEqualTo(stepped(Kind.RANGE_ENDED, 1, ""));
+  }
+
+  @Test
   void aRangeHoldsOnlyWithTheKeysThatWereSeen() {
     put("{t}a", "{t}b", "{u}a");
     assertThat(group.apply(decide(span(2, 2)))).isEqualTo(answered(Kind.TOOK_THEN));
@@ -90,6 +105,18 @@ final class RangeRulesTest {
             List.of());
     assertThat(next.apply(prepare(exists))).isInstanceOf(KvResult.Prepared.class);
     assertThat(next.put(0, 0, 0, "{u}new", "")).isInstanceOf(KvResult.Answered.class);
+  }
+
+  @Test
+  void aLockedRangeDoesNotHoldBackTheKeyOfALockThatItOmits() {
+    String lock = LockKeys.prefixOf("{t}b").toStringUtf8() + "7";
+    putDueAt(lock, 200);
+    assertThat(group.apply(prepare(span(RANGE.omittingLockKeys(true), 0, 0))))
+        .isInstanceOf(KvResult.Prepared.class);
+    group.apply(new KvCommand.Reap(300, 9, List.of(SHARD)));
+    assertThat(group.value(lock)).isEmpty();
+    assertThat(group.put(0, 0, 0, lock, "")).isInstanceOf(KvResult.Answered.class);
+    assertThat(group.put(0, 0, 0, "{t}a", "")).isEqualTo(new KvResult.Locked());
   }
 
   @Test
@@ -174,7 +201,11 @@ final class RangeRulesTest {
   }
 
   private static Part span(int count, long newest) {
-    Part.Span span = new Part.Span(new Part.Key(SHARD, RANGE.from()), RANGE, count, newest);
+    return span(RANGE, count, newest);
+  }
+
+  private static Part span(KeyRange range, int count, long newest) {
+    Part.Span span = new Part.Span(new Part.Key(SHARD, range.from()), range, count, newest);
     return new Part(List.of(), List.of(), List.of(), List.of(), List.of(span));
   }
 

@@ -4,6 +4,7 @@ import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.shardkv.store.row.KeyHead;
 import io.flotilla.shardkv.store.row.KeyRange;
 import io.flotilla.shardkv.store.row.Namespace;
@@ -89,14 +90,19 @@ final class RangeHeadsTest {
   private static KeyRange range(SplittableRandom random) {
     return new KeyRange(
         random.nextBoolean() ? ByteString.EMPTY : key(5),
-        random.nextBoolean() ? ByteString.EMPTY : key(random.nextInt(5, 30)));
+        random.nextBoolean() ? ByteString.EMPTY : key(random.nextInt(5, 30)),
+        random.nextBoolean());
   }
 
   private void put(int number) {
     store.put(SHARD, RowKind.DATA, key(number), Row.of(bytes("value"), ++counter));
   }
 
+  /** A third of the first keys are those of locks. */
   private static ByteString key(int number) {
-    return bytes("k" + (100_000 + number));
+    String name = "k" + (100_000 + number);
+    return number < 30 && number % 3 == 0
+        ? LockKeys.prefixOf(name).concat(bytes("7"))
+        : bytes(name);
   }
 }

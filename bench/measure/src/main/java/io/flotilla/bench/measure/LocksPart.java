@@ -52,7 +52,7 @@ final class LocksPart {
     do {
       // The newcomer also needs this time to start its watch.
       Thread.sleep(2);
-    } while (client.count(Range.prefix(LOCK)).join() < keys);
+    } while (client.count(Range.prefix(LOCK + "/{lock")).join() < keys);
   }
 
   private static double millis(List<Long> nanos) {

@@ -1,2 +1,4 @@
-/** How keys map to slots, slots to shards, and shards to groups. */
+/**
+ * How keys map to slots, slots to shards, and shards to groups, and which keys are those of locks.
+ */
 package io.flotilla.base.shard;

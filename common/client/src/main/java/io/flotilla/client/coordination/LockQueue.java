@@ -3,6 +3,7 @@ package io.flotilla.client.coordination;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
 import io.flotilla.base.shard.KeySlot;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.Lease;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record LockQueue(String name) {
   LockQueue {
-    if (name.isEmpty() || !KeySlot.hasTag(prefixOf(name))) {
+    if (Utf8.encode(name).isEmpty() || !KeySlot.hasTag(LockKeys.prefixOf(name))) {
       throw new FlotillaException(
           FlotillaException.Code.INVALID_ARGUMENT,
           "the name of a lock must not be empty, and its first { must not be followed by }");
@@ -30,7 +31,7 @@ record LockQueue(String name) {
   }
 
   ByteString prefix() {
-    return prefixOf(name);
+    return LockKeys.prefixOf(name);
   }
 
   ByteString key(Lease lease) {
@@ -54,10 +55,5 @@ record LockQueue(String name) {
               rows.sort(Comparator.comparingLong(row -> row.value().version()));
               return CompletableFuture.completedFuture(rows);
             });
-  }
-
-  /** The hash spreads the locks over the shards. A tag in the name comes first, and so wins. */
-  private static ByteString prefixOf(String name) {
-    return Utf8.encode(name + "/{lock-" + Integer.toHexString(name.hashCode()) + "}/");
   }
 }

@@ -3,6 +3,7 @@ package io.flotilla.client.feed;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.Watchers;
 import java.util.ArrayDeque;
@@ -48,6 +49,16 @@ public final class BufferedFeed implements Feed, FeedSink {
   public static CompletableFuture<Feed> open(
       Watchers watchers, Supplier<CompletableFuture<Cut>> cuts, FeedSpec spec, long deadlineNanos) {
     BufferedFeed feed = new BufferedFeed(watchers, cuts, spec, deadlineNanos);
+    feed.run.start();
+    return feed.opened;
+  }
+
+  /** The same, and the feed also has the changes of the keys of locks. */
+  @Internal
+  public static CompletableFuture<Feed> openWithLockKeys(
+      Watchers watchers, Supplier<CompletableFuture<Cut>> cuts, FeedSpec spec, long deadlineNanos) {
+    BufferedFeed feed = new BufferedFeed(watchers, cuts, spec, deadlineNanos);
+    feed.run.includeLockKeys();
     feed.run.start();
     return feed.opened;
   }

@@ -47,6 +47,7 @@ public final class FeedRun {
   /** The cut that the watcher is reading up to. */
   private Optional<Cut> target = Optional.empty();
 
+  private boolean withLockKeys;
   private boolean isCutDue;
   private boolean isCutting;
   private boolean isOver;
@@ -81,6 +82,11 @@ public final class FeedRun {
       delayedNanos = askedNanos;
       takeCut(this::watchUpTo, sink::failed);
     }
+  }
+
+  /** Also delivers the changes of the keys of locks. Call this before the start. */
+  void includeLockKeys() {
+    withLockKeys = true;
   }
 
   /** Continues after the sink has made room. */
@@ -119,6 +125,9 @@ public final class FeedRun {
       target = Optional.of(first);
       watcher = Optional.of(new Watcher(watchers, watch, deadlineNanos, new Reader()));
       watcher.get().pace(pace);
+      if (withLockKeys) {
+        watcher.get().includeLockKeys();
+      }
       watcher.get().start();
     }
   }

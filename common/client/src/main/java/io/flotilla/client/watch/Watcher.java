@@ -3,6 +3,7 @@ package io.flotilla.client.watch;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.shard.NodeAddress;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollResponse;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class Watcher {
   private Optional<WatchStart> starting = Optional.empty();
   private long reservedBytes;
   private long paceNanos;
+  private boolean withLockKeys;
   private boolean isDurable;
   private boolean isOver;
 
@@ -90,6 +92,12 @@ public final class Watcher {
   /** Pauses for {@code nanos} after each small response, so that the next one brings more. */
   public void pace(long nanos) {
     paceNanos = nanos;
+  }
+
+  /** Also delivers the changes of the keys of locks. Call this before the start. */
+  @Internal
+  public void includeLockKeys() {
+    withLockKeys = true;
   }
 
   /** Delivers each shard only up to its limit, until {@link #goOn}. The watch must have started. */
@@ -262,7 +270,7 @@ public final class Watcher {
   }
 
   PollRequest.Builder poll(PollRequest.Mode mode, int gid, List<Integer> shards) {
-    PollRequest.Builder poll = spec.poll(mode, gid, shards);
+    PollRequest.Builder poll = spec.poll(mode, gid, shards).setWithLockKeys(withLockKeys);
     shards.forEach(shard -> poll.addPositions(positions().of(shard)));
     return poll;
   }

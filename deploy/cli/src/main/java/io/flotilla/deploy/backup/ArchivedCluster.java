@@ -85,7 +85,7 @@ final class ArchivedCluster implements Archiver.Source {
 
   @Override
   public Feed feed(Cut from) {
-    Feed feed = Await.end(job.client().feed(spec.from(from.token())));
+    Feed feed = Await.end(job.client().feedWithLockKeys(spec.from(from.token())));
     if (!feed.isDurable()) {
       job.shell()
           .warn(

@@ -77,6 +77,11 @@ final class ClusterDestination implements Destination {
   }
 
   @Override
+  public boolean isReserved() {
+    return writer.isPresent();
+  }
+
+  @Override
   public CompletableFuture<?> write(Collection<JsonLine.Change> changes) {
     return writer.isPresent()
         ? writer.get().write(changes.stream().map(ClusterDestination::row).toList())

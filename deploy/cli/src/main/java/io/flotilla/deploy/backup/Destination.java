@@ -12,6 +12,11 @@ interface Destination {
   /** Prepares the cluster, once the backup is known to be sound. */
   default void begin() {}
 
+  /** Whether all other writers are kept out, once it has begun. */
+  default boolean isReserved() {
+    return false;
+  }
+
   /** Writes changes of different keys. Any thread. */
   CompletableFuture<?> write(Collection<JsonLine.Change> changes);
 

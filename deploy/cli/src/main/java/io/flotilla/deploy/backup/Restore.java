@@ -1,6 +1,7 @@
 package io.flotilla.deploy.backup;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.deploy.command.CommandFailure;
@@ -136,7 +137,9 @@ public final class Restore {
     Batches batches = new Batches(destination, records);
     source.write(
         change -> {
-          if (change.key().startsWith(prefix)) {
+          // Where clients work, the key of an old lock would block them, or replace a holder's key.
+          if (change.key().startsWith(prefix)
+              && (destination.isReserved() || !LockKeys.is(change.key()))) {
             if (change.expiresAt() != 0 && change.expiresAt() <= System.currentTimeMillis()) {
               expired.incrementAndGet();
             }

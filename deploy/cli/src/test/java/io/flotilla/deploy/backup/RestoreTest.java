@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.deploy.archive.Replay;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
@@ -84,6 +86,23 @@ final class RestoreTest {
       target.run("ctl", "restore", backup).succeeded();
       assertThat(target.run("export").out()).isEqualTo(old.run("export").out());
       target.run("put", "k", "v").succeeded();
+    }
+  }
+
+  @Test
+  void aLockInThePrefixOutlastsItsRestoreAndItsDelete() {
+    try (FlotillaClient client = FlotillaClient.connect(old.endpoint());
+        HeldLock lock = client.coordination().lock("a/job").join()) {
+      String withLock = temp.resolve("with-lock").toString();
+      old.run("ctl", "backup", withLock).succeeded();
+
+      old.run("ctl", "restore", withLock, "--prefix", "a/").succeeded();
+      old.run("ctl", "restore", backup, "--prefix", "a/").succeeded();
+      assertThat(old.run("export").out()).doesNotContain("lock");
+      assertThat(old.run("count", "--consistent").out()).isEqualTo("3\n");
+      old.run("delete", "--prefix", "a/").succeeded();
+
+      assertThat(client.transact(Transaction.when(lock.fence())).join().succeeded()).isTrue();
     }
   }
 

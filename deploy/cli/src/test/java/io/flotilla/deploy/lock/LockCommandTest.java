@@ -43,7 +43,7 @@ final class LockCommandTest {
 
     assertThat(result.exit()).isEqualTo(7);
     assertThat(Files.readString(out)).matches("[1-9][0-9]* \\$x -h\n");
-    assertThat(node.run("count", "--prefix", "a/").out()).isEqualTo("0\n");
+    assertThat(node.run("count", "--prefix", "a/{lock").out()).isEqualTo("0\n");
   }
 
   @Test
@@ -71,7 +71,7 @@ final class LockCommandTest {
       Await.pause(10);
     }
 
-    String key = node.run("scan", "--prefix", "c/").out().split("\t", -1)[0];
+    String key = node.run("scan", "--prefix", "c/{lock").out().split("\t", -1)[0];
     node.run("delete", key).succeeded();
 
     assertThat(running.join().exit()).isEqualTo(4);

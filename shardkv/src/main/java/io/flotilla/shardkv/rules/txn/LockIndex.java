@@ -80,7 +80,7 @@ public final class LockIndex {
     return bySlot.isEmpty()
         ? List.of()
         : bySlot.getOrDefault(KeySlot.slot(key), List.of()).stream()
-            .filter(holder -> holder.claim().covers(key))
+            .filter(holder -> holder.claim().uses(key))
             .map(RangeHolder::lock)
             .toList();
   }

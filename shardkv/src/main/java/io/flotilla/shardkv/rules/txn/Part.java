@@ -67,11 +67,20 @@ public record Part(
 
     private boolean meets(Claim other) {
       return other.range.isEmpty()
-          ? covers(other.key.bytes())
-          : range.map(other.range.get()::overlaps).orElseGet(() -> other.covers(key.bytes()));
+          ? uses(other.key.bytes())
+          : range.map(other.range.get()::overlaps).orElseGet(() -> other.uses(key.bytes()));
     }
 
-    /** Whether it uses {@code other}, if that key is of the same shard. */
+    /**
+     * Whether it uses {@code other}, if that key is of the same shard. A range that omits a key
+     * must not keep it from expiring, because its transactions never remove that key when it is
+     * due.
+     */
+    boolean uses(ByteString other) {
+      return covers(other) && !(range.isPresent() && range.get().omits(other));
+    }
+
+    /** Whether {@code other} is its key, or between the bounds of its range. */
     public boolean covers(ByteString other) {
       return range.isPresent() ? range.get().contains(other) : key.bytes().equals(other);
     }

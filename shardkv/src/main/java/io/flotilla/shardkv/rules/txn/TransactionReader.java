@@ -60,14 +60,15 @@ public final class TransactionReader {
     return whole(bytes, in -> new KvCommand.Settle(in.list(TransactionReader::step)));
   }
 
-  public static Optional<KvCommand.DeleteRange> deleteRange(ByteString bytes) {
+  public static Optional<KvCommand.DeleteRange> deleteRange(
+      ByteString bytes, boolean omitsLockKeys) {
     return whole(
         bytes,
         in ->
             new KvCommand.DeleteRange(
                 in.shard(),
                 in.id(),
-                in.range(),
+                in.range(omitsLockKeys),
                 in.count(Limits.RANGE_ROWS_MAX),
                 in.number(),
                 in.number() != 0));
@@ -108,8 +109,8 @@ public final class TransactionReader {
         case TransactionWriter.HAS_VERSION -> compares.add(new Part.HasVersion(key, number()));
         case TransactionWriter.EXISTS -> compares.add(new Part.Exists(key));
         case TransactionWriter.HAS_VALUE -> compares.add(new Part.HasValue(key, in.readBytes()));
-        case TransactionWriter.SPAN ->
-            spans.add(new Part.Span(key, range(), count(KeyLimits.SCAN_ROWS_MAX), number()));
+        case TransactionWriter.SPAN -> spans.add(span(key, false));
+        case TransactionWriter.SPAN_WITHOUT_LOCK_KEYS -> spans.add(span(key, true));
         default -> throw new IOException("unknown compare");
       }
     }
@@ -121,8 +122,12 @@ public final class TransactionReader {
         Collections.unmodifiableList(spans));
   }
 
-  private KeyRange range() throws IOException {
-    KeyRange range = new KeyRange(in.readBytes(), in.readBytes());
+  private Part.Span span(Part.Key prefix, boolean omitsLockKeys) throws IOException {
+    return new Part.Span(prefix, range(omitsLockKeys), count(KeyLimits.SCAN_ROWS_MAX), number());
+  }
+
+  private KeyRange range(boolean omitsLockKeys) throws IOException {
+    KeyRange range = new KeyRange(in.readBytes(), in.readBytes(), omitsLockKeys);
     require(Math.max(range.from().size(), range.to().size()) <= KeyLimits.KEY_BYTES_MAX + 1);
     return range;
   }

@@ -19,6 +19,7 @@ public final class TransactionWriter {
   static final int EXISTS = 2;
   static final int HAS_VALUE = 3;
   static final int SPAN = 4;
+  static final int SPAN_WITHOUT_LOCK_KEYS = 5;
 
   static final int PUT = 1;
   static final int APPEND = 2;
@@ -137,7 +138,7 @@ public final class TransactionWriter {
 
   private void span(Part.Span span) {
     key(span.prefix());
-    number(SPAN);
+    number(span.range().omitsLockKeys() ? SPAN_WITHOUT_LOCK_KEYS : SPAN);
     range(span.range());
     number(span.count());
     number(span.newest());

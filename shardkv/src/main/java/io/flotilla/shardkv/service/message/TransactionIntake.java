@@ -130,17 +130,17 @@ public final class TransactionIntake {
         : Optional.of("the participants are out of range");
   }
 
-  public static KvCommand.Prepare prepare(Operation operation, Now now) {
+  public static KvCommand.Prepare prepare(Operation operation, Now now, int level) {
     PrepareRequest prepare = operation.getPrepare();
     return new KvCommand.Prepare(
         operation.getShard(),
         prepare.getHome(),
         id(prepare.getTransaction()),
         prepare.getHoldMillis(),
-        part(operation, now));
+        part(operation, now, level));
   }
 
-  public static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now) {
+  public static KvCommand.Decide decide(Operation operation, boolean mayWait, Now now, int level) {
     DecideRequest decide = operation.getDecide();
     OpId id = id(operation.getOp());
     boolean isPreparedId =
@@ -156,7 +156,7 @@ public final class TransactionIntake {
         new KvCommand.Decide(
             operation.getShard(),
             id,
-            part(operation, now),
+            part(operation, now, level),
             decide.getReadVersionsList(),
             Branch.ofCode(decide.getVotesValue()).orElseThrow(),
             map(
@@ -168,14 +168,15 @@ public final class TransactionIntake {
         : command;
   }
 
-  public static Part part(Operation operation, Now now) {
+  /** {@code level} is the feature level that proposals may use. */
+  public static Part part(Operation operation, Now now, int level) {
     TransactRequest part = request(operation);
     int shards = operation.getShardCount();
     List<Part.Compare> compares = new ArrayList<>();
     List<Part.Span> spans = new ArrayList<>(0);
     for (Compare compare : part.getComparesList()) {
       if (compare.hasRange()) {
-        spans.add(span(compare.getKey(), compare.getRange(), shards));
+        spans.add(span(compare.getKey(), compare.getRange(), shards, level));
       } else {
         compares.add(compare(compare, shards));
       }
@@ -188,8 +189,8 @@ public final class TransactionIntake {
         spans);
   }
 
-  private static Part.Span span(ByteString prefix, RangeState state, int shards) {
-    KeyRange range = KeyRange.of(prefix, state.getFrom(), state.getTo());
+  private static Part.Span span(ByteString prefix, RangeState state, int shards, int level) {
+    KeyRange range = KeyRange.of(prefix, state.getFrom(), state.getTo(), level);
     return new Part.Span(key(prefix, shards), range, state.getCount(), state.getNewest());
   }
 

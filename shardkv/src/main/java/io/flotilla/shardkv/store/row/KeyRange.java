@@ -2,15 +2,22 @@ package io.flotilla.shardkv.store.row;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.LockKeys;
 
 /**
  * A half-open range of keys in unsigned order.
  *
  * @param from the inclusive lower bound
  * @param to the exclusive upper bound; empty for none
+ * @param omitsLockKeys whether a walk of its rows passes over the {@link LockKeys}
  */
-public record KeyRange(ByteString from, ByteString to) {
+public record KeyRange(ByteString from, ByteString to, boolean omitsLockKeys) {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  /** All keys between two bounds. */
+  public KeyRange(ByteString from, ByteString to) {
+    this(from, to, false);
+  }
 
   /** The keys that start with {@code prefix}. */
   public static KeyRange ofPrefix(ByteString prefix) {
@@ -26,10 +33,24 @@ public record KeyRange(ByteString from, ByteString to) {
     return new KeyRange(prefix, ByteString.copyFrom(above));
   }
 
-  /** The keys with {@code prefix} from {@code from} on, and below {@code to} unless it is empty. */
-  public static KeyRange of(ByteString prefix, ByteString from, ByteString to) {
-    KeyRange range = ofPrefix(prefix).atOrAfter(from);
+  /**
+   * What a client's call selects at a feature level: the keys with {@code prefix} from {@code from}
+   * on, and below {@code to} unless it is empty.
+   */
+  public static KeyRange of(ByteString prefix, ByteString from, ByteString to, int level) {
+    KeyRange range =
+        ofPrefix(prefix).atOrAfter(from).omittingLockKeys(LockKeys.areLeftOut(prefix, level));
     return to.isEmpty() ? range : range.below(to);
+  }
+
+  /** The same bounds, with or without the keys of locks. */
+  public KeyRange omittingLockKeys(boolean omits) {
+    return new KeyRange(from, to, omits);
+  }
+
+  /** Whether a walk of this range passes over {@code key}. */
+  public boolean omits(ByteString key) {
+    return omitsLockKeys && LockKeys.is(key);
   }
 
   /** Whether a key can be in both ranges. */
@@ -39,12 +60,14 @@ public record KeyRange(ByteString from, ByteString to) {
 
   /** The part of this range after {@code key}. */
   public KeyRange after(ByteString key) {
-    return KeyOrder.compare(key, from) < 0 ? this : new KeyRange(key.concat(ZERO), to);
+    return KeyOrder.compare(key, from) < 0
+        ? this
+        : new KeyRange(key.concat(ZERO), to, omitsLockKeys);
   }
 
   /** The part of this range from {@code key} on. */
   public KeyRange atOrAfter(ByteString key) {
-    return KeyOrder.compare(key, from) <= 0 ? this : new KeyRange(key, to);
+    return KeyOrder.compare(key, from) <= 0 ? this : new KeyRange(key, to, omitsLockKeys);
   }
 
   /** The part of this range up to and including {@code key}. */
@@ -54,10 +77,10 @@ public record KeyRange(ByteString from, ByteString to) {
 
   /** The part of this range below {@code key}. */
   public KeyRange below(ByteString key) {
-    return isBelowEnd(key) ? new KeyRange(from, key) : this;
+    return isBelowEnd(key) ? new KeyRange(from, key, omitsLockKeys) : this;
   }
 
-  /** Whether {@code key} is in this range. */
+  /** Whether {@code key} is between the bounds. */
   public boolean contains(ByteString key) {
     return KeyOrder.compare(key, from) >= 0 && isBelowEnd(key);
   }

@@ -25,11 +25,11 @@ public interface RowCursor {
   /** The current row. */
   Row row();
 
-  /** Uses up a new cursor for its first {@code max} live rows below the end of {@code range}. */
+  /** Uses up a new cursor for its first {@code max} live rows of {@code range}. */
   default List<KeyHead> heads(KeyRange range, int max) throws StoreDamage {
     List<KeyHead> heads = new ArrayList<>();
     while (heads.size() < max && next() && range.isBelowEnd(key())) {
-      if (!row().isTombstone()) {
+      if (!row().isTombstone() && !range.omits(key())) {
         heads.add(new KeyHead(key(), row().head()));
       }
     }

@@ -40,6 +40,7 @@ public final class WalkCursor implements RowCursor {
         break;
       }
       walk.row()
+          .filter(any -> !range.omits(walk.key()))
           .flatMap(StoredRow::head)
           .ifPresent(head -> heads.add(new KeyHead(copyOfKey(), head)));
     }

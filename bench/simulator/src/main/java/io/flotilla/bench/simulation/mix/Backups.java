@@ -186,6 +186,7 @@ final class Backups implements Activity {
     for (int shard = 0; shard < one.cut().shardCount(); shard++) {
       rows.putAll(ledger.rows(shard, one.cut().position(shard)));
     }
+    rows.keySet().removeIf(Ledger::isOfLock);
     List<ScanPage.Row> expected =
         (one.range().request().getReverse() ? rows.descendingMap() : rows)
             .entrySet().stream()

@@ -5,6 +5,7 @@ import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.model.Ledger;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
 /**
  * Processes take turns with one lock, and write their tokens under its fence. Some give up waiting,
  * pause beyond their lease, or close their client. Another process {@linkplain JudgedCache caches}
- * the keys of the mixed load.
+ * the keys of the mixed load. The lock lies among those keys, so all calls on their ranges meet it.
  */
 final class Coordinators implements Activity {
   private static final long MILLI = 1_000_000;
@@ -29,6 +30,7 @@ final class Coordinators implements Activity {
   private final Duration ttl;
   private final List<HeldLock> won = new ArrayList<>();
   private Optional<JudgedCache> cache = Optional.empty();
+  private String job = "";
   private long endNanos;
   private int busy;
 
@@ -40,6 +42,7 @@ final class Coordinators implements Activity {
   @Override
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
+    job = MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
     IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, "owner" + number).rest());
     cache = Optional.of(new JudgedCache(run));
   }
@@ -85,12 +88,17 @@ final class Coordinators implements Activity {
       rest();
     }
 
+    /** Below the newest feature level, ranges have the keys of locks, and the model has none. */
     private void contend() {
+      if (!run.load.isAtLatestLevel()) {
+        done();
+        return;
+      }
       Coordination locks = client.coordination().withTtl(ttl);
       run.then(
           random.nextInt(4) == 0
-              ? locks.tryLock("job", Duration.ofMillis(random.nextInt(200)))
-              : locks.lock("job").thenApply(Optional::of),
+              ? locks.tryLock(job, Duration.ofMillis(random.nextInt(200)))
+              : locks.lock(job).thenApply(Optional::of),
           answer -> answer.flatMap(lock -> lock).ifPresentOrElse(this::hold, this::done));
     }
 
@@ -100,11 +108,22 @@ final class Coordinators implements Activity {
           "locks: %s is held beside an earlier one",
           lock);
       won.add(lock);
+      count();
       run.then(lock.lost(), cause -> run.reached("lock lost", 1));
       if (random.nextInt(12) == 0) {
         run.simulation.node(name).pause(random.nextLong(2 * ttl.toNanos()));
       }
       write(lock, random.nextInt(1, 4));
+    }
+
+    /** The name of the lock is the prefix of no other key. */
+    private void count() {
+      run.then(
+          client.count(Range.prefix(job)),
+          count -> {
+            Check.that(count.orElse(0L) == 0, "locks: a count has %s of their keys", count);
+            run.reached("count beside a lock", count.stream().count());
+          });
     }
 
     /** It does not ask whether it still holds the lock, as if it had been paused after asking. */

@@ -44,7 +44,7 @@ final class JudgedCache {
     Map<ByteString, VersionedValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       for (Change change : run.applied.ledger().of(shard)) {
-        if (change.key().startsWith(PREFIX)) {
+        if (change.key().startsWith(PREFIX) && !change.isOfLock()) {
           rows.remove(change.key());
           change
               .row()

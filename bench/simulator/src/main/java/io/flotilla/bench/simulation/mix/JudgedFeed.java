@@ -124,7 +124,7 @@ final class JudgedFeed {
               .of(shard)
               .subList((int) committed.orElse(cut).position(shard), (int) cut.position(shard))
               .stream()
-              .filter(change -> change.key().startsWith(spec.prefix()))
+              .filter(change -> change.key().startsWith(spec.prefix()) && !change.isOfLock())
               .toList();
       Check.that(
           got.size() == expected.size()

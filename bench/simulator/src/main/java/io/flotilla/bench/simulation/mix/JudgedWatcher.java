@@ -97,7 +97,7 @@ public final class JudgedWatcher {
         .filter(
             change ->
                 spec.isPrefix()
-                    ? change.key().startsWith(spec.key())
+                    ? change.key().startsWith(spec.key()) && !change.isOfLock()
                     : change.key().equals(spec.key()))
         .findFirst();
   }

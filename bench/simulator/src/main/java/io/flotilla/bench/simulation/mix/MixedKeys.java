@@ -108,7 +108,9 @@ final class MixedKeys {
   /** The rows that a tag's shard has now, which compares of ranges expect. */
   SortedMap<ByteString, Row> rows(String tag) {
     int shard = KeySlot.shard(prefix(tag), shards);
-    return ledger.rows(shard, ledger.of(shard).size());
+    SortedMap<ByteString, Row> rows = ledger.rows(shard, ledger.of(shard).size());
+    rows.keySet().removeIf(Ledger::isOfLock);
+    return rows;
   }
 
   /** The last row that the key had, which conditions expect; version 0 if it had none. */

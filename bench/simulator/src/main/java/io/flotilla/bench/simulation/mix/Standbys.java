@@ -119,7 +119,11 @@ final class Standbys implements Activity, MirrorListener {
         run.await(
                 cluster
                     .operator()
-                    .scan(ScanRequest.newBuilder().setLimit(KeyLimits.SCAN_ROWS_MAX).build()))
+                    .scan(
+                        ScanRequest.newBuilder()
+                            .setLimit(KeyLimits.SCAN_ROWS_MAX)
+                            .setWithLockKeys(true)
+                            .build()))
             .getRowsList();
     readMillis = cluster.trueMillis();
   }

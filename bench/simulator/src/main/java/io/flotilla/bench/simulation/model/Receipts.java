@@ -41,8 +41,9 @@ public final class Receipts {
         .map(row -> Long.parseLong(row.value().toStringUtf8().split(" ", -1)[0]));
   }
 
+  /** The model has no keys of locks, so it notices a call on a range that finds or removes one. */
   static boolean isJudged(Change change) {
-    return starts(change.key(), KEYS) || starts(change.key(), PREFIX);
+    return (starts(change.key(), KEYS) || starts(change.key(), PREFIX)) && !change.isOfLock();
   }
 
   private static boolean starts(ByteString key, String prefix) {

@@ -65,7 +65,7 @@ final class CoordinationTest extends WatchScene {
     scene.pass(SECOND);
 
     assertThat(third).isNotDone();
-    assertThat(scene.await(client.count(Range.prefix(LOCK)))).isEqualTo(2);
+    assertThat(scene.await(client.count(Range.prefix(LOCK + "/{lock")))).isEqualTo(2);
     scene.await(holder.release());
     assertThat(scene.await(SECOND, third).isHeld()).isTrue();
   }

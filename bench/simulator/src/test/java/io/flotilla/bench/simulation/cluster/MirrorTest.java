@@ -11,6 +11,8 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.View;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.reserve.VersionFloor;
 import io.flotilla.shardkv.mirror.MirrorListener;
@@ -84,6 +86,19 @@ final class MirrorTest implements MirrorListener {
     assertThat(values()).isEqualTo(taken.stream().map(isNew -> isNew ? "new" : "old").toList());
     assertThat(await(standby.promote(false).end())).isPresent().isEqualTo(reached);
     assertThat(await(reader.reservations().look()).purpose()).isEmpty();
+  }
+
+  @Test
+  void aStandbyHasTheKeysOfLocksWhileThePrimaryHasThem() {
+    Coordination locks = writer.coordination().withTtl(Duration.ofHours(1));
+    HeldLock copied = await(locks.lock("copied"));
+    follow();
+    assertThat(await(reader.exists(copied.fence().getKey()))).isTrue();
+    HeldLock followed = await(locks.lock("followed"));
+    await(copied.release());
+    awaitCuts(3);
+    assertThat(await(reader.exists(copied.fence().getKey()))).isFalse();
+    assertThat(await(reader.exists(followed.fence().getKey()))).isTrue();
   }
 
   @Test

@@ -9,13 +9,21 @@ import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
+import io.flotilla.client.ScanPage;
+import io.flotilla.client.Transaction;
+import io.flotilla.client.coordination.Coordination;
+import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.Compare;
+import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Watches write nothing to the log, so they need no feature level. */
+/** Watches write nothing to the log, so only the keys of locks depend on the feature level. */
 final class WatchUpgradeTest {
   private static final ByteString KEY = bytes("k");
 
@@ -44,6 +52,34 @@ final class WatchUpgradeTest {
     scene.await(client.increment("k", 1));
     scene.pass(5 * SECOND);
     assertThat(reader.lines()).containsExactly("k=1", "k=11", "k=12");
+  }
+
+  @Test
+  void rangesHaveTheKeysOfLocksUntilTheFifthLevel() {
+    restartAt(FeatureLevel.FOURTH);
+    scene.begin();
+    scene.cluster().awaitLevel(FeatureLevel.FOURTH);
+    FlotillaClient client = scene.operator();
+    Range range = Range.prefix("{t}");
+    WatchReader reader = new WatchReader(scene.await(client.watch(WatchSpec.prefix("{t}"))));
+    Coordination locks = client.coordination().withTtl(Duration.ofHours(1));
+    HeldLock lock = scene.await(locks.lock("{t}job"));
+    ScanPage page = scene.await(client.scan(range));
+    assertThat(page.rows()).hasSize(1);
+    assertThat(holds(Transaction.unchanged(range, page))).isTrue();
+
+    restartAt(FeatureLevel.LATEST);
+    scene.cluster().awaitLatestLevel();
+    scene.settle();
+    assertThat(holds(Transaction.empty(range))).isTrue();
+    assertThat(scene.await(client.deleteRange(range))).isZero();
+    assertThat(scene.await(locks.tryLock("{t}job", Duration.ZERO))).isEmpty();
+    assertThat(holds(lock.fence())).isTrue();
+    assertThat(reader.lines()).hasSize(1);
+  }
+
+  private boolean holds(Compare compare) {
+    return scene.await(scene.operator().transact(Transaction.when(compare))).succeeded();
   }
 
   private void restartAt(int level) {
