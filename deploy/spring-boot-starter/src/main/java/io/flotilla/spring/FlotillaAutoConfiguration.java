@@ -15,20 +15,34 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
 
 /** The client and its blocking store. Every {@link CallListener} bean observes the client. */
 @AutoConfiguration
 @EnableConfigurationProperties(FlotillaProperties.class)
 public final class FlotillaAutoConfiguration {
   FlotillaAutoConfiguration() {}
+
+  /** It binds the property itself, because a post-processor is created before all other beans. */
+  @Bean
+  static TestKitGuard flotillaTestKitGuard(
+      Environment environment, ConfigurableListableBeanFactory beans) {
+    return new TestKitGuard(
+        Binder.get(environment)
+            .bind("flotilla.test-kit", FlotillaProperties.TestKit.class)
+            .orElseGet(() -> FlotillaProperties.TestKit.NONE),
+        beans);
+  }
 
   @Bean
   @ConditionalOnMissingBean(KeyValueStore.class)
