@@ -4,39 +4,51 @@ import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.PutResult;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
 /** One of Spring's caches. A cached null is stored as no bytes. */
 final class FlotillaCache extends AbstractValueAdaptingCache {
+  private static final int PUT_IF_ABSENT_TRIES_MAX = 16;
+
   private final String name;
+  private final String prefix;
+  private final Codec<Object> values;
   private final BlockingStore<String, Object> rows;
+  private final BlockingStore<String, ByteString> encoded;
   private final PutOptions lifetime;
-  private final Map<String, FutureTask<Optional<Object>>> loading = new ConcurrentHashMap<>();
+  private final Supplier<CacheErrorHandler> errors;
+  private final SharedLoads loads = new SharedLoads();
 
   FlotillaCache(
-      String name, BlockingStore<?, ?> store, String prefix, Codec<Object> values, Duration ttl) {
+      String name,
+      BlockingStore<?, ?> store,
+      String prefix,
+      Codec<Object> values,
+      Duration ttl,
+      Supplier<CacheErrorHandler> errors) {
     super(/* allowNullValues= */ true);
     this.name = name;
+    this.prefix = prefix;
     this.lifetime = PutOptions.ttl(ttl);
-    Codec<Object> withNull =
+    this.errors = errors;
+    this.values =
         Codec.of(
             value -> value instanceof NullValue ? new byte[0] : values.encode(value).toByteArray(),
             bytes ->
                 bytes.length == 0 ? NullValue.INSTANCE : values.decode(ByteString.copyFrom(bytes)));
-    this.rows = store.typed(prefix, Codec.TEXT, withNull);
+    this.rows = store.typed(prefix, Codec.TEXT, this.values);
+    this.encoded = store.typed(prefix, Codec.TEXT, Codec.BYTE_STRING);
   }
 
   @Override
@@ -49,52 +61,16 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
     return rows;
   }
 
-  /** An entry that an older version of the application wrote may be unreadable. That is a miss. */
   @Override
   protected @Nullable Object lookup(Object key) {
-    try {
-      return rows.get(text(key)).orElse(null);
-    } catch (FlotillaException failure) {
-      if (failure.code() == Code.UNREADABLE) {
-        return null;
-      }
-      throw failure;
-    }
+    return read(text(key)).orElse(null);
   }
 
-  /** The threads of this process that miss the same key share one load. */
+  /** Spring gives its error handler every failure but those of the loader, which are wrapped. */
   @Override
-  @SuppressWarnings("unchecked")
   public <T> @Nullable T get(Object key, Callable<T> loader) {
-    FutureTask<Optional<Object>> own =
-        new FutureTask<>(() -> Optional.ofNullable(load(key, loader)));
-    ValueWrapper hit = get(key);
-    if (hit != null) {
-      return (T) hit.get();
-    }
-    FutureTask<Optional<Object>> shared = loading.computeIfAbsent(text(key), any -> own);
-    try {
-      shared.run();
-      return (T) shared.get().orElse(null);
-    } catch (ExecutionException failed) {
-      throw new ValueRetrievalException(key, loader, failed.getCause());
-    } catch (InterruptedException interrupt) {
-      Thread.currentThread().interrupt();
-      throw new ValueRetrievalException(key, loader, interrupt);
-    } finally {
-      loading.remove(text(key), own);
-    }
-  }
-
-  /** Looks again, because another thread's load may have ended since the miss. */
-  private @Nullable Object load(Object key, Callable<?> loader) throws Exception {
-    ValueWrapper hit = get(key);
-    if (hit != null) {
-      return hit.get();
-    }
-    Object value = loader.call();
-    put(key, value);
-    return value;
+    String text = text(key);
+    return given(loads.get(text, () -> read(text), load -> keep(key, load, call(key, loader))));
   }
 
   /**
@@ -107,41 +83,137 @@ final class FlotillaCache extends AbstractValueAdaptingCache {
 
   @Override
   public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-    return CompletableFuture.supplyAsync(() -> get(key, () -> loader.get().get()));
+    return CompletableFuture.completedFuture(key)
+        .thenApply(this::text)
+        .thenCompose(
+            text ->
+                loads.retrieve(
+                    text,
+                    () -> read(text),
+                    load -> loader.get().thenApplyAsync(value -> keep(key, load, value))))
+        .thenApply(this::<T>given);
   }
 
   @Override
   public void put(Object key, @Nullable Object value) {
-    rows.put(text(key), toStoreValue(value), lifetime);
+    String text = text(key);
+    loads.outdate(text);
+    write(text, toStoreValue(value));
   }
 
   @Override
   public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-    return rows.put(text(key), toStoreValue(value), lifetime.ifAbsent()).stored() ? null : get(key);
+    String text = text(key);
+    Optional<ByteString> bytes = encode(toStoreValue(value));
+    if (bytes.isEmpty()) {
+      return get(key);
+    }
+    long version = 0;
+    for (int i = 0; i < PUT_IF_ABSENT_TRIES_MAX; i++) {
+      PutResult put = encoded.put(text, bytes.get(), lifetime.ifVersion(version));
+      Optional<Object> present = put.stored() ? Optional.empty() : read(text);
+      if (put.stored() || present.isPresent()) {
+        return toValueWrapper(present.orElse(null));
+      }
+      // The entry that was in the way is unreadable, or has ended.
+      version = put.version();
+    }
+    throw new FlotillaException(Code.BUSY, "other writers keep changing the entry of the cache");
   }
 
   @Override
   public void evict(Object key) {
-    rows.delete(text(key));
+    evictIfPresent(key);
   }
 
   @Override
   public boolean evictIfPresent(Object key) {
-    return rows.delete(text(key));
+    String text = text(key);
+    loads.outdate(text);
+    return rows.delete(text);
   }
 
   @Override
   public void clear() {
-    rows.deleteEverything();
+    invalidate();
   }
 
-  /** The text of {@link Object#toString} differs between processes, and may match another key's. */
-  private static String text(Object key) {
-    String text = key.toString();
-    if (text.equals(key.getClass().getName() + "@" + Integer.toHexString(key.hashCode()))) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, "a cache key needs its own toString: " + key.getClass().getName());
+  @Override
+  public boolean invalidate() {
+    loads.outdateAll();
+    return rows.deleteEverything() > 0;
+  }
+
+  private String text(Object key) {
+    return CacheKeys.text(prefix, key);
+  }
+
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private <T> @Nullable T given(Object stored) {
+    return (T) fromStoreValue(stored);
+  }
+
+  private static @Nullable Object call(Object key, Callable<?> loader) {
+    try {
+      return loader.call();
+    } catch (Exception failure) {
+      throw new ValueRetrievalException(key, loader, failure);
     }
-    return text;
+  }
+
+  /**
+   * Stores what a loader has returned. If a failure of that went through Spring, its handler would
+   * take it for a failed read, and the method would run a second time.
+   */
+  private Object keep(Object key, SharedLoads.Load load, @Nullable Object value) {
+    Object stored = toStoreValue(value);
+    try {
+      if (load.isCurrent()) {
+        write(load.text, stored);
+        // An eviction that began during the write may have reached the cluster before it.
+        if (!load.isCurrent()) {
+          rows.delete(load.text);
+        }
+      }
+    } catch (FlotillaException failure) {
+      errors.get().handleCachePutError(failure, this, key, value);
+    }
+    return stored;
+  }
+
+  /** An entry that an older version of the application wrote may be unreadable. That is a miss. */
+  private Optional<Object> read(String text) {
+    try {
+      return rows.get(text);
+    } catch (FlotillaException failure) {
+      if (failure.code() == Code.UNREADABLE) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  /** A value that cannot be stored still replaces the one before it. */
+  private void write(String text, Object stored) {
+    try {
+      encode(stored)
+          .ifPresentOrElse(bytes -> encoded.put(text, bytes, lifetime), () -> rows.delete(text));
+    } catch (FlotillaException failure) {
+      if (failure.code() == Code.INVALID_ARGUMENT || failure.code() == Code.NO_SPACE) {
+        rows.delete(text);
+      }
+      throw failure;
+    }
+  }
+
+  /** Empty for a value that the codec turns into no bytes, because it would come back as null. */
+  private Optional<ByteString> encode(Object stored) {
+    try {
+      return Optional.of(values.encode(stored))
+          .filter(bytes -> !bytes.isEmpty() || stored instanceof NullValue);
+    } catch (Exception failure) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, "the codec cannot write the value: " + failure, failure);
+    }
   }
 }

@@ -9,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheResolver;
@@ -28,6 +29,7 @@ import org.springframework.core.serializer.DefaultSerializer;
 @ConditionalOnMissingBean({CacheManager.class, CacheResolver.class})
 @ConditionalOnProperty(name = "flotilla.cache.enabled", matchIfMissing = true)
 @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
+@EnableConfigurationProperties(CacheLifetimes.class)
 public final class FlotillaCacheAutoConfiguration {
   FlotillaCacheAutoConfiguration() {}
 
@@ -35,6 +37,7 @@ public final class FlotillaCacheAutoConfiguration {
   FlotillaCacheManager cacheManager(
       KeyValueStore store,
       FlotillaProperties properties,
+      CacheLifetimes lifetimes,
       @Qualifier("flotillaCacheCodec") ObjectProvider<Codec<Object>> own,
       ResourceLoader application) {
     DefaultDeserializer reader = new DefaultDeserializer(application.getClassLoader());
@@ -42,6 +45,10 @@ public final class FlotillaCacheAutoConfiguration {
         Codec.of(new DefaultSerializer()::serializeToByteArray, reader::deserializeFromByteArray);
     FlotillaProperties.Cache cache = properties.cache();
     return new FlotillaCacheManager(
-        store, cache.prefix(), own.getIfAvailable(() -> serialized), cache.timeToLive());
+        store,
+        cache.prefix().isBlank() ? FlotillaProperties.CACHE_PREFIX : cache.prefix(),
+        own.getIfAvailable(() -> serialized),
+        cache.timeToLive(),
+        lifetimes.durations());
   }
 }

@@ -36,17 +36,18 @@ public record FlotillaProperties(
     @DefaultValue("") String token,
     @DefaultValue Cache cache,
     @DefaultValue("none") TestKit testKit) {
+  static final String CACHE_PREFIX = "cache/";
 
   /**
    * The settings of the cache manager.
    *
    * @param enabled whether Flotilla holds the caches of the application
    * @param prefix the start of the keys of all caches
-   * @param timeToLive how long an entry is kept
+   * @param timeToLive how long an entry is kept, unless its cache has a time of its own
    */
   public record Cache(
       @DefaultValue("true") boolean enabled,
-      @DefaultValue("cache/") String prefix,
+      @DefaultValue(CACHE_PREFIX) String prefix,
       @DefaultValue("1h") Duration timeToLive) {}
 
   /** The stores of the test kit. */

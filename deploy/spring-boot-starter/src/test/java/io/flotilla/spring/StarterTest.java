@@ -62,17 +62,17 @@ final class StarterTest {
               FakeFlotilla store = context.getBean(FakeFlotilla.class);
               Cache cache = context.getBean(CacheManager.class).getCache("a");
               Cache other = context.getBean(CacheManager.class).getCache("a/b");
-              store.put("cache/a/1", "unreadable").join();
-              assertThat(cache.get(1, () -> "loaded")).isEqualTo("loaded");
-              assertThat(cache.get(1, () -> "again")).isEqualTo("loaded");
-              assertThat(cache.putIfAbsent(1, "again").get()).isEqualTo("loaded");
-              assertThatThrownBy(() -> cache.get(new Object())).hasMessageContaining("toString");
+              store.put("cache/a/key", "unreadable").join();
+              assertThat(cache.get("key", () -> "loaded")).isEqualTo("loaded");
+              assertThat(cache.get("key", () -> "again")).isEqualTo("loaded");
+              assertThat(cache.putIfAbsent("key", "again").get()).isEqualTo("loaded");
+              assertThatThrownBy(() -> cache.get(new Object())).hasMessageContaining("equals");
 
               assertThat(other.retrieve(1).join()).isNull();
               assertThat(other.retrieve(1, () -> CompletableFuture.completedFuture(null)).join())
                   .isNull();
               cache.clear();
-              assertThat(cache.get(1)).isNull();
+              assertThat(cache.get("key")).isNull();
               assertThat(other.get(1).get()).isNull();
               store.advance(Duration.ofHours(1));
               assertThat(other.get(1)).isNull();
