@@ -33,7 +33,7 @@ public final class Cuts {
   public static final String TAKE = "flotilla.internal.v1.Cuts/Take";
 
   /** Begins the message of a failure if no node has answered, so that no group is to blame. */
-  public static final String NO_NODE = "deadline exceeded: ";
+  private static final String NO_NODE = "deadline exceeded: ";
 
   /** A silent node is left after this time. It doubles when a call has needed most of it. */
   private static final long CALL_NANOS = 3_000_000_000L;
