@@ -71,8 +71,12 @@ public final class DeleteCommand extends ClientCommand {
     if (version.isPresent()) {
       throw CommandFailure.usage("--if-version needs KEY");
     }
-    long count = isDryRun ? previewRange(client) : deleteRange(client);
+    long count = isDryRun ? Await.end(client.count(range())) : deleteRange(client);
     shell().out().println(count);
+    shell().out().flush();
+    if (isDryRun) {
+      describeRange(client, count);
+    }
     if (count == 0) {
       prefix.ifPresent(text -> Arguments.warnOfPattern(text, shell()));
     }
@@ -84,9 +88,8 @@ public final class DeleteCommand extends ClientCommand {
     return Await.end(isAll ? client.deleteEverything() : client.deleteRange(range()));
   }
 
-  private long previewRange(FlotillaClient client) {
+  private void describeRange(FlotillaClient client, long count) {
     Range range = range();
-    long count = Await.end(client.count(range));
     List<String> ends =
         Stream.of(range, range.reverse())
             .map(each -> each.keysOnly().request().toBuilder().setLimit(1).build())
@@ -98,7 +101,6 @@ public final class DeleteCommand extends ClientCommand {
         .say(
             "would remove %d keys%s; nothing was changed",
             count, ends.isEmpty() ? "" : ": " + String.join(" to ", ends));
-    return count;
   }
 
   private Range range() {
