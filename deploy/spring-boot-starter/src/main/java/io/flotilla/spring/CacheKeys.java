@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyLimits;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import java.io.File;
@@ -74,7 +75,8 @@ final class CacheKeys {
             ? plain
             : MARK + describe(key, 0);
     ByteString row = ByteString.copyFromUtf8(prefix + text);
-    boolean fits = row.size() <= KeyLimits.KEY_BYTES_MAX;
+    // Clearing the cache would spare a row that looks like a lock's.
+    boolean fits = row.size() <= KeyLimits.KEY_BYTES_MAX && !LockKeys.is(row);
     return fits ? text : MARK + "#" + digest(text);
   }
 

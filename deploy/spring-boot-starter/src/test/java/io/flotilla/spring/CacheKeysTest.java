@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Range;
 import io.flotilla.client.blocking.Codec;
@@ -134,6 +135,7 @@ final class CacheKeysTest {
     keys.addAll(List.of(Path.of("42"), StandardCharsets.UTF_8, ByteString.copyFromUtf8("42")));
     keys.addAll(List.of("x".repeat(5000), "x".repeat(5001), List.of("x".repeat(5000))));
     keys.addAll(List.of(new Mail("ada"), new Mail("bob")));
+    keys.add(LockKeys.prefixOf("cache/values/a").toStringUtf8().replace("cache/values/", "") + 7);
     return keys;
   }
 
