@@ -97,6 +97,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach a peer"
           description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+      - alert: FlotillaUsersUnconfirmed
+        expr: flotilla_users_unconfirmed > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gets no users from the controller"
+          description: It serves its stored users only while a majority of the nodes confirms them.
       - alert: FlotillaFrequentElections
         expr: increase(flotilla_raft_elections_won_total[10m]) > 3 * (flotilla_raft_replicas > 0)
         for: 5m

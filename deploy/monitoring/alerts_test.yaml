@@ -243,6 +243,20 @@ tests:
             exp_annotations:
               summary: a cannot reach a peer
               description: /api/events names the peer. If it runs, check the firewall and advertise.peer.
+  - name: FlotillaUsersUnconfirmed
+    interval: 1m
+    input_series:
+      - series: 'flotilla_users_unconfirmed{job="flotilla",instance="a"}'
+        values: 0x19 1x30
+    alert_rule_test:
+      - {alertname: FlotillaUsersUnconfirmed, eval_time: 20m, exp_alerts: []}
+      - alertname: FlotillaUsersUnconfirmed
+        eval_time: 23m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: flotilla, instance: a}
+            exp_annotations:
+              summary: a gets no users from the controller
+              description: It serves its stored users only while a majority of the nodes confirms them.
   - name: FlotillaFrequentElections
     interval: 1m
     input_series:

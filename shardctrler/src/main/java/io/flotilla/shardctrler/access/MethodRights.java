@@ -199,7 +199,13 @@ public final class MethodRights {
         "Report",
         "TransferLeader",
         "ChangeMembers");
-    add(MethodRights::node, INTERNAL + "Node", "Register", "LeaseBlock", "SyncUsers");
+    add(
+        MethodRights::node,
+        INTERNAL + "Node",
+        "Register",
+        "LeaseBlock",
+        "SyncUsers",
+        "CompareUsers");
     add(MethodRights::node, INTERNAL + "Forward", "Controller");
     add(MethodRights::node, INTERNAL + "Relay", "Call", "Stream");
   }

@@ -14,9 +14,11 @@ import io.flotilla.shardctrler.state.LevelRules;
 import io.flotilla.shardctrler.users.UserRules;
 import io.flotilla.shardctrler.users.UserSync;
 import io.flotilla.shardctrler.users.UserTable;
+import io.flotilla.shardctrler.users.Witnesses;
 import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.UserChange;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
 final class UserService {
   private static final long WAIT_NANOS_MAX = 2_000_000_000L;
   private static final long RECHECK_NANOS = 20_000_000L;
+  private static final long RELIST_NANOS = 250_000_000L;
   private static final int CHANGE_BYTES_MAX = 512 << 10;
 
   /** The largest table of users, with room for the framing. */
@@ -39,6 +42,19 @@ final class UserService {
   /** The version of the users on each node's disk, from its polls. */
   private final TreeMap<Integer, Long> stored = new TreeMap<>();
 
+  /** What the polls are told. It is kept for a moment, because it is as large as the cluster. */
+  private Witnesses listed = Witnesses.NONE;
+
+  private long relistNanos;
+
+  /**
+   * How long a change waits for the nodes.
+   *
+   * @param forAllNanos when it stops waiting for the last ones
+   * @param forMajorityNanos when it gives up on a majority; empty if it needs none
+   */
+  private record Wait(long forAllNanos, OptionalLong forMajorityNanos) {}
+
   UserService(
       EventLoop loop,
       String cluster,
@@ -50,6 +66,7 @@ final class UserService {
     this.state = state;
     this.log = log;
     this.survey = survey;
+    this.relistNanos = loop.nanoTime();
   }
 
   /** Serves {@code call} if it concerns users; false if not. */
@@ -57,8 +74,8 @@ final class UserService {
     switch (call.method()) {
       case Methods.CHANGE_USER -> {
         UserChange change = UserChange.parseFrom(call.request());
-        long until = loop.nanoTime() + Math.min(WAIT_NANOS_MAX, call.remainingNanos() / 2);
-        log.read(reply, () -> change(change, until, reply));
+        long nowNanos = loop.nanoTime();
+        log.read(reply, () -> change(change, waitOf(change, nowNanos, call), reply));
       }
       case Methods.LIST_USERS ->
           log.read(reply, () -> reply.answer(state.get().users().listing().toByteString()));
@@ -86,10 +103,31 @@ final class UserService {
     if (users.version() != request.getKnown()) {
       response.setUsers(users.encode());
     }
+    if (hasWitnesses() && loop.nanoTime() - relistNanos >= 0) {
+      relistNanos = loop.nanoTime() + RELIST_NANOS;
+      listed = Witnesses.of(state.get().nodes().values());
+    }
+    if (listed.fingerprint() != request.getWitnesses()) {
+      response.setWitnesses(listed.list());
+    }
     reply.answer(response.build().toByteString());
   }
 
-  private void change(UserChange change, long until, RpcReply reply) {
+  /** A leader of release 0.4.0 would acknowledge a change that no majority has stored. */
+  private boolean hasWitnesses() {
+    return state.get().featureLevel() >= FeatureLevel.FIFTH;
+  }
+
+  private Wait waitOf(UserChange change, long nowNanos, Call call) {
+    long halfNanos = call.remainingNanos() / 2;
+    return new Wait(
+        nowNanos + Math.min(WAIT_NANOS_MAX, halfNanos),
+        hasWitnesses() && UserRules.mayTakeAway(state.get().users(), change)
+            ? OptionalLong.of(nowNanos + halfNanos)
+            : OptionalLong.empty());
+  }
+
+  private void change(UserChange change, Wait wait, RpcReply reply) {
     List<Integer> outdated =
         state.get().nodes().keySet().stream().filter(state.get()::isOutdated).toList();
     boolean isFourth = UserRules.needsFourthLevel(change);
@@ -118,7 +156,7 @@ final class UserService {
       log.change(
           new CtrlCommand.ChangeUser(change, isFourth),
           reply,
-          result -> awaitNodes(((CtrlResult.Changed) result).version(), until, reply));
+          result -> awaitNodes(((CtrlResult.Changed) result).version(), wait, reply));
     }
   }
 
@@ -140,13 +178,25 @@ final class UserService {
                     "users need feature level 3, which waits for every node that has a replica")));
   }
 
-  private void awaitNodes(long version, long until, RpcReply reply) {
+  private void awaitNodes(long version, Wait wait, RpcReply reply) {
     List<Integer> behind =
         state.get().nodes().keySet().stream()
             .filter(node -> stored.getOrDefault(node, 0L) < version)
             .toList();
-    if (!behind.isEmpty() && loop.nanoTime() - until < 0) {
-      loop.schedule(RECHECK_NANOS, () -> awaitNodes(version, until, reply));
+    // A majority of the nodes without the change would go on confirming the old users.
+    boolean lacksMajority =
+        wait.forMajorityNanos().isPresent() && 2 * behind.size() >= state.get().nodes().size();
+    long untilNanos = lacksMajority ? wait.forMajorityNanos().orElseThrow() : wait.forAllNanos();
+    if (!behind.isEmpty() && loop.nanoTime() - untilNanos < 0) {
+      loop.schedule(RECHECK_NANOS, () -> awaitNodes(version, wait, reply));
+      return;
+    }
+    if (lacksMajority) {
+      reply.fail(
+          Failures.unknown(
+              "the controller has made the change, but no majority of the nodes has stored it; nodes "
+                  + behind
+                  + " may go on with the old rights until they reach a node that has it"));
       return;
     }
     ChangeResponse.Builder response = ChangeResponse.newBuilder().setVersion(version);

@@ -16,7 +16,7 @@ public final class LocalUsers {
       Optional.of(
           new RpcFailure(
               RpcFailure.Code.UNAVAILABLE,
-              "this node has no current list of users, because the controller does not answer; only a node's certificate works now"));
+              "this node has no current list of users, because neither the controller nor a majority of the nodes answers; only a node's certificate works now"));
 
   private final EventLoop loop;
   private final long staleAfterNanos;
@@ -52,17 +52,33 @@ public final class LocalUsers {
     confirmedNanos = OptionalLong.empty();
   }
 
-  /** The controller held {@code latest} at some time after {@code askedNanos}. */
+  /** No change that was acknowledged before {@code askedNanos} is missing from {@code latest}. */
   void confirm(UserTable latest, long askedNanos) {
     // SAFETY users-never-go-back: a late answer or a replaced controller would restore lost rights
     if (latest.version() < table.version()) {
       return;
     }
     confirmedNanos = OptionalLong.of(Math.max(askedNanos, confirmedNanos.orElse(askedNanos)));
-    if (latest.version() > table.version()) {
-      table = latest;
+    learn(latest);
+  }
+
+  /** Takes {@code other} if it is newer. That does not make it current. */
+  void learn(UserTable other) {
+    if (other.version() > table.version()) {
+      table = other;
       onChange.run();
     }
+  }
+
+  /** After this time, a confirmation is renewed in another way. Two thirds are left for that. */
+  long renewAfterNanos() {
+    return staleAfterNanos / 3;
+  }
+
+  /** Whether the copy has no confirmation, or one that should be renewed. */
+  boolean isAging() {
+    return confirmedNanos.isEmpty()
+        || loop.nanoTime() - confirmedNanos.getAsLong() > renewAfterNanos();
   }
 
   public Optional<RpcFailure> checkCurrent() {

@@ -44,6 +44,19 @@ public final class UserRules {
     }
   }
 
+  /** Whether {@code change} may end a login or a right that holds in {@code table}. */
+  public static boolean mayTakeAway(UserTable table, UserChange change) {
+    return switch (change.getChangeCase()) {
+      case ADD, TOKEN, RESTORE -> false;
+      case MAY_BACK_UP -> !change.getMayBackUp();
+      case GRANT ->
+          table.find(change.getName()).stream()
+              .flatMap(user -> user.getGrantsList().stream())
+              .anyMatch(old -> old.getPrefix().equals(change.getGrant().getPrefix()));
+      default -> true;
+    };
+  }
+
   /** Whether only the rules of feature level 4 can make this change. */
   public static boolean needsFourthLevel(UserChange change) {
     PasswordHash hash = change.hasAdd() ? change.getAdd().getPassword() : change.getPassword();

@@ -1,11 +1,14 @@
 package io.flotilla.shardctrler.users;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Call;
+import io.flotilla.base.rpc.LoopServer;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcHandler;
+import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.runtime.DiskException;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.SealedFile;
@@ -13,6 +16,7 @@ import io.flotilla.internal.v1.SyncUsersRequest;
 import io.flotilla.internal.v1.SyncUsersResponse;
 import io.flotilla.raft.host.NodeAccess;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Polls the controller's leader for the users, and stores them. Polls may overlap, so a lost one
@@ -20,6 +24,8 @@ import java.util.Optional;
  *
  * <p>A change applies before it is stored, because a full disk must not delay a revocation. The
  * file shows a restarted node that users exist, and is the source for a rebuilt controller.
+ *
+ * <p>While the controller is silent, a majority of the {@link Witnesses} confirms the users.
  */
 public final class UserSync {
   /** The call that the controller's leader answers. */
@@ -28,11 +34,20 @@ public final class UserSync {
   private static final long POLL_NANOS = 250_000_000L;
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
+  /** All nodes ask all others when the controller is lost, so a large cluster asks less often. */
+  private static final long ROUND_NANOS_PER_NODE = 10_000_000L;
+
   private final NodeAccess node;
   private final EventLoop loop;
   private final RpcHandler controller;
   private final LocalUsers users;
   private final SealedFile file;
+  private final SealedFile witnessFile;
+  private Witnesses witnesses = Witnesses.NONE;
+  private int storedWitnesses;
+  private long controllerHeardNanos;
+  private long nextRoundNanos;
+  private boolean isWitnessed;
 
   /** The version in the file; -1 without a file. */
   private long stored = -1;
@@ -50,17 +65,20 @@ public final class UserSync {
     this.controller = controller;
     this.users = users;
     this.file = new SealedFile(node.seams().disk(), "", "users");
+    this.witnessFile = new SealedFile(node.seams().disk(), "", "witnesses");
   }
 
   /** Loads the file, then polls. */
   public void start() {
     users.restore(UserTable.EMPTY);
+    new LoopServer(loop, node.seams().server()).bind(WitnessRound.METHOD, this::testify);
     node.seams()
         .fileLoop()
         .execute(
             () -> {
               Optional<UserTable> found = read();
-              loop.execute(() -> loaded(found));
+              Witnesses listed = readWitnesses();
+              loop.execute(() -> loaded(found, listed));
             });
   }
 
@@ -83,8 +101,20 @@ public final class UserSync {
     }
   }
 
-  private void loaded(Optional<UserTable> found) {
+  private Witnesses readWitnesses() {
+    try {
+      return witnessFile.read().flatMap(Witnesses::decode).orElse(Witnesses.NONE);
+    } catch (DiskException unreadable) {
+      return Witnesses.NONE;
+    }
+  }
+
+  private void loaded(Optional<UserTable> found, Witnesses listed) {
     isLoaded = true;
+    witnesses = listed;
+    storedWitnesses = listed.fingerprint();
+    controllerHeardNanos = loop.nanoTime();
+    nextRoundNanos = loop.nanoTime() + TIMEOUT_NANOS;
     if (found.isPresent()) {
       users.restore(found.get());
       stored = found.get().version();
@@ -98,29 +128,45 @@ public final class UserSync {
   private void tick() {
     if (!isStopped) {
       poll();
+      if (!users.table().isEmpty() && users.isAging() && loop.nanoTime() - nextRoundNanos >= 0) {
+        askWitnesses();
+      }
+      node.seams().meter().gauge("flotilla_users_unconfirmed", isUnconfirmed() ? 1 : 0);
       node.seams().meter().gauge("flotilla_users_stale", users.checkCurrent().isPresent() ? 1 : 0);
       node.seams().meter().gauge("flotilla_users_known", users.table().list().getUsersCount());
       loop.schedule(POLL_NANOS, this::tick);
     }
   }
 
+  private boolean isUnconfirmed() {
+    return !users.table().isEmpty()
+        && (isWitnessed || loop.nanoTime() - controllerHeardNanos > users.renewAfterNanos());
+  }
+
+  private ByteString request() {
+    return SyncUsersRequest.newBuilder()
+        .setCluster(node.identity().cluster())
+        .setNode(node.identity().node())
+        .setKnown(users.table().version())
+        .setStored(stored)
+        .setWitnesses(witnesses.fingerprint())
+        .build()
+        .toByteString();
+  }
+
   private void poll() {
     long asked = loop.nanoTime();
     UserTable known = users.table();
-    SyncUsersRequest request =
-        SyncUsersRequest.newBuilder()
-            .setCluster(node.identity().cluster())
-            .setNode(node.identity().node())
-            .setKnown(known.version())
-            .setStored(stored)
-            .build();
     controller.handle(
-        new Call(METHOD, request.toByteString(), TIMEOUT_NANOS, "users"),
+        new Call(METHOD, request(), TIMEOUT_NANOS, "users"),
         Replies.parsing(
             SyncUsersResponse.parser(),
-            response ->
-                confirmed(
-                    response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked),
+            response -> {
+              if (response.hasWitnesses()) {
+                witnesses = new Witnesses(response.getWitnesses());
+              }
+              confirmed(response.hasUsers() ? UserTable.decode(response.getUsers()) : known, asked);
+            },
             failure -> {
               // A leader of release 0.2.0 does not know the call, and its cluster cannot have
               // users.
@@ -132,21 +178,75 @@ public final class UserSync {
   }
 
   private void confirmed(UserTable latest, long asked) {
+    controllerHeardNanos = loop.nanoTime();
+    isWitnessed = false;
     users.confirm(latest, asked);
-    UserTable table = users.table();
-    if (table.version() > stored && !isStoring && !isStopped) {
-      isStoring = true;
-      node.seams().fileLoop().execute(() -> store(table));
+    storeChanges();
+  }
+
+  private void askWitnesses() {
+    long asked = loop.nanoTime();
+    nextRoundNanos = asked + TIMEOUT_NANOS + ROUND_NANOS_PER_NODE * witnesses.nodes().size();
+    Consumer<UserTable> onNewer =
+        newer -> {
+          users.learn(newer);
+          storeChanges();
+        };
+    new WitnessRound(node, witnesses, onNewer, () -> witnessed(asked))
+        .start(request(), TIMEOUT_NANOS);
+  }
+
+  private void witnessed(long asked) {
+    users.confirm(users.table(), asked);
+    if (!isWitnessed) {
+      isWitnessed = true;
+      node.listener()
+          .noticed(
+              "the controller does not answer; this node serves the stored users for as long as"
+                  + " a majority of the nodes confirms them");
     }
   }
 
-  private void store(UserTable table) {
+  /** A node without its file may have lost a change that the controller has counted on. */
+  private void testify(Call call, RpcReply reply) throws InvalidProtocolBufferException {
+    SyncUsersRequest request = SyncUsersRequest.parseFrom(call.request());
+    if (!request.getCluster().equals(node.identity().cluster()) || stored < 0) {
+      reply.fail(
+          new RpcFailure(RpcFailure.Code.UNAVAILABLE, "this node has no copy of your users"));
+      return;
+    }
+    SyncUsersResponse.Builder response =
+        SyncUsersResponse.newBuilder().setWitness(node.identity().node());
+    if (users.table().version() > request.getKnown()) {
+      response.setUsers(users.table().encode());
+    }
+    reply.answer(response.build().toByteString());
+  }
+
+  private void storeChanges() {
+    UserTable table = users.table();
+    Witnesses listed = witnesses;
+    boolean areWitnessesNew = listed.fingerprint() != storedWitnesses;
+    if ((table.version() > stored || areWitnessesNew) && !isStoring && !isStopped) {
+      isStoring = true;
+      node.seams()
+          .fileLoop()
+          .execute(() -> store(table, Optional.of(listed).filter(any -> areWitnessesNew)));
+    }
+  }
+
+  /** The users come first, because the witnesses vouch only for changes since they were listed. */
+  private void store(UserTable table, Optional<Witnesses> listed) {
     try {
       file.write(table.encode().toByteArray());
+      if (listed.isPresent()) {
+        witnessFile.write(listed.get().list().toByteArray());
+      }
       loop.execute(
           () -> {
             isStoring = false;
             stored = table.version();
+            listed.ifPresent(written -> storedWitnesses = written.fingerprint());
             if (!isStopped) {
               poll();
             }

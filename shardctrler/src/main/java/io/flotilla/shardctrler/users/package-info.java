@@ -4,7 +4,8 @@
  * <ul>
  *   <li>State: {@code UserRules} turns one {@code UserTable} into the next.
  *   <li>Distribution: {@code UserSync} polls the controller's leader and keeps a node's {@code
- *       LocalUsers} current.
+ *       LocalUsers} current. Without the controller, a {@code WitnessRound} asks the {@code
+ *       Witnesses}.
  *   <li>Checks: {@code Authenticator} turns credentials into a {@code Login}. {@code
  *       PasswordChecks} slows wrong passwords, and {@code RequestRates} limits requests.
  * </ul>

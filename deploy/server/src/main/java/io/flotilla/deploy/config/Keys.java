@@ -227,7 +227,7 @@ public enum Keys {
       "users.stale-after",
       Kind.DURATION,
       "10m",
-      "How long the node serves users without an answer from the controller."),
+      "How long the node serves users that neither the controller nor a majority of the nodes confirms."),
   INSECURE(
       "insecure",
       Kind.FLAG,

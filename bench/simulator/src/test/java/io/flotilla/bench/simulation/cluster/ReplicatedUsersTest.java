@@ -102,6 +102,59 @@ final class ReplicatedUsersTest {
   }
 
   @Test
+  void aMajorityServesTheNewestStoredUsersWithoutTheController() {
+    begin(1);
+    add("root");
+    add("ada");
+    scene.node(5).crash(true);
+    remove("ada");
+    scene.nodes(1, 2).forEach(node -> node.crash(true));
+    scene.restart(5);
+    scene.pass(3 * CONFIG.staleAfterNanos());
+
+    assertThat(verdicts("root")).containsExactly("allowed", "allowed", "allowed");
+    assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
+    assertThat(scene.cluster().nodes().get(4).lines())
+        .anyMatch(line -> line.contains("serves the stored users"));
+
+    scene.node(3).crash(true);
+    scene.pass(CONFIG.staleAfterNanos());
+    assertThat(verdicts("root")).containsOnly("UNAVAILABLE");
+  }
+
+  @Test
+  void aRemovalThatNoMajorityHasStoredIsNotAcknowledged() {
+    begin(1);
+    add("root");
+    add("ada");
+    scene.await(scene.operator().admin().transferLeader(0, 1));
+    scene.simulation().network().partition(scene.nodes(1, 2), scene.nodes(3, 5));
+
+    assertThatThrownBy(() -> scene.await(client(1).admin().changeUser(removal("ada"))))
+        .hasMessageContaining("UNKNOWN_OUTCOME")
+        .hasMessageContaining("nodes [3, 4, 5] may go on with the old rights");
+
+    scene.simulation().network().heal(scene.node(2), scene.node(4));
+    scene.pass(CONFIG.staleAfterNanos());
+    assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
+  }
+
+  @Test
+  void aNodeBehindADeadLinkToTheControllersLeaderFollowsTheUsers() {
+    begin(1);
+    add("root");
+    add("ada");
+    scene.await(scene.operator().admin().transferLeader(0, 1));
+    scene.simulation().network().partition(scene.nodes(1, 1), scene.nodes(5, 5));
+    scene.pass(2 * CONFIG.staleAfterNanos());
+
+    assertThat(scene.await(client(5).admin().changeUser(removal("ada"))).getWarningsList())
+        .isEmpty();
+    assertThat(verdicts("root")).containsOnly("allowed");
+    assertThat(verdicts("ada")).containsOnly("UNAUTHENTICATED");
+  }
+
+  @Test
   void aClusterWithoutUsersNeedsNoController() {
     begin(1);
     scene.nodes(1, 3).forEach(scene.simulation().network()::isolate);

@@ -1,0 +1,63 @@
+package io.flotilla.shardctrler.users;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.flotilla.base.shard.NodeAddress;
+import io.flotilla.internal.v1.WitnessList;
+import io.flotilla.shardctrler.state.Messages;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The registered nodes, a majority of which can confirm the users in place of the controller. The
+ * controller reports no right as taken away before a majority has stored that, and any two
+ * majorities share a node. Immutable.
+ */
+public final class Witnesses {
+  /** Nobody can stand in for the controller. */
+  public static final Witnesses NONE = of(List.of());
+
+  private final WitnessList list;
+  private final int fingerprint;
+
+  Witnesses(WitnessList list) {
+    this.list = list;
+    this.fingerprint = list.getNodesCount() == 0 ? 0 : list.toByteString().hashCode();
+  }
+
+  /** These nodes. */
+  public static Witnesses of(Collection<NodeAddress> nodes) {
+    return new Witnesses(
+        WitnessList.newBuilder().addAllNodes(nodes.stream().map(Messages::voter).toList()).build());
+  }
+
+  static Optional<Witnesses> decode(byte[] bytes) {
+    try {
+      return Optional.of(new Witnesses(WitnessList.parseFrom(bytes)));
+    } catch (InvalidProtocolBufferException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** The form for the wire and the disk. */
+  public WitnessList list() {
+    return list;
+  }
+
+  /** Spares the polls the list while it stays the same. */
+  public int fingerprint() {
+    return fingerprint;
+  }
+
+  List<NodeAddress> nodes() {
+    return list.getNodesList().stream().map(Messages::node).toList();
+  }
+
+  /** Whether more than half of the witnesses are among {@code nodes}. */
+  boolean haveMajorityIn(Set<Integer> nodes) {
+    long found =
+        list.getNodesList().stream().filter(each -> nodes.contains(each.getNode())).count();
+    return 2 * found > list.getNodesCount();
+  }
+}
