@@ -96,7 +96,9 @@ public final class PinService {
     Optional<HeldView> view = readable(request, reply);
     if (view.isPresent()) {
       PinResponse.Builder response = PinResponse.newBuilder();
-      for (PinnedGroup group : view.get().pinned().toList()) {
+      // Only a backup needs the sizes, and a user of some keys must not learn them.
+      List<PinnedGroup> counted = view.get().order.getIsBackup() ? view.get().pinned().toList() : List.of();
+      for (PinnedGroup group : counted) {
         for (int shard : group.served()) {
           response.addShardsBuilder().setShard(shard).setRows(group.shard(shard).tally().rows());
         }

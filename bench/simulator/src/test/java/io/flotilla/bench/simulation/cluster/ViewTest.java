@@ -1,5 +1,7 @@
 package io.flotilla.bench.simulation.cluster;
 
+import io.flotilla.internal.v1.ViewToken;
+import io.flotilla.internal.v1.PinRequest;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.A;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.B;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.C;
@@ -91,6 +93,15 @@ final class ViewTest {
     assertThat(right.rows()).containsEntry(1, 1L);
     assertThat(page.version()).isEqualTo(backup.view().cut().position(1));
     assertThat(page.rows()).singleElement().matches(row -> row.hasValue(bytes("old")));
+  }
+
+  @Test
+  void onlyTheViewOfABackupTellsTheSizesOfShards() throws InvalidProtocolBufferException {
+    ByteString opened = answer(1, "Open", OpenViewRequest.getDefaultInstance());
+    ViewToken token = ViewToken.parseFrom(OpenViewResponse.parseFrom(opened).getView());
+    PinRequest keep = PinRequest.newBuilder().setView(token.getView()).setNode(token.getParts(0).getNode()).build();
+
+    assertThat(call(1, "flotilla.internal.v1.Pins/Keep", keep)).isEqualTo(ByteString.EMPTY);
   }
 
   @Test
@@ -227,8 +238,12 @@ final class ViewTest {
     return (ByteString) answer;
   }
 
-  /** The bytes of the response, or the code of the failure. */
   private Object ask(int node, String method, Message request) {
+    return call(node, "flotilla.v1.Views/" + method, request);
+  }
+
+  /** The bytes of the response, or the code of the failure. */
+  private Object call(int node, String method, Message request) {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     world
         .simulation
@@ -236,8 +251,7 @@ final class ViewTest {
         .rpc(world.process("client"))
         .ask(
             ClusterNode.clientAddress(node),
-            "flotilla.v1.Views/" + method,
-            request.toByteString(),
+            method, request.toByteString(),
             10 * SECOND,
             Replies.of(answer::complete, failure -> answer.complete(failure.code())));
     return scene.await(answer);
