@@ -45,7 +45,10 @@ final class PlainFeed extends PlainStream implements FeedSink {
     prefix = spec.prefix();
     if (admit()) {
       run = Optional.of(new FeedRun(watchers, cuts, spec, DEADLINE_NANOS, this));
-      run.get().start();
+      // A feed may start its watcher on another thread, where the caller's rights cannot be read.
+ int user = stream.access().number();
+ run.get().setUpWatcher(watcher -> watcher.countFor(user));
+run.get().start();
     }
   }
 

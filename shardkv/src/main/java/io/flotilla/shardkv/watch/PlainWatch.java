@@ -45,7 +45,8 @@ final class PlainWatch extends PlainStream implements WatchSink {
     key = spec.key();
     if (admit()) {
       watcher = Optional.of(new Watcher(watchers, spec, DEADLINE_NANOS, this));
-      watcher.get().start();
+      watcher.get().countFor(stream.access().number());
+watcher.get().start();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.watch;
 
+import io.flotilla.v1.PollRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.BackupAccess;
@@ -86,11 +87,17 @@ final class PollConnection implements RpcStream.Listener {
       PollRequests requests = PollRequests.parseFrom(frame);
       requests.getCancelledList().forEach(this::remove);
       for (int i = 0; i < requests.getPollsCount() && !isClosed; i++) {
-        admit(new Poll(requests.getPolls(i), this::becameDue));
+        admit(new Poll(ofCaller(requests.getPolls(i)), this::becameDue));
       }
     } catch (InvalidProtocolBufferException malformed) {
       fail(RpcFailure.Code.INVALID_ARGUMENT, "malformed request");
     }
+  }
+
+  /** Only a node may poll in the name of a user. */
+  private PollRequest ofCaller(PollRequest poll) {
+    int user = stream.access().number();
+    return user == 0 ? poll : poll.toBuilder().setUser(user).build();
   }
 
   private void admit(Poll poll) {

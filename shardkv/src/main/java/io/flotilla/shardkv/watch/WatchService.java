@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.watch;
 
+import io.flotilla.client.watch.WatchMemory;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.RpcFailure;
@@ -51,7 +52,7 @@ public final class WatchService {
   private final Watchers watchers;
   private final Polls polls;
   private final LeaderProbe probe;
-  private long pollBytes;
+  private final WatchMemory pollMemory = new WatchMemory(POLL_BYTES_MAX);
   private boolean isStopped;
 
   /**
@@ -156,18 +157,18 @@ public final class WatchService {
     return stats;
   }
 
-  /** Accounts for a new poll; false if the node has no room for it. */
+  /** Accounts for a new poll; false if the node has no room for it, or none for its user. */
   boolean reserve(Poll poll) {
-    if (pollBytes + poll.sizeBytes() > POLL_BYTES_MAX) {
+    if (!pollMemory.reserve(poll.request.getUser(), poll.sizeBytes())) {
       return false;
     }
-    pollBytes += poll.sizeBytes();
+    
     stats.polls++;
     return true;
   }
 
   void release(Poll poll) {
-    pollBytes -= poll.sizeBytes();
+    pollMemory.release(poll.request.getUser(), poll.sizeBytes());
     stats.polls--;
   }
 

@@ -1,5 +1,6 @@
 package io.flotilla.client.feed;
 
+import io.flotilla.client.watch.Watcher;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
@@ -58,7 +59,7 @@ public final class BufferedFeed implements Feed, FeedSink {
   public static CompletableFuture<Feed> openWithLockKeys(
       Watchers watchers, Supplier<CompletableFuture<Cut>> cuts, FeedSpec spec, long deadlineNanos) {
     BufferedFeed feed = new BufferedFeed(watchers, cuts, spec, deadlineNanos);
-    feed.run.includeLockKeys();
+    feed.run.setUpWatcher(Watcher::includeLockKeys);
     feed.run.start();
     return feed.opened;
   }

@@ -1,5 +1,6 @@
 package io.flotilla.client.feed;
 
+import io.flotilla.client.Internal;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
@@ -43,11 +44,12 @@ public final class FeedRun {
   private final FeedSink sink;
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<Timeout> timer = Optional.empty();
+private Consumer<Watcher> setUp = plain -> {};
 
   /** The cut that the watcher is reading up to. */
   private Optional<Cut> target = Optional.empty();
 
-  private boolean withLockKeys;
+  
   private boolean isCutDue;
   private boolean isCutting;
   private boolean isOver;
@@ -84,10 +86,9 @@ public final class FeedRun {
     }
   }
 
-  /** Also delivers the changes of the keys of locks. Call this before the start. */
-  void includeLockKeys() {
-    withLockKeys = true;
-  }
+  /** Has {@code step} set the options of its watcher. Call this before the start. */
+ @Internal
+ public void setUpWatcher(Consumer<Watcher> step) { setUp = step; }
 
   /** Continues after the sink has made room. */
   public void resume() {
@@ -125,9 +126,7 @@ public final class FeedRun {
       target = Optional.of(first);
       watcher = Optional.of(new Watcher(watchers, watch, deadlineNanos, new Reader()));
       watcher.get().pace(pace);
-      if (withLockKeys) {
-        watcher.get().includeLockKeys();
-      }
+      setUp.accept(watcher.get());
       watcher.get().start();
     }
   }

@@ -37,7 +37,8 @@ public final class Watcher {
   private Optional<WatchStart> starting = Optional.empty();
   private long reservedBytes;
   private long paceNanos;
-  private boolean withLockKeys;
+  private int user;
+private boolean withLockKeys;
   private boolean isDurable;
   private boolean isOver;
 
@@ -100,6 +101,12 @@ public final class Watcher {
     withLockKeys = true;
   }
 
+  /** Counts its memory, here and at the leaders, towards a user's share. Call this before the start. */
+  @Internal
+  public void countFor(int userNumber) {
+    user = userNumber;
+  }
+
   /** Delivers each shard only up to its limit, until {@link #goOn}. The watch must have started. */
   public void stopAt(IntToLongFunction limits) {
     positions().limit(Optional.of(limits));
@@ -135,13 +142,13 @@ public final class Watcher {
     polls.clear();
     starting.ifPresent(WatchStart::cancel);
     starting = Optional.empty();
-    client.remove(this, reservedBytes);
+    client.remove(this, user, reservedBytes);
     reservedBytes = 0;
   }
 
   /** Reserves memory until the watch ends. Without room, it fails the watch and returns false. */
   boolean reserve(long bytes) {
-    if (!client.reserve(bytes)) {
+    if (!client.reserve(user, bytes)) {
       fail(FlotillaException.Code.BUSY, "the open watches use all memory for watches");
       return false;
     }
@@ -301,7 +308,7 @@ public final class Watcher {
         .links()
         .send(
             address,
-            poll.setCluster(client.routes().maps().cluster()),
+            poll.setCluster(client.routes().maps().cluster()).setUser(user),
             response -> {
               switch (response.getFailure()) {
                 case "INVALID_ARGUMENT", "UNAUTHENTICATED", "PERMISSION_DENIED" ->

@@ -22,8 +22,7 @@ public final class Watchers {
   private final PollLinks links;
   private final Set<Watcher> open = new LinkedHashSet<>();
   private final ConcurrentLinkedQueue<Watcher> arriving = new ConcurrentLinkedQueue<>();
-  private final long bytesMax;
-  private long reservedBytes;
+  private final WatchMemory memory;
   private volatile Optional<String> closedBy = Optional.empty();
 
   /** Routes by the maps of {@code maps}, which the caller passes to {@link #mapChanged}. */
@@ -31,9 +30,9 @@ public final class Watchers {
     this(seams, endpoints, maps, Long.MAX_VALUE);
   }
 
-  /** Also refuses a watch if the state of all would exceed about {@code bytesMax}. */
+  /** Also refuses a watch if the state of all would exceed about {@code bytesMax}, or a user its share of that. */
   public Watchers(ClientSeams seams, List<String> endpoints, MapWatch maps, long bytesMax) {
-    this.bytesMax = bytesMax;
+    this.memory = new WatchMemory(bytesMax);
     this.seams = seams;
     this.routes = new Routes(seams.loop(), maps);
     this.links = new PollLinks(seams, endpoints);
@@ -93,16 +92,9 @@ public final class Watchers {
   }
 
   /** Accounts for more state of a watch; false if there is no room for it. */
-  boolean reserve(long bytes) {
-    if (bytes > bytesMax - reservedBytes) {
-      return false;
-    }
-    reservedBytes += bytes;
-    return true;
-  }
+  boolean reserve(int user, long bytes) { return memory.reserve(user, bytes); }
 
-  void remove(Watcher watcher, long bytes) {
-    reservedBytes -= bytes;
+  void remove(Watcher watcher, int user, long bytes) { memory.release(user, bytes);
     open.remove(watcher);
   }
 

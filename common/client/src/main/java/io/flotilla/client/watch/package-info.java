@@ -19,3 +19,4 @@ package io.flotilla.client.watch;
 // polls the leaders that Routes names, over PollLinks, and gives the changes to a WatchSink such as
 // BufferedWatch. If a leader lacks a change, HistorySearch asks the other nodes. ChangeCheck
 // runs a Watcher between two positions, for the WATCH command of the Redis port.
+// WatchMemory shares the memory for watches and polls among users.
