@@ -97,7 +97,8 @@ public final class PinService {
     if (view.isPresent()) {
       PinResponse.Builder response = PinResponse.newBuilder();
       // Only a backup needs the sizes, and a user of some keys must not learn them.
-      List<PinnedGroup> counted = view.get().order.getIsBackup() ? view.get().pinned().toList() : List.of();
+      List<PinnedGroup> counted =
+          view.get().order.getIsBackup() ? view.get().pinned().toList() : List.of();
       for (PinnedGroup group : counted) {
         for (int shard : group.served()) {
           response.addShardsBuilder().setShard(shard).setRows(group.shard(shard).tally().rows());

@@ -46,9 +46,9 @@ final class PlainFeed extends PlainStream implements FeedSink {
     if (admit()) {
       run = Optional.of(new FeedRun(watchers, cuts, spec, DEADLINE_NANOS, this));
       // A feed may start its watcher on another thread, where the caller's rights cannot be read.
- int user = stream.access().number();
- run.get().setUpWatcher(watcher -> watcher.countFor(user));
-run.get().start();
+      int user = stream.access().number();
+      run.get().setUpWatcher(watcher -> watcher.countFor(user));
+      run.get().start();
     }
   }
 

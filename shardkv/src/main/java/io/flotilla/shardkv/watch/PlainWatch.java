@@ -46,7 +46,7 @@ final class PlainWatch extends PlainStream implements WatchSink {
     if (admit()) {
       watcher = Optional.of(new Watcher(watchers, spec, DEADLINE_NANOS, this));
       watcher.get().countFor(stream.access().number());
-watcher.get().start();
+      watcher.get().start();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.watch;
 
-import io.flotilla.v1.PollRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.flotilla.base.rpc.BackupAccess;
@@ -9,6 +8,7 @@ import io.flotilla.base.rpc.RpcFailure;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.watch.PollLinks;
+import io.flotilla.v1.PollRequest;
 import io.flotilla.v1.PollRequests;
 import io.flotilla.v1.PollResponse;
 import io.flotilla.v1.PollResponses;

@@ -1,6 +1,5 @@
 package io.flotilla.shardkv.watch;
 
-import io.flotilla.client.watch.WatchMemory;
 import com.google.protobuf.MessageLite;
 import io.flotilla.base.Meter;
 import io.flotilla.base.rpc.RpcFailure;
@@ -12,6 +11,7 @@ import io.flotilla.client.ClientSeams;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.MapWatch;
 import io.flotilla.client.watch.PollLinks;
+import io.flotilla.client.watch.WatchMemory;
 import io.flotilla.client.watch.Watchers;
 import io.flotilla.shardkv.history.DiskHistory;
 import io.flotilla.shardkv.service.OpenGroup;
@@ -162,7 +162,7 @@ public final class WatchService {
     if (!pollMemory.reserve(poll.request.getUser(), poll.sizeBytes())) {
       return false;
     }
-    
+
     stats.polls++;
     return true;
   }

@@ -33,10 +33,12 @@ final class WatchSharesTest {
   private final Simulation simulation = new Simulation(1);
   private final SimNode node = simulation.node("node");
   private final EventLoop loop = node.loop("main");
-  private final ClientSeams seams = new ClientSeams(loop, simulation.network().rpc(node), node.random("client"));
+  private final ClientSeams seams =
+      new ClientSeams(loop, simulation.network().rpc(node), node.random("client"));
   private final MapWatch maps = MapWatch.at(seams, ClientConfig.of(List.of("controller:1")), "c");
   private final WatchService service =
-      new WatchService(seams, Meter.NONE, new Operations(loop), maps, 1 << 20, Optional.empty(), () -> false);
+      new WatchService(
+          seams, Meter.NONE, new Operations(loop), maps, 1 << 20, Optional.empty(), () -> false);
   private final Watchers watchers = new Watchers(seams, List.of(), maps, 1 << 20);
 
   @Test

@@ -2,6 +2,7 @@ package io.flotilla.client.coordination;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.base.shard.LockKeys;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
@@ -127,6 +128,10 @@ final class CacheLoader {
   }
 
   private void set(ByteString key, Optional<VersionedValue> row) {
+    // Nodes send these below feature level 5, and would not report their removal after its rise.
+    if (LockKeys.is(key) && !LockKeys.areAskedFor(prefix)) {
+      return;
+    }
     Optional<VersionedValue> old =
         Optional.ofNullable(
             row.isPresent() ? cache.rows.put(key, row.get()) : cache.rows.remove(key));

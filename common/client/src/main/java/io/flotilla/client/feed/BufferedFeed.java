@@ -1,11 +1,11 @@
 package io.flotilla.client.feed;
 
-import io.flotilla.client.watch.Watcher;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
+import io.flotilla.client.watch.Watcher;
 import io.flotilla.client.watch.Watchers;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package io.flotilla.client.feed;
 
-import io.flotilla.client.Internal;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
+import io.flotilla.client.Internal;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.WatchSink;
@@ -44,12 +44,11 @@ public final class FeedRun {
   private final FeedSink sink;
   private Optional<Watcher> watcher = Optional.empty();
   private Optional<Timeout> timer = Optional.empty();
-private Consumer<Watcher> setUp = plain -> {};
+  private Consumer<Watcher> setUp = plain -> {};
 
   /** The cut that the watcher is reading up to. */
   private Optional<Cut> target = Optional.empty();
 
-  
   private boolean isCutDue;
   private boolean isCutting;
   private boolean isOver;
@@ -87,8 +86,10 @@ private Consumer<Watcher> setUp = plain -> {};
   }
 
   /** Has {@code step} set the options of its watcher. Call this before the start. */
- @Internal
- public void setUpWatcher(Consumer<Watcher> step) { setUp = step; }
+  @Internal
+  public void setUpWatcher(Consumer<Watcher> step) {
+    setUp = step;
+  }
 
   /** Continues after the sink has made room. */
   public void resume() {

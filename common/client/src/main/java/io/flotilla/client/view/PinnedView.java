@@ -105,7 +105,10 @@ public final class PinnedView {
     return count;
   }
 
-  /** Keeps the view for another minute, once it can be read. The result is the rows by shard, but empty unless the view is for a backup. */
+  /**
+   * Keeps the view for another minute, once it can be read. The result is the rows by shard, but
+   * empty unless the view is for a backup.
+   */
   public CompletableFuture<Map<Integer, Long>> keep(long timeoutNanos) {
     CompletableFuture<Map<Integer, Long>> kept = new CompletableFuture<>();
     Map<Integer, Long> rows = new TreeMap<>();

@@ -38,7 +38,7 @@ public final class Watcher {
   private long reservedBytes;
   private long paceNanos;
   private int user;
-private boolean withLockKeys;
+  private boolean withLockKeys;
   private boolean isDurable;
   private boolean isOver;
 
@@ -101,7 +101,9 @@ private boolean withLockKeys;
     withLockKeys = true;
   }
 
-  /** Counts its memory, here and at the leaders, towards a user's share. Call this before the start. */
+  /**
+   * Counts its memory, here and at the leaders, towards a user's share. Call this before the start.
+   */
   @Internal
   public void countFor(int userNumber) {
     user = userNumber;

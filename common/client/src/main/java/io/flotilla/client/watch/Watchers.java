@@ -30,7 +30,10 @@ public final class Watchers {
     this(seams, endpoints, maps, Long.MAX_VALUE);
   }
 
-  /** Also refuses a watch if the state of all would exceed about {@code bytesMax}, or a user its share of that. */
+  /**
+   * Also refuses a watch if the state of all would exceed about {@code bytesMax}, or a user its
+   * share of that.
+   */
   public Watchers(ClientSeams seams, List<String> endpoints, MapWatch maps, long bytesMax) {
     this.memory = new WatchMemory(bytesMax);
     this.seams = seams;
@@ -92,9 +95,12 @@ public final class Watchers {
   }
 
   /** Accounts for more state of a watch; false if there is no room for it. */
-  boolean reserve(int user, long bytes) { return memory.reserve(user, bytes); }
+  boolean reserve(int user, long bytes) {
+    return memory.reserve(user, bytes);
+  }
 
-  void remove(Watcher watcher, int user, long bytes) { memory.release(user, bytes);
+  void remove(Watcher watcher, int user, long bytes) {
+    memory.release(user, bytes);
     open.remove(watcher);
   }
 

@@ -1,7 +1,5 @@
 package io.flotilla.bench.simulation.cluster;
 
-import io.flotilla.internal.v1.ViewToken;
-import io.flotilla.internal.v1.PinRequest;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.A;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.B;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.C;
@@ -28,6 +26,8 @@ import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.View;
 import io.flotilla.internal.v1.CutRoundRequest.Round;
+import io.flotilla.internal.v1.PinRequest;
+import io.flotilla.internal.v1.ViewToken;
 import io.flotilla.sim.IoKind;
 import io.flotilla.v1.CountResponse;
 import io.flotilla.v1.GetRequest;
@@ -99,7 +99,11 @@ final class ViewTest {
   void onlyTheViewOfABackupTellsTheSizesOfShards() throws InvalidProtocolBufferException {
     ByteString opened = answer(1, "Open", OpenViewRequest.getDefaultInstance());
     ViewToken token = ViewToken.parseFrom(OpenViewResponse.parseFrom(opened).getView());
-    PinRequest keep = PinRequest.newBuilder().setView(token.getView()).setNode(token.getParts(0).getNode()).build();
+    PinRequest keep =
+        PinRequest.newBuilder()
+            .setView(token.getView())
+            .setNode(token.getParts(0).getNode())
+            .build();
 
     assertThat(call(1, "flotilla.internal.v1.Pins/Keep", keep)).isEqualTo(ByteString.EMPTY);
   }
@@ -251,7 +255,8 @@ final class ViewTest {
         .rpc(world.process("client"))
         .ask(
             ClusterNode.clientAddress(node),
-            method, request.toByteString(),
+            method,
+            request.toByteString(),
             10 * SECOND,
             Replies.of(answer::complete, failure -> answer.complete(failure.code())));
     return scene.await(answer);

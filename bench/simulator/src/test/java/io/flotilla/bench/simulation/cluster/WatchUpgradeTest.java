@@ -66,6 +66,7 @@ final class WatchUpgradeTest {
     HeldLock lock = scene.await(locks.lock("{t}job"));
     ScanPage page = scene.await(client.scan(range));
     assertThat(page.rows()).hasSize(1);
+    assertThat(scene.await(locks.cache(bytes("{t}"))).rows()).isEmpty();
     assertThat(holds(Transaction.unchanged(range, page))).isTrue();
 
     restartAt(FeatureLevel.LATEST);
