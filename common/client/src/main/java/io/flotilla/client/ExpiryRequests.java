@@ -64,10 +64,12 @@ public final class ExpiryRequests {
               operation.getPutWith().getExpiry(),
               operation.getPutWith().getIfVersion());
       case TOUCH ->
-          writeProblem(
-              operation.getTouch().getKey(),
-              operation.getTouch().getExpiry(),
-              operation.getTouch().getIfVersion());
+          operation.getTouch().getExpiry().hasKeep()
+              ? Optional.of("a touch needs another lifetime; only a put can keep the old one")
+              : writeProblem(
+                  operation.getTouch().getKey(),
+                  operation.getTouch().getExpiry(),
+                  operation.getTouch().getIfVersion());
       case LEASE -> leaseProblem(operation.getLease());
       case INCREMENT ->
           operation.getIncrement().hasTtlMs()
@@ -88,10 +90,10 @@ public final class ExpiryRequests {
           isBeside(key, expiry.getLease().getKey())
               ? idProblem(expiry.getLease().getId())
               : Optional.of("the key and the key of its lease need the same {tag}");
-      case NEVER, WHEN_NOT_SET ->
-          expiry.getNever()
+      case NEVER, KEEP, WHEN_NOT_SET ->
+          expiry.getNever() || expiry.getKeep()
               ? Optional.empty()
-              : Optional.of("'expiry' needs ttl_ms, at_ms, lease or 'never: true'");
+              : Optional.of("'expiry' needs ttl_ms, at_ms, lease, 'never: true' or 'keep: true'");
     };
   }
 

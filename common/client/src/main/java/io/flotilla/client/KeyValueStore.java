@@ -14,6 +14,7 @@ import io.flotilla.client.request.Requests;
 import io.flotilla.client.request.Utf8;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.v1.Compare;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.Operation;
 import io.flotilla.v1.Outcome;
@@ -107,7 +108,7 @@ public interface KeyValueStore extends AutoCloseable {
   /** Reads text. */
   default CompletableFuture<Optional<String>> get(String key) {
     return Futures.map(
-        withText(() -> get(Utf8.encode(key))), value -> value.map(ByteString::toStringUtf8));
+        failingAsCall(() -> get(Utf8.encode(key))), value -> value.map(ByteString::toStringUtf8));
   }
 
   /** Reads {@code key} at the given consistency level. */
@@ -141,17 +142,17 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Whether a key that is text exists. */
   default CompletableFuture<Boolean> exists(String key) {
-    return withText(() -> exists(Utf8.encode(key)));
+    return failingAsCall(() -> exists(Utf8.encode(key)));
   }
 
-  /** Sets {@code key} to {@code value}. */
+  /** Sets {@code key} to {@code value}, without a TTL or lease. */
   default CompletableFuture<Void> put(ByteString key, ByteString value) {
     return call(key, () -> Requests.put(key, value), done -> null);
   }
 
   /** Sets {@code key} to text. */
   default CompletableFuture<Void> put(String key, String value) {
-    return withText(() -> put(Utf8.encode(key), Utf8.encode(value)));
+    return failingAsCall(() -> put(Utf8.encode(key), Utf8.encode(value)));
   }
 
   /** Sets {@code key} with a lifetime, and under a condition if the options have one. */
@@ -164,7 +165,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Sets {@code key} to text, with options. */
   default CompletableFuture<PutResult> put(String key, String value, PutOptions options) {
-    return withText(() -> put(Utf8.encode(key), Utf8.encode(value), options));
+    return failingAsCall(() -> put(Utf8.encode(key), Utf8.encode(value), options));
   }
 
   /** Lets {@code key} end {@code ttl} from now. The result says whether it exists. */
@@ -239,7 +240,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Increments a key that is text. */
   default CompletableFuture<Long> increment(String key, long delta) {
-    return withText(() -> increment(Utf8.encode(key), delta));
+    return failingAsCall(() -> increment(Utf8.encode(key), delta));
   }
 
   /** Appends {@code value} to the current value. An absent key counts as empty. */
@@ -254,7 +255,7 @@ public interface KeyValueStore extends AutoCloseable {
 
   /** Removes a key that is text. */
   default CompletableFuture<Boolean> delete(String key) {
-    return withText(() -> delete(Utf8.encode(key)));
+    return failingAsCall(() -> delete(Utf8.encode(key)));
   }
 
   /** Removes {@code key} if it exists with {@code version}. The result says whether it did. */
@@ -275,6 +276,26 @@ public interface KeyValueStore extends AutoCloseable {
         key,
         () -> Requests.compareAndSet(key, expected, value),
         outcome -> outcome.getCompareAndSet().getSwapped());
+  }
+
+  /**
+   * Like {@link #compareAndSet}, with a lifetime such as {@link PutOptions#keepLifetime}. It is a
+   * transaction, and the options must have no condition.
+   */
+  default CompletableFuture<Boolean> compareAndSet(
+      ByteString key, Optional<ByteString> expected, ByteString value, PutOptions options) {
+    Compare compare =
+        expected.map(bytes -> Transaction.value(key, bytes)).orElse(Transaction.absent(key));
+    return failingAsCall(
+        () -> {
+          if (options.version().isPresent()) {
+            throw Requests.invalid(
+                "compareAndSet compares the value, and takes no other condition");
+          }
+          return Futures.map(
+              transact(Transaction.when(compare).then(Transaction.put(key, value, options))),
+              TransactionResult::succeeded);
+        });
   }
 
   /** Like {@link #compareAndSet}, and also returns the key's version afterwards. */
@@ -415,8 +436,8 @@ public interface KeyValueStore extends AutoCloseable {
         new FlotillaException(FlotillaException.Code.UNSUPPORTED, "this store has no views"));
   }
 
-  /** Text that cannot be encoded fails like any other invalid call, so a flush reports it too. */
-  private <T> CompletableFuture<T> withText(Supplier<CompletableFuture<T>> start) {
+  /** Turns what {@code start} throws into an invalid call, so that a flush reports it too. */
+  private <T> CompletableFuture<T> failingAsCall(Supplier<CompletableFuture<T>> start) {
     try {
       return start.get();
     } catch (FlotillaException invalid) {

@@ -41,6 +41,14 @@ public final class PutOptions {
     return of(Expiry.newBuilder().setNever(true));
   }
 
+  /**
+   * The key keeps the deadline or lease that it has when the put takes effect. A key that is absent
+   * then is created without one, so put it in a transaction that reads it, or with a condition.
+   */
+  public static PutOptions keepLifetime() {
+    return of(Expiry.newBuilder().setKeep(true));
+  }
+
   /** The same, but only if the key is absent. */
   public PutOptions ifAbsent() {
     return ifVersion(0);

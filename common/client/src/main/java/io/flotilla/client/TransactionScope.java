@@ -67,7 +67,7 @@ public final class TransactionScope {
     return FirstRows.page(range, request -> keys.scan(new Range(request))).toCompletableFuture();
   }
 
-  /** Sets {@code key} to {@code value}. */
+  /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */
   public void put(ByteString key, ByteString value) {
     keys.write(Transaction.put(key, value));
   }

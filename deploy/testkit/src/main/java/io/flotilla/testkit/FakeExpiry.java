@@ -92,7 +92,7 @@ final class FakeExpiry {
       return response.setVersion(old.getVersion()).build();
     }
     requireRoom(old.getLease(), expiry, 1);
-    KeyValue row = row(old.getKey(), value, expiry);
+    KeyValue row = row(old, value, expiry);
     if (isDue(row.getExpiresAtMs())) {
       rows.expire(old.getKey());
     } else {
@@ -101,10 +101,13 @@ final class FakeExpiry {
     return response.build();
   }
 
-  /** The row that a put makes now. It may be due already. */
-  KeyValue row(ByteString key, ByteString value, Expiry expiry) {
+  /** The row that a put makes of {@code old} now. It may be due already. */
+  KeyValue row(KeyValue old, ByteString value, Expiry expiry) {
+    if (expiry.hasKeep()) {
+      return old.toBuilder().setValue(value).build();
+    }
     return KeyValue.newBuilder()
-        .setKey(key)
+        .setKey(old.getKey())
         .setValue(value)
         .setExpiresAtMs(expiry.hasTtlMs() ? nowMillis() + expiry.getTtlMs() : expiry.getAtMs())
         .setLease(expiry.getLease().getId())

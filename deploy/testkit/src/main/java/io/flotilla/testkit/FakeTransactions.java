@@ -113,7 +113,7 @@ final class FakeTransactions {
     }
     return write.hasAppend()
         ? before.toBuilder().setValue(before.getValue().concat(write.getAppend())).build()
-        : expiry.row(write.getKey(), write.getPut(), write.getExpiry());
+        : expiry.row(before, write.getPut(), write.getExpiry());
   }
 
   private void apply(ByteString key, Optional<KeyValue> effect) {

@@ -1,6 +1,7 @@
 package io.flotilla.recipes;
 
 import io.flotilla.client.KeyValueStore;
+import io.flotilla.client.PutOptions;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.Codec;
 import io.flotilla.client.blocking.Tx;
@@ -34,7 +35,7 @@ record Accounts(KeyValueStore store) {
     if (available < amount) {
       return false;
     }
-    tx.put(key(from), available - amount);
+    tx.put(key(from), available - amount, PutOptions.keepLifetime());
     tx.increment(key(to), amount);
     tx.put(receipt, amount);
     return true;

@@ -63,7 +63,9 @@ final class RecipesTest {
         advance(LONG.minus(SHORT));
         assertThat(sessions.use(id)).contains("cart");
       }
+      assertThat(sessions.change(id, data -> data + " with a mug")).isTrue();
       advance(LONG.plus(SHORT));
+      assertThat(sessions.change(id, data -> "revived")).isFalse();
       assertThat(sessions.use(id)).isEmpty();
     }
 

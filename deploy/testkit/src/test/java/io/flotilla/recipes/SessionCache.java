@@ -8,6 +8,7 @@ import io.flotilla.client.PutOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /** Sessions that end when they have not been used for {@code idle}. */
 record SessionCache(KeyValueStore store, Duration idle) {
@@ -24,6 +25,19 @@ record SessionCache(KeyValueStore store, Duration idle) {
       return Optional.empty();
     }
     return store.get(key(id)).join().map(ByteString::toStringUtf8);
+  }
+
+  /** Changes the data of a session without extending it. False if it has ended. */
+  boolean change(String id, UnaryOperator<String> change) {
+    String key = key(id).toStringUtf8();
+    return store
+        .blocking()
+        .atomically(
+            tx -> {
+              Optional<String> data = tx.get(key);
+              data.ifPresent(old -> tx.put(key, change.apply(old), PutOptions.keepLifetime()));
+              return data.isPresent();
+            });
   }
 
   void close(String id) {

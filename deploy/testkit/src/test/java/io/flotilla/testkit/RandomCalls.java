@@ -199,6 +199,7 @@ final class RandomCalls {
     return pick(
         List.of(
             PutOptions.forever(),
+            PutOptions.keepLifetime(),
             PutOptions.ttl(StoreContract.HOUR),
             PutOptions.expiresAt(Instant.ofEpochSecond(1_500_000_000))));
   }

@@ -38,6 +38,7 @@ abstract class StoreContract
         ViewContract,
         WatchContract,
         AtomicallyContract,
+        KeptLifetimeContract,
         NestingContract,
         LimitsContract {
   static final ByteString A = copyFromUtf8("a");

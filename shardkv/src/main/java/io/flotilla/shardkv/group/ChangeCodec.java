@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.OpId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Encodes the changes that carry no time; see docs/formats/commands.md. Stateless; any thread. */
 final class ChangeCodec {
@@ -55,6 +56,11 @@ final class ChangeCodec {
         Change.Increment.class,
         (increment, out) -> out.number(increment.delta()),
         in -> new Change.Increment(in.readUInt64())),
+    new Form<>(
+        13,
+        Change.Replace.class,
+        (put, out) -> out.number(put.ifVersion().orElse(-1) + 1).bytes(put.value()),
+        in -> new Change.Replace(condition(in.readUInt64()), in.readBytes())),
   };
 
   private record Form<C extends Change>(int tag, Class<C> type, Writer<C> writer, Reader reader) {
@@ -118,6 +124,10 @@ final class ChangeCodec {
       }
     }
     return Optional.empty();
+  }
+
+  private static OptionalLong condition(long versionPlusOne) {
+    return versionPlusOne == 0 ? OptionalLong.empty() : OptionalLong.of(versionPlusOne - 1);
   }
 
   private static Form<?> formOf(Change change) {

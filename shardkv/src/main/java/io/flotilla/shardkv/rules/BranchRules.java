@@ -47,6 +47,8 @@ final class BranchRules {
       Planned after = new Planned(write.value().size(), write.lease());
       if (write.change() instanceof Change.Append) {
         after = new Planned(before.valueBytes() + after.valueBytes(), before.lease());
+      } else if (write.change() instanceof Change.Replace) {
+        after = new Planned(after.valueBytes(), before.lease());
       } else if (write.isIncrement()) {
         after = new Planned(DecimalValue.BYTES_MAX, before.lease());
       }

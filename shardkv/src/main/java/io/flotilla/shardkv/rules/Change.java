@@ -97,6 +97,17 @@ public sealed interface Change {
     }
   }
 
+  /** Sets the value and keeps the lifetime, if the key has {@code ifVersion} or that is empty. */
+  record Replace(OptionalLong ifVersion, ByteString value) implements Change {
+    @Override
+    public Answer apply(Place place) throws StoreDamage {
+      long version = place.version();
+      return ifVersion.orElse(version) == version
+          ? place.write(value, Lifetime.of(place.row()), Kind.STORED)
+          : new Answer(Kind.NOT_STORED, version);
+    }
+  }
+
   /** Sets value and lifetime, if the key has {@code ifVersion} or that is empty. */
   record PutWith(Now now, Term term, OptionalLong ifVersion, ByteString value) implements Timed {
     /** A put without a condition. */

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The writes of a branch, folded into one write for each key. Increments become puts. Pure.
+ * The writes of a branch, folded into one write for each key. Increments, and writes that keep a
+ * lifetime, become puts. Pure.
  *
  * @param writes in the order of each key's last write; none if there is an obstacle
  * @param obstacle why an increment cannot add
@@ -45,6 +46,8 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
           return new NetWrites(List.of(), Optional.of(Answer.Kind.OVERFLOW));
         }
         change = replaced(base, DecimalValue.of(sum));
+      } else if (change instanceof Change.Replace) {
+        change = replaced(whole(write.key(), before, rows), write.value());
       } else if (before.isPresent() && change instanceof Change.Append) {
         change = appended(before.get(), write.value());
       }

@@ -11,6 +11,7 @@ import io.flotilla.shardkv.rules.txn.Part;
 import io.flotilla.shardkv.rules.txn.Step;
 import io.flotilla.shardkv.rules.txn.Verdict;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,25 @@ final class DatedRulesTest {
     assertThat(group.states.time(SHARD).nextDue()).isEqualTo(110);
     assertThat(changes(put(100, Term.until(100)))).isOne();
     assertThat(group.value("k")).isEmpty();
+  }
+
+  @Test
+  void replaceKeepsTheLifetimeThatTheKeyHasThen() {
+    Change replace = new Change.Replace(OptionalLong.empty(), bytes("7"));
+    change(put(100, Term.ofTtl(10)));
+
+    assertThat(changes(replace, new Change.Increment(1))).isOne();
+    at(109, mutate(new Change.Replace(OptionalLong.of(1), bytes("stale"))));
+    assertThat(group.value("k")).contains("8");
+    at(109, mutate(replace));
+    assertThat(group.value("k")).contains("7");
+
+    at(110, mutate(new Change.Replace(OptionalLong.of(3), bytes("late"))));
+    assertThat(group.value("k")).isEmpty();
+  }
+
+  private static KvCommand mutate(Change change) {
+    return new KvCommand.Mutate(SHARD, OpId.NONE, KEY.bytes(), change);
   }
 
   @Test

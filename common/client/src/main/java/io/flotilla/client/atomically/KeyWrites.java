@@ -27,6 +27,10 @@ record KeyWrites(List<Write> writes) {
   }
 
   KeyWrites then(Write next) {
+    if (next.getExpiry().getKeep() && !needsStored()) {
+      // The lifetime to keep is not the stored one, but what the run's own put or delete has left.
+      return new KeyWrites(List.of(writes.get(0).toBuilder().setPut(next.getPut()).build()));
+    }
     if (writes.isEmpty() || !isRelative(next)) {
       return new KeyWrites(List.of(next));
     }

@@ -145,6 +145,14 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
                 layout.key(key), expected.map(layout::value), layout.value(value)));
   }
 
+  /** The same with a lifetime, such as {@link PutOptions#keepLifetime}. It says whether it did. */
+  public boolean compareAndSet(K key, Optional<V> expected, V value, PutOptions options) {
+    return waits.write(
+        () ->
+            store.compareAndSet(
+                layout.key(key), expected.map(layout::value), layout.value(value), options));
+  }
+
   /** Appends the bytes of {@code value}. An absent key counts as empty. */
   public void append(K key, V value) {
     waits.write(() -> store.append(layout.key(key), layout.value(value)));

@@ -66,7 +66,7 @@ public final class Tx<K, V> implements Keyspace<K, V> {
     return waits.read(() -> scope.get(row)).isPresent();
   }
 
-  /** Sets {@code key} to {@code value}. */
+  /** Sets {@code key} without a TTL or lease. See {@link PutOptions#keepLifetime}. */
   public void put(K key, V value) {
     scope.put(layout.key(key), layout.value(value));
   }

@@ -5,6 +5,7 @@ import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.PutResult;
 import io.flotilla.deploy.command.ClientCommand;
+import io.flotilla.deploy.command.CommandFailure;
 import io.flotilla.deploy.command.Shell;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,6 +37,9 @@ public final class PutCommand extends ClientCommand {
 
   @Mixin private LifetimeOptions lifetime = new LifetimeOptions();
 
+  @Option(names = "--keep-ttl", description = "Leave KEY the TTL or lease that it has.")
+  private boolean keepsLifetime;
+
   @Mixin private WriteOutput output = new WriteOutput();
 
   public PutCommand(Shell shell) {
@@ -47,7 +51,7 @@ public final class PutCommand extends ClientCommand {
     ByteString name = Arguments.key(key);
     ByteString bytes = Arguments.value(value, file, shell());
     Optional<PutOptions> options =
-        lifetime.given().map(given -> version.map(given::ifVersion).orElse(given));
+        askedLifetime().map(given -> version.map(given::ifVersion).orElse(given));
     if (options.isPresent()) {
       return output.report(await(client.put(name, bytes, options.get())), shell());
     }
@@ -56,5 +60,12 @@ public final class PutCommand extends ClientCommand {
             ? await(client.putIfVersion(name, bytes, version.get()))
             : new PutResult(true, await(client.putVersioned(name, bytes)));
     return output.report(result, shell());
+  }
+
+  private Optional<PutOptions> askedLifetime() {
+    if (keepsLifetime && lifetime.given().isPresent()) {
+      throw CommandFailure.usage("--keep-ttl takes neither --ttl nor --lease");
+    }
+    return keepsLifetime ? Optional.of(PutOptions.keepLifetime()) : lifetime.given();
   }
 }

@@ -35,6 +35,8 @@ public record Part(
         return put.value();
       } else if (change instanceof Change.Append append) {
         return append.value();
+      } else if (change instanceof Change.Replace replace) {
+        return replace.value();
       }
       return change instanceof Change.PutWith put ? put.value() : ByteString.EMPTY;
     }

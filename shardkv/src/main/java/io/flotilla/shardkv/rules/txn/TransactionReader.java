@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Decodes what {@link TransactionWriter} encodes. Malformed bytes give an empty result. */
 public final class TransactionReader {
@@ -148,6 +149,7 @@ public final class TransactionReader {
       case TransactionWriter.APPEND -> new Change.Append(in.readBytes());
       case TransactionWriter.DELETE -> new Change.Delete();
       case TransactionWriter.INCREMENT -> new Change.Increment(number());
+      case TransactionWriter.REPLACE -> new Change.Replace(OptionalLong.empty(), in.readBytes());
       case TransactionWriter.TIMED_PUT ->
           new Change.PutWith(new Now(time(), time()), term(), in.readBytes());
       default -> throw new IOException("unknown write");

@@ -26,6 +26,7 @@ public final class TransactionWriter {
   static final int DELETE = 3;
   static final int TIMED_PUT = 4;
   static final int INCREMENT = 5;
+  static final int REPLACE = 6;
 
   static final int RESOLVE = 1;
   static final int END = 2;
@@ -160,6 +161,9 @@ public final class TransactionWriter {
     } else if (write.change() instanceof Change.Increment increment) {
       number(INCREMENT);
       number(increment.delta());
+    } else if (write.change() instanceof Change.Replace put && put.ifVersion().isEmpty()) {
+      number(REPLACE);
+      bytes(put.value());
     } else if (write.change() instanceof Change.PutWith timed && timed.ifVersion().isEmpty()) {
       Term term = timed.term();
       number(TIMED_PUT);

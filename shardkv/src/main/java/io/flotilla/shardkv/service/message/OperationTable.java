@@ -155,6 +155,19 @@ public final class OperationTable {
           Answer.Kind.NOT_STORED,
           (outcome, isDone, version) -> outcome.setPutWith(stored(isDone, version)));
 
+  private static final KeyWrite PUT_KEEPING =
+      new KeyWrite(
+          FeatureLevel.FIFTH,
+          PUT_WITH.key(),
+          PUT_WITH.expiry(),
+          PUT_WITH.addsData(),
+          PUT_WITH.problem(),
+          (call, now) ->
+              new Change.Replace(condition(call.getPutWith()), call.getPutWith().getValue()),
+          PUT_WITH.done(),
+          PUT_WITH.notDone(),
+          PUT_WITH.response());
+
   /** A touch can free space by giving a key a deadline. */
   private static final KeyWrite TOUCH =
       new KeyWrite(
@@ -221,7 +234,7 @@ public final class OperationTable {
       case PUT_IF_VERSION -> PUT_IF_VERSION;
       case DELETE_IF_VERSION -> DELETE_IF_VERSION;
       case INCREMENT -> INCREMENT;
-      case PUT_WITH -> PUT_WITH;
+      case PUT_WITH -> operation.getPutWith().getExpiry().hasKeep() ? PUT_KEEPING : PUT_WITH;
       case TOUCH -> TOUCH;
       case LEASE -> LEASE;
       case GET,
@@ -278,9 +291,11 @@ public final class OperationTable {
   }
 
   private static Change putWith(PutWithRequest put, Now now) {
-    OptionalLong version =
-        put.hasIfVersion() ? OptionalLong.of(put.getIfVersion()) : OptionalLong.empty();
-    return new Change.PutWith(now, term(put.getExpiry()), version, put.getValue());
+    return new Change.PutWith(now, term(put.getExpiry()), condition(put), put.getValue());
+  }
+
+  private static OptionalLong condition(PutWithRequest put) {
+    return put.hasIfVersion() ? OptionalLong.of(put.getIfVersion()) : OptionalLong.empty();
   }
 
   private static Change touch(TouchRequest touch, Now now) {

@@ -26,6 +26,7 @@ import io.flotilla.v1.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Validates the calls of transactions and converts them to commands. Pure. */
@@ -41,7 +42,7 @@ public final class TransactionIntake {
 
   private static boolean hasExpiry(List<Write> writes) {
     for (Write write : writes) {
-      if (write.hasExpiry()) {
+      if (write.hasExpiry() && !keepsLifetime(write)) {
         return true;
       }
     }
@@ -50,6 +51,10 @@ public final class TransactionIntake {
 
   /** The lowest {@link FeatureLevel} at which every node can execute {@code request}. */
   public static int levelOf(TransactRequest request) {
+    if (Iterables.any(request.getThenList(), TransactionIntake::keepsLifetime)
+        || Iterables.any(request.getOtherwiseList(), TransactionIntake::keepsLifetime)) {
+      return FeatureLevel.FIFTH;
+    }
     boolean isNew =
         request.hasOp()
             || Iterables.any(request.getComparesList(), Compare::hasRange)
@@ -207,16 +212,26 @@ public final class TransactionIntake {
   private static Part.Write write(Write write, int shards, Now now) {
     Change change =
         switch (write.getChangeCase()) {
-          case PUT ->
-              write.hasExpiry()
-                  ? new Change.PutWith(now, OperationTable.term(write.getExpiry()), write.getPut())
-                  : new Change.Put(write.getPut());
+          case PUT -> put(write, now);
           case APPEND -> new Change.Append(write.getAppend());
           case DELETE -> new Change.Delete();
           case INCREMENT -> new Change.Increment(write.getIncrement());
           case CHANGE_NOT_SET -> throw new AssertionError("an unknown write was admitted");
         };
     return new Part.Write(key(write.getKey(), shards), change);
+  }
+
+  private static Change put(Write write, Now now) {
+    if (keepsLifetime(write)) {
+      return new Change.Replace(OptionalLong.empty(), write.getPut());
+    }
+    return write.hasExpiry()
+        ? new Change.PutWith(now, OperationTable.term(write.getExpiry()), write.getPut())
+        : new Change.Put(write.getPut());
+  }
+
+  private static boolean keepsLifetime(Write write) {
+    return write.getExpiry().hasKeep();
   }
 
   private static Part.Key key(ByteString key, int shards) {

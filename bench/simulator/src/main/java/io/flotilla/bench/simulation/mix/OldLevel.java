@@ -104,6 +104,12 @@ final class OldLevel implements Activity {
           "feature levels: an old node could not apply %s",
           call);
     }
+    for (Exchange call : run.load.history()) {
+      Check.that(
+          !TimedRequests.keepsLifetime(call) || !call.isAnswered() || call.end().millis() >= millis,
+          "feature levels: an old node could not apply %s",
+          call);
+    }
     run.reached("call refused at an old level", call -> call.isRefused(Code.UNSUPPORTED));
     run.reached(
         "call answered at an old level", call -> call.isAnswered() && call.end().millis() < millis);

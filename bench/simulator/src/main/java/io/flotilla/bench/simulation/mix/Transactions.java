@@ -127,10 +127,11 @@ final class Transactions implements Activity {
 
   private Write write(MixedKeys keys, ByteString key, boolean mayBePast) {
     Write.Builder put = Transaction.put(key, keys.value()).toBuilder();
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(9)) {
       case 0 -> Transaction.delete(key);
       case 1, 2 -> Transaction.append(key, put.getPut());
       case 3 -> (mayBePast ? put.setExpiry(Ttls.PAST) : put).build();
+      case 4 -> put.setExpiry(TimedRequests.KEEP).build();
       default -> keys.lifetime(key).map(put::setExpiry).orElse(put).build();
     };
   }

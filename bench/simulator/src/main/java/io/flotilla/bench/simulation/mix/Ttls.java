@@ -36,6 +36,7 @@ record Ttls(RandomGenerator random) implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("key read with a ttl", call -> call.outcome().getGet().getTtlMs() > 0);
+    run.reached("lifetime kept", call -> call.isAnswered() && TimedRequests.keepsLifetime(call));
     run.reached("key touched", call -> call.outcome().getTouch().getStored());
     run.reached("key expired", run.simulation.meter().counted("flotilla_expiry_keys_total"));
   }

@@ -185,6 +185,10 @@ final class Execution {
 
   /** Returns the key's version afterwards. A deadline in the past removes the key. */
   private long put(ByteString key, ByteString value, Expiry expiry) {
+    if (expiry.hasKeep()) {
+      writes.put(key, Optional.of(new Value(value, current(key).map(Value::expiry).orElse(NEVER))));
+      return newVersion;
+    }
     boolean isPast = expiry.hasAtMs() && expiry.getAtMs() < beginMillis;
     writes.put(key, isPast ? Optional.empty() : Optional.of(new Value(value, expiry)));
     return isPast ? 0 : newVersion;
