@@ -12,6 +12,8 @@ import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.ScanPage;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.blocking.BlockingStore;
+import io.flotilla.client.blocking.CachedKeys;
 import io.flotilla.client.coordination.Coordination;
 import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
@@ -151,6 +153,25 @@ interface CoordinationContract {
     assertThatThrownBy(() -> cache.get("new")).hasMessageContaining("prefix");
     cache.close();
     assertThatThrownBy(cache::rows).hasMessageContaining("closed");
+  }
+
+  @Test
+  default void aCacheCatchesUpWithPutsDeletesAndTransactions() {
+    BlockingStore<String, String> store = store().blocking();
+    CachedKeys<String, String> cache = store.cache("own/");
+    for (String value : List.of("1", "2", "3")) {
+      store.put("own/gone", value);
+      store.delete("own/gone");
+      store.runAtomically(tx -> List.of("own/a", "own/b").forEach(key -> tx.put(key, value)));
+      store.lock("own-lock").close();
+
+      cache.catchUp(Duration.ofMinutes(1));
+
+      assertThat(cache.rows().map(row -> row.key() + "=" + row.value()))
+          .containsExactly("own/a=" + value, "own/b=" + value);
+    }
+    cache.close();
+    assertThatThrownBy(() -> cache.catchUp(Duration.ofMinutes(1))).hasMessageContaining("closed");
   }
 
   @Test

@@ -329,7 +329,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
   /** Loads all keys that start with {@code prefix}, and keeps them fresh until it is closed. */
   public CachedKeys<K, V> cache(String prefix) {
     PrefixCache cache = waits.open(() -> coordination().cache(below(prefix)), PrefixCache::close);
-    return new CachedKeys<>(cache, layout);
+    return new CachedKeys<>(cache, layout, waits);
   }
 
   /** For a transaction or view, which keeps its own way to the client. */

@@ -2,6 +2,7 @@ package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
 import io.flotilla.client.coordination.PrefixCache;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -13,10 +14,12 @@ import java.util.stream.Stream;
 public final class CachedKeys<K, V> implements AutoCloseable {
   private final PrefixCache cache;
   private final Layout<K, V> layout;
+  private final Waits waits;
 
-  CachedKeys(PrefixCache cache, Layout<K, V> layout) {
+  CachedKeys(PrefixCache cache, Layout<K, V> layout, Waits waits) {
     this.cache = cache;
     this.layout = layout;
+    this.waits = waits;
   }
 
   /** The last known value of {@code key}, which is the same key as in the store. */
@@ -29,6 +32,14 @@ public final class CachedKeys<K, V> implements AutoCloseable {
   public Stream<Row<K, V>> rows() {
     return cache.rows().entrySet().stream()
         .map(row -> new Row<>(layout, row.getKey(), row.getValue()));
+  }
+
+  /**
+   * Waits until the copy has every write that was acknowledged before this call. See {@link
+   * PrefixCache#catchUp}.
+   */
+  public void catchUp(Duration timeout) {
+    waits.read(() -> cache.catchUp(timeout));
   }
 
   /** Tells {@code listener} of each key that has changed in the copy. It must not block. */

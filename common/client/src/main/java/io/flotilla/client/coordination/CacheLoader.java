@@ -36,6 +36,7 @@ final class CacheLoader {
   private final KeyValueStore store;
   private final Tasks tasks;
   private final ByteString prefix;
+  private final CatchUps catchUps;
   private final PrefixCache cache;
   private final CompletableFuture<PrefixCache> loaded;
 
@@ -50,7 +51,8 @@ final class CacheLoader {
     this.store = store;
     this.tasks = tasks;
     this.prefix = prefix;
-    this.cache = new PrefixCache(prefix);
+    this.catchUps = new CatchUps(store, tasks, prefix);
+    this.cache = new PrefixCache(prefix, catchUps);
     this.loaded = tasks.loop.newFuture();
   }
 
@@ -58,9 +60,15 @@ final class CacheLoader {
   CompletableFuture<PrefixCache> start() {
     tasks.track(cache.ended, this::end);
     tasks.then(cache.ended, cause -> watch.ifPresent(Watch::close), never -> {});
+    tasks.then(cache.ended, catchUps::end, never -> {});
     tasks.then(loaded, done -> {}, this::end);
     tasks.loop.execute(this::load);
     return loaded;
+  }
+
+  /** The failure for a scan without a watch token. */
+  static FlotillaException noWatches() {
+    return new FlotillaException(Code.UNSUPPORTED, "a node's release has no watches");
   }
 
   private void load() {
@@ -77,7 +85,7 @@ final class CacheLoader {
   /** Replaces the part of the copy that the page covers. */
   private void take(ByteString after, ScanResponse response) {
     if (response.getWatchToken().isEmpty()) {
-      end(new FlotillaException(Code.UNSUPPORTED, "a node's release has no watches"));
+      end(noWatches());
       return;
     }
     ScanPage page = ScanPage.of(response);
@@ -103,6 +111,7 @@ final class CacheLoader {
             opened.close();
           } else {
             hasLoaded = true;
+            catchUps.follow(opened);
             loaded.complete(cache);
             awaitChanges(opened);
           }
@@ -116,6 +125,7 @@ final class CacheLoader {
         (List<KeyChange> changes) -> {
           changes.forEach(this::apply);
           awaitChanges(opened);
+          catchUps.settle();
         });
   }
 

@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.VersionedValue;
 import io.flotilla.client.request.Utf8;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,9 +31,11 @@ public final class PrefixCache implements AutoCloseable {
   final CompletableFuture<FlotillaException> ended = new CompletableFuture<>();
 
   private final ByteString prefix;
+  private final CatchUps catchUps;
 
-  PrefixCache(ByteString prefix) {
+  PrefixCache(ByteString prefix, CatchUps catchUps) {
     this.prefix = prefix;
+    this.catchUps = catchUps;
   }
 
   /** The value of a key, as text. The key includes the prefix. */
@@ -61,6 +64,15 @@ public final class PrefixCache implements AutoCloseable {
       throw new FlotillaException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }
     return Collections.unmodifiableNavigableMap(rows);
+  }
+
+  /**
+   * Completes when the copy has every write that was acknowledged before this call, by any client:
+   * also deletes, and all parts of transactions. It costs a scan of one row in each group, and
+   * fails with UNAVAILABLE after {@code timeout}.
+   */
+  public CompletableFuture<Void> catchUp(Duration timeout) {
+    return catchUps.add(timeout);
   }
 
   /** Tells {@code listener} of each key that has changed in the copy. It must not block. */

@@ -10,7 +10,8 @@
  * │ ├ LockQueue    the keys of one lock, in the order of their versions
  * │ └ Contender    one process in that queue, from its entry to its end
  * ├ PrefixCache    a copy of a prefix
- * │ └ CacheLoader  scans and watches for it
+ * │ ├ CacheLoader  scans and watches for it
+ * │ └ CatchUps     the callers that wait until it has their writes
  * └ Tasks          runs their steps on the loop, and ends them with the client
  * </pre>
  */

@@ -3,6 +3,8 @@ package io.flotilla.client.watch;
 import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.delivery.ChangeBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,11 @@ final class BufferedWatch implements Watch, WatchSink {
 
   /** Present from the start of the watch. */
   private volatile Optional<ChangeBuffer> buffer = Optional.empty();
+
+  private record Goal(WatchToken token, CompletableFuture<Void> reached) {}
+
+  /** Owned by the loop. */
+  private final List<Goal> goals = new ArrayList<>();
 
   BufferedWatch(Watchers client, WatchSpec spec, long deadlineNanos) {
     this.loop = client.loop();
@@ -40,6 +47,18 @@ final class BufferedWatch implements Watch, WatchSink {
   @Override
   public WatchToken token() {
     return buffer.orElseThrow().token();
+  }
+
+  @Override
+  public CompletableFuture<?> hurry(WatchToken goal) {
+    CompletableFuture<Void> reached = loop.newFuture();
+    loop.execute(
+        () -> {
+          goals.add(new Goal(goal, reached));
+          watcher.hurry(goal);
+          completeGoals(watcher.positions().token());
+        });
+    return reached;
   }
 
   @Override
@@ -65,11 +84,22 @@ final class BufferedWatch implements Watch, WatchSink {
   public void advanced(List<KeyChange> changes, WatchToken token) {
     buffer.orElseThrow().add(changes, token);
     buffer.orElseThrow().wake();
+    completeGoals(token);
   }
 
   @Override
   public void failed(FlotillaException cause) {
     opened.completeExceptionally(cause);
     buffer.ifPresent(changes -> changes.fail(cause));
+  }
+
+  private void completeGoals(WatchToken received) {
+    for (Iterator<Goal> open = goals.iterator(); open.hasNext(); ) {
+      Goal goal = open.next();
+      if (received.hasReached(goal.token())) {
+        open.remove();
+        goal.reached().complete(null);
+      }
+    }
   }
 }

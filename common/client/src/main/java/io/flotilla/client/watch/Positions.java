@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.v1.KeyEvent;
 import io.flotilla.v1.PollResponse;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
@@ -19,6 +20,9 @@ final class Positions {
 
   /** The last version to deliver, for each shard. */
   private Optional<IntToLongFunction> limits = Optional.empty();
+
+  /** The versions that somebody waits for, in the order of {@link #positions}; often empty. */
+  private long[] goals = {};
 
   Positions(String cluster, int shardCount, int firstShard, long[] positions) {
     this.shardCount = shardCount;
@@ -41,6 +45,21 @@ final class Positions {
 
   boolean isLimited() {
     return limits.isPresent();
+  }
+
+  /** Makes the shards urgent until they have reached {@code goal}, the token of a scan. */
+  void aimAt(WatchToken goal) {
+    if (token.isOfClusterOf(goal)) {
+      goals = Arrays.copyOf(goals, positions.length);
+      Arrays.setAll(goals, at -> Math.max(goals[at], goal.positionOf(firstShard + at)));
+    }
+  }
+
+  /** Whether one of {@code shards} is known to have a later version, which somebody waits for. */
+  boolean isUrgent(List<Integer> shards) {
+    return isLimited()
+        || (goals.length > 0
+            && shards.stream().anyMatch(shard -> of(shard) < goals[shard - firstShard]));
   }
 
   boolean isAtLimit(int shard) {

@@ -1,5 +1,6 @@
 package io.flotilla.client.watch;
 
+import io.flotilla.client.Internal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,6 +29,16 @@ public interface Watch extends AutoCloseable {
    * advances while that call waits.
    */
   WatchToken token();
+
+  /**
+   * Completes when all changes up to {@code goal} are ready for {@link #next}; never if the watch
+   * ends first. Without this call, a shard that has changed only in other keys is reported after
+   * seconds. The default suits a watch that is never behind.
+   */
+  @Internal
+  default CompletableFuture<?> hurry(WatchToken goal) {
+    return CompletableFuture.allOf();
+  }
 
   /** Ends the watch, and fails calls of {@link #next} with {@code UNAVAILABLE}. Idempotent. */
   @Override

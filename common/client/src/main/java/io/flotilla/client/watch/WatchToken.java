@@ -6,6 +6,7 @@ import io.flotilla.client.FlotillaException;
 import io.flotilla.client.Internal;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Where a watch resumes: a position for each watched shard of one cluster. {@link #toString} and
@@ -62,6 +63,24 @@ public final class WatchToken {
   public boolean includes(ByteString key, long version) {
     long[] positions = base.positions;
     return version <= positions[KeySlot.shard(key, positions.length)];
+  }
+
+  /** Whether no shard of this token is behind {@code goal}, which is the token of a scan. */
+  @Internal
+  public boolean hasReached(WatchToken goal) {
+    long[] own = flat().positions;
+    return isOfClusterOf(goal)
+        && IntStream.range(0, own.length)
+            .allMatch(at -> own[at] >= goal.positionOf(base.firstShard + at));
+  }
+
+  boolean isOfClusterOf(WatchToken other) {
+    return base.cluster == other.base.cluster;
+  }
+
+  /** The position of a shard in this token of a scan. */
+  long positionOf(int shard) {
+    return base.positions[shard];
   }
 
   /** This token with a higher position for one shard, in amortized constant time. */

@@ -42,7 +42,7 @@ public final class Watcher {
   private boolean isDurable;
   private boolean isOver;
 
-  private record Sent(List<Integer> shards, Runnable cancel) {}
+  private record Sent(List<Integer> shards, boolean mayWait, Runnable cancel) {}
 
   /** The polls that have failed in a row, and the time of the first failure. */
   private record Failures(int count, long sinceNanos) {
@@ -119,6 +119,19 @@ public final class Watcher {
     }
     polls.clear();
     resume();
+  }
+
+  /** Polls without waiting until each shard has reached {@code goal}, the token of a scan. */
+  void hurry(WatchToken goal) {
+    positions().aimAt(goal);
+    for (int gid : List.copyOf(polls.keySet())) {
+      Sent sent = polls.get(gid);
+      if (sent != null && sent.mayWait() && positions().isUrgent(sent.shards())) {
+        polls.remove(gid);
+        sent.cancel().run();
+        follow(sent.shards());
+      }
+    }
   }
 
   /** Whether every shard is at its limit. */
@@ -204,7 +217,7 @@ public final class Watcher {
     }
     Collections.sort(shards);
     // A leader's prompt answer ends a series of failures.
-    boolean mayWait = failures.count() == 0 && !positions().isLimited();
+    boolean mayWait = failures.count() == 0 && !positions().isUrgent(shards);
     PollRequest.Mode mode = mayWait ? PollRequest.Mode.WAIT : PollRequest.Mode.READ;
     Runnable cancel =
         askLeader(
@@ -213,13 +226,13 @@ public final class Watcher {
               polls.remove(gid);
               answered(shards, response, failures);
             });
-    polls.put(gid, new Sent(shards, cancel));
+    polls.put(gid, new Sent(shards, mayWait, cancel));
   }
 
   private void answered(List<Integer> shards, PollResponse response, Failures failures) {
-    // The changes below a limit exist, so a leader without them is new or deposed.
+    // The changes below a limit or a goal exist, so a leader without them is new or deposed.
     boolean lags =
-        positions().isLimited()
+        positions().isUrgent(shards)
             && response.getMissingCount() == 0
             && !positions().isAdvancedBy(shards, response);
     if (!deliver(shards, response)) {

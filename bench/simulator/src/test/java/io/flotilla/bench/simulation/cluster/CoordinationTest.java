@@ -208,6 +208,26 @@ final class CoordinationTest extends WatchScene {
   }
 
   @Test
+  void aCacheCatchesUpAtOnceAlsoIfOtherKeysHaveChangedAndKeepsItsTimeInAnOutage() {
+    PrefixCache cache = scene.await(locks.cache(copyFromUtf8("k")));
+    scene.pass(SECOND / 10);
+    put("other", "1");
+    scene.await(SECOND / 5, cache.catchUp(TTL));
+
+    machine.pause(20 * SECOND);
+    put(KEY, "1");
+    put("kept", "2");
+    overflowHistory();
+    scene.await(cache.catchUp(Duration.ofMinutes(1)));
+    assertThat(cache.get("kept")).contains("2");
+
+    scene.nodes(1, 6).forEach(node -> node.crash(true));
+    CompletableFuture<Void> hopeless = cache.catchUp(TTL);
+    scene.within(TTL.toNanos() + SECOND / 10, "the wait ends", hopeless::isDone);
+    expectFailure(hopeless, FlotillaException.Code.UNAVAILABLE);
+  }
+
+  @Test
   void aCacheNeverShowsAChangeThatALaterPageHasOvertaken() {
     IntStream.rangeClosed(0, 1_000)
         .mapToObj(i -> scene.operator().put(String.format(Locale.ROOT, "{a}k%04d", i), ""))
