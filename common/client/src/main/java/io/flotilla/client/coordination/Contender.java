@@ -172,6 +172,8 @@ final class Contender {
 
     private void lost(FlotillaException cause) {
       if (!isHolder) {
+        // Nobody works under this key, so it need not stay in the way for the lease's margin.
+        lease.leave();
         retry(cause);
       }
     }
