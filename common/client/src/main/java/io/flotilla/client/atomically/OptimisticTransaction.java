@@ -190,7 +190,7 @@ public final class OptimisticTransaction<T> {
   private CompletableFuture<TransactionResult> send(Transaction commit) {
     try {
       return store.transact(commit);
-    } catch (RuntimeException ofAWrapper) {
+    } catch (Throwable ofAWrapper) {
       return CompletableFuture.failedFuture(ofAWrapper);
     }
   }

@@ -223,11 +223,8 @@ public final class Cuts {
       }
     }
 
-    /** Several requests may fail at one node, and must not skip the next ones. */
     private void leave(String address) {
-      if (endpoints.current().equals(address)) {
-        endpoints.next();
-      }
+      endpoints.leave(address);
       maps.refresh();
     }
 
