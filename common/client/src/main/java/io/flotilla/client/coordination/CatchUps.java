@@ -1,7 +1,5 @@
 package io.flotilla.client.coordination;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.runtime.Timeout;
 import io.flotilla.client.FlotillaException;
@@ -12,9 +10,9 @@ import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchToken;
 import io.flotilla.v1.ScanResponse;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -91,7 +89,10 @@ final class CatchUps {
       Timeout timer =
           tasks.loop.schedule(
               nanos,
-              () -> fail(new FlotillaException(Code.UNAVAILABLE, "the cache has not caught up in time")));
+              () ->
+                  fail(
+                      new FlotillaException(
+                          Code.UNAVAILABLE, "the cache has not caught up in time")));
       Runnable forget =
           () -> {
             timer.cancel();

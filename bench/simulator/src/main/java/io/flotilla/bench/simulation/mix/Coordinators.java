@@ -13,17 +13,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
  * Processes take turns with one lock, and write their tokens under its fence. Some give up waiting,
- * pause beyond their lease, or close their client. Another process {@linkplain JudgedCache caches}
- * the keys of the mixed load. The lock lies among those keys, so all calls on their ranges meet it.
+ * pause beyond their lease, or close their client. In the end, no key of the lock may stay. Another
+ * process {@linkplain JudgedCache caches} the keys of the mixed load. The lock lies among those
+ * keys, so all calls on their ranges meet it.
  */
 final class Coordinators implements Activity {
   private static final long MILLI = 1_000_000;
   private static final int PROCESSES = 3;
+
+  /** It outlasts a run, so such a lock stays unless its client releases it despite all faults. */
+  private static final Duration TTL_LASTING = Duration.ofMinutes(10);
+
   private static final ByteString GUARDED = ByteString.copyFromUtf8("guarded");
 
   private final RandomGenerator random;
@@ -43,13 +50,17 @@ final class Coordinators implements Activity {
   public void start(Run run, long nanos) {
     endNanos = run.simulation.now() + nanos;
     job = MixedKeys.prefix(run.load.keys.anyTag()).toStringUtf8() + "a-job";
-    IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, "owner" + number).rest());
-    cache = Optional.of(new JudgedCache(run));
+    IntStream.rangeClosed(1, PROCESSES).forEach(number -> new Owner(run, number).rest());
+    cache = Optional.of(new JudgedCache(run, random, endNanos));
   }
 
   @Override
   public void finish(Run run) {
     run.await("each waiter has had its turn", () -> busy == 0);
+    ByteString name = ByteString.copyFromUtf8(job);
+    run.awaitSlowly(
+        "no key of the lock stays",
+        () -> JudgedCache.rows(run, change -> change.key().startsWith(name)).isEmpty());
     run.awaitSlowly("the cache is fresh", cache.orElseThrow()::isFresh);
   }
 
@@ -67,11 +78,18 @@ final class Coordinators implements Activity {
   private final class Owner {
     private final Run run;
     private final String name;
+
+    /**
+     * A client that is closed in an outage leaves its locks to their TTL, so this one stays open.
+     */
+    private final boolean isLasting;
+
     private FlotillaClient client;
 
-    Owner(Run run, String name) {
+    Owner(Run run, int number) {
       this.run = run;
-      this.name = name;
+      this.name = "owner" + number;
+      this.isLasting = number == PROCESSES;
       this.client = run.cluster.client(name, Duration.ofSeconds(2));
     }
 
@@ -94,12 +112,36 @@ final class Coordinators implements Activity {
         done();
         return;
       }
-      Coordination locks = client.coordination().withTtl(ttl);
-      run.then(
+      Coordination locks =
+          client.coordination().withTtl(isLasting && random.nextBoolean() ? TTL_LASTING : ttl);
+      CompletableFuture<Optional<HeldLock>> wait =
           random.nextInt(4) == 0
               ? locks.tryLock(job, Duration.ofMillis(random.nextInt(200)))
-              : locks.lock(job).thenApply(Optional::of),
-          answer -> answer.flatMap(lock -> lock).ifPresentOrElse(this::hold, this::done));
+              : locks.lock(job).thenApply(Optional::of);
+      run.then(
+          wait, answer -> answer.flatMap(lock -> lock).ifPresentOrElse(this::hold, this::done));
+      if (random.nextInt(4) == 0) {
+        run.simulation.at(random.nextLong(100 * MILLI), "lock", () -> giveUp(wait));
+      }
+    }
+
+    /** The first two ways are what the JDK's timeouts do. */
+    private void giveUp(CompletableFuture<Optional<HeldLock>> wait) {
+      if (!wait.isDone()) {
+        run.reached("wait for a lock given up", 1);
+        switch (random.nextInt(isLasting ? 3 : 4)) {
+          case 0 -> wait.completeExceptionally(new TimeoutException());
+          case 1 -> wait.complete(Optional.empty());
+          case 2 -> wait.cancel(false);
+          default -> replaceClient();
+        }
+      }
+    }
+
+    private void replaceClient() {
+      client.close();
+      client = run.cluster.client(name, Duration.ofSeconds(2));
+      run.reached("client closed in the queue of a lock", 1);
     }
 
     private void hold(HeldLock lock) {
@@ -142,9 +184,8 @@ final class Coordinators implements Activity {
     }
 
     private void leave(HeldLock lock) {
-      if (random.nextInt(20) == 0) {
-        client.close();
-        client = run.cluster.client(name, Duration.ofSeconds(2));
+      if (!isLasting && random.nextInt(10) == 0) {
+        replaceClient();
         done();
       } else {
         run.then(lock.release(), released -> done());

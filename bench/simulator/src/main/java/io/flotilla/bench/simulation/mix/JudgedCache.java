@@ -14,13 +14,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 
-/** A cache of the mixed keys. No key goes back in it, and in the end it equals the ledger. */
+/**
+ * A cache of the mixed keys. No key goes back in it, and in the end it equals the ledger. When it
+ * has caught up, it is not behind a read that had ended before.
+ */
 final class JudgedCache {
   private static final ByteString PREFIX = ByteString.copyFromUtf8(Receipts.KEYS);
   private static final long RETRY_NANOS = 200_000_000;
 
   private final Run run;
+  private final RandomGenerator random;
+  private final long endNanos;
   private final FlotillaClient client;
 
   /** The version of the last value that each key has had in the cache. */
@@ -28,10 +35,13 @@ final class JudgedCache {
 
   private Optional<PrefixCache> cache = Optional.empty();
 
-  JudgedCache(Run run) {
+  JudgedCache(Run run, RandomGenerator random, long endNanos) {
     this.run = run;
+    this.random = random;
+    this.endNanos = endNanos;
     this.client = run.cluster.client("cache", Duration.ofSeconds(2));
     open();
+    readLater();
   }
 
   static List<Change> changesOf(Run run, ByteString key) {
@@ -40,11 +50,12 @@ final class JudgedCache {
         .toList();
   }
 
-  boolean isFresh() {
+  /** The keys that exist now, among those whose changes are {@code selected}. */
+  static Map<ByteString, VersionedValue> rows(Run run, Predicate<Change> selected) {
     Map<ByteString, VersionedValue> rows = new TreeMap<>(KeyOrder.UNSIGNED);
     for (int shard = 0; shard < run.cluster.config().shards(); shard++) {
       for (Change change : run.applied.ledger().of(shard)) {
-        if (change.key().startsWith(PREFIX) && !change.isOfLock()) {
+        if (selected.test(change)) {
           rows.remove(change.key());
           change
               .row()
@@ -53,7 +64,60 @@ final class JudgedCache {
         }
       }
     }
+    return rows;
+  }
+
+  boolean isFresh() {
+    Map<ByteString, VersionedValue> rows = rows(run, JudgedCache::isCached);
     return cache.filter(opened -> rows.equals(opened.rows())).isPresent();
+  }
+
+  private static boolean isCached(Change change) {
+    return change.key().startsWith(PREFIX) && !change.isOfLock();
+  }
+
+  private void readLater() {
+    if (run.simulation.now() < endNanos) {
+      run.simulation.at(random.nextLong(RETRY_NANOS), "cache", this::read);
+    }
+  }
+
+  /** Reads the key that has changed last in some shard, because a cache that lags misses it. */
+  private void read() {
+    List<Change> changes = run.applied.ledger().of(random.nextInt(run.cluster.config().shards()));
+    if (cache.isEmpty() || changes.isEmpty() || !isCached(changes.get(changes.size() - 1))) {
+      readLater();
+      return;
+    }
+    ByteString key = changes.get(changes.size() - 1).key();
+    run.then(
+        client.getVersioned(key),
+        answer -> catchUp(key, answer.flatMap(row -> row).map(VersionedValue::version).orElse(0L)));
+  }
+
+  private void catchUp(ByteString key, long version) {
+    PrefixCache opened = cache.orElseThrow();
+    run.then(
+        opened
+            .catchUp(Duration.ofSeconds(2))
+            .thenApply(done -> Optional.ofNullable(opened.rows().get(key))),
+        answer -> {
+          answer.ifPresent(row -> judgeCaughtUp(key, version, row));
+          readLater();
+        });
+  }
+
+  private void judgeCaughtUp(ByteString key, long version, Optional<VersionedValue> row) {
+    Check.that(
+        row.isPresent()
+            ? row.get().version() >= version
+            : version == 0
+                || changesOf(run, key).stream()
+                    .anyMatch(change -> change.version() > version && change.row().isEmpty()),
+        "caches: %s is behind version %d after it has caught up",
+        key.toStringUtf8(),
+        version);
+    run.reached("cache caught up", 1);
   }
 
   private void open() {
