@@ -84,7 +84,9 @@ public final class Archiver {
       try (Feed feed = source.feed(from)) {
         shell.say("archiving the changes after %s in %s", from.time(), series);
         while (true) {
-          from = keepInterval(feed, from);
+          Cut to = keepInterval(feed, from);
+          CutTimes.stepBack(from, to).ifPresent(shell::warn);
+          from = to;
           source.archived(from);
           pruneIfDue(from.time());
         }

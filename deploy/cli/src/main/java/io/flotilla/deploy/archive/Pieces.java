@@ -102,7 +102,8 @@ final class Pieces {
     return folder(number).storage().path(name(number));
   }
 
-  private long first() throws IOException {
+  /** The number of the oldest piece. */
+  long first() throws IOException {
     for (String folder : folders()) {
       List<Long> numbers = numbers(folder);
       if (!numbers.isEmpty()) {
@@ -112,7 +113,8 @@ final class Pieces {
     return 1;
   }
 
-  private Optional<Piece.Head> firstHead(long from, long to) throws IOException {
+  /** The head of the first readable piece between these numbers. */
+  Optional<Piece.Head> firstHead(long from, long to) throws IOException {
     for (long number = from; number <= to; number++) {
       try (PieceFile.Reader reader = open(number)) {
         return Optional.of(reader.head(number));

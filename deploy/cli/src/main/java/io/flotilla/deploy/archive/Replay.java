@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The way from a backup to the last cut before a time. Finding it reads and checks every piece that
@@ -26,12 +28,18 @@ import java.util.Optional;
 public final class Replay {
   private final Place series;
   private final Pieces pieces;
+  private final CutTimes times;
   private final Cut base;
   private final Instant time;
   private final List<Long> numbers = new ArrayList<>();
   private Cut reached;
   private Duration reach = Piece.LATENESS;
   private Optional<UserList> users = Optional.empty();
+  private Optional<String> doubt = Optional.empty();
+
+  /** The pieces before this one are replayed whatever their times say. */
+  private long aheadUntil;
+
   private long highestVersion;
   private long highestEpoch;
 
@@ -43,6 +51,7 @@ public final class Replay {
   private Replay(Place series, Cut base, Instant time) {
     this.series = series;
     this.pieces = new Pieces(series);
+    this.times = new CutTimes(pieces);
     this.base = base;
     this.time = time;
     reached = base;
@@ -78,6 +87,7 @@ public final class Replay {
           Reasons.of(damage),
           replay.reached.time());
     }
+    replay.noteDoubt(backups);
     backups.forEach(replay::noteVersions);
     replay.noteEnd();
     return replay;
@@ -96,6 +106,11 @@ public final class Replay {
   /** The cut at which the changes end. */
   public Cut reached() {
     return reached;
+  }
+
+  /** Why that cut may belong to another moment than its time says, if there is a sign of it. */
+  public Optional<String> doubt() {
+    return doubt;
   }
 
   /** The users at that cut, unless they are those of the backup. */
@@ -122,14 +137,18 @@ public final class Replay {
 
   private void walk(Optional<Cut> nextBackup) throws IOException {
     long last = pieces.last();
-    for (long number = pieces.startFor(base, last); number <= last && !isThere(); number++) {
+    long first = pieces.startFor(base, last);
+    if (!isToLatest()) {
+      times.lookBack(first);
+    }
+    for (long number = first; number <= last && !isThere(); number++) {
       if (!take(pieces.read(number, Optional.empty()), nextBackup)) {
         return;
       }
     }
     if (nextBackup.isPresent()) {
       requireNear(nextBackup.get(), /* isUnbroken= */ false);
-    } else if (!time.equals(Moment.LATEST.time()) && !isNear()) {
+    } else if (!isToLatest() && !isNear()) {
       throw refusal(
           series,
           time
@@ -140,10 +159,11 @@ public final class Replay {
   }
 
   /** Returns whether the next piece may be needed too. */
-  private boolean take(Piece piece, Optional<Cut> nextBackup) throws Damaged {
+  private boolean take(Piece piece, Optional<Cut> nextBackup) throws IOException {
     if (!piece.from().cluster().equals(base.cluster())) {
       throw new Damaged(pieces.path(piece.head().number()), "it is from another cluster");
     }
+    times.note(piece);
     reach = piece.head().reach();
     highestEpoch = Math.max(highestEpoch, piece.tail().highestEpoch());
     noteVersions(piece.to());
@@ -154,12 +174,12 @@ public final class Replay {
     // If the piece begins later, the changes before it are in no piece.
     boolean isUnbroken = CutOrder.isWithin(piece.from(), reached);
     if (isUnbroken && CutOrder.isAtOrBefore(reached, piece.from())) {
-      if (piece.from().time().isAfter(time)) {
+      if (isTooLate(piece.from(), piece)) {
         return false;
       }
       reached = piece.from();
     }
-    if (!isUnbroken || piece.to().time().isAfter(time)) {
+    if (!isUnbroken || isTooLate(piece.to(), piece)) {
       Cut next = isUnbroken ? piece.to() : piece.from();
       requireNear(
           nextBackup.filter(cut -> CutOrder.isAtOrBefore(cut, next)).orElse(next), isUnbroken);
@@ -169,6 +189,32 @@ public final class Replay {
     reached = piece.to();
     users = piece.tail().users().or(() -> users);
     return true;
+  }
+
+  /** Times that leap over the wanted one and soon return came from a clock that was ahead. */
+  private boolean isTooLate(Cut cut, Piece piece) throws IOException {
+    long number = piece.head().number();
+    if (number < aheadUntil || !cut.time().isAfter(time)) {
+      return false;
+    }
+    OptionalLong back = times.returnTo(time, number);
+    if (back.isEmpty() || isNear()) {
+      return true;
+    }
+    aheadUntil = back.getAsLong();
+    return false;
+  }
+
+  private void noteDoubt(List<Cut> backups) {
+    doubt =
+        Stream.concat(times.stepsBack().stream(), CutTimes.stepsBack(backups).stream())
+            .filter(any -> !isToLatest())
+            .findFirst()
+            .map(step -> step + "; check that the restored data is of the moment that you meant");
+  }
+
+  private boolean isToLatest() {
+    return time.equals(Moment.LATEST.time());
   }
 
   /** The time lies between the cut that was reached and {@code next}. */

@@ -18,20 +18,22 @@ public final class Survey {
   private final List<Span> spans = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private final Deque<Cut> backups;
+  private final CutTimes times;
   private Optional<Cut> reached = Optional.empty();
   private long count;
 
   /** A restore can go to any time from {@code first} to {@code last}. */
   public record Span(Instant first, Instant last) {}
 
-  private Survey(List<Cut> backups) {
+  private Survey(List<Cut> backups, Pieces pieces) {
+    this.times = new CutTimes(pieces);
     this.backups = new ArrayDeque<>(backups);
   }
 
   /** Surveys a series whose good backups have these cuts, oldest first. */
   public static Survey of(Place series, List<Cut> backups) throws IOException {
-    Survey survey = new Survey(backups);
     Pieces pieces = new Pieces(series);
+    Survey survey = new Survey(backups, pieces);
     long last = pieces.last();
     long first = backups.isEmpty() ? last + 1 : pieces.startFor(backups.get(0), last);
     for (long number = first; number <= last; number++) {
@@ -56,6 +58,11 @@ public final class Survey {
     return List.copyOf(problems);
   }
 
+  /** One line for each place at which the times go back. */
+  public List<String> stepsBack() {
+    return times.stepsBack();
+  }
+
   /** How many pieces are intact. */
   public long pieces() {
     return count;
@@ -63,6 +70,7 @@ public final class Survey {
 
   private void take(Piece piece) {
     count++;
+    times.note(piece);
     for (Cut cut : List.of(piece.from(), piece.to())) {
       while (!backups.isEmpty() && CutOrder.isAtOrBefore(backups.element(), cut)) {
         advance(backups.remove(), isJoined(piece) ? piece.head().reach() : Duration.ZERO);
@@ -81,6 +89,7 @@ public final class Survey {
   private void advance(Cut cut, Duration reach) {
     boolean extendsSpan =
         reached
+            .filter(last -> CutTimes.stepBack(last, cut).isEmpty())
             .filter(
                 last -> CutOrder.isSame(last, cut) || !last.time().plus(reach).isBefore(cut.time()))
             .isPresent();

@@ -85,6 +85,7 @@ public final class RestoreCommand extends ClientCommand {
   private void restoreTo(Moment moment, Place series, Restore restore) throws IOException {
     Map<Cut, SavedBackup> backups = BackupSeries.byCut(series);
     Replay replay = Replay.to(moment, series, List.copyOf(backups.keySet()));
+    replay.doubt().ifPresent(shell()::warn);
     restore.run(Objects.requireNonNull(backups.get(replay.base())), new ArchivedChanges(replay));
     shell().out().println(replay.reached().time());
   }

@@ -97,6 +97,7 @@ public final class VerifyBackupCommand extends FlotillaCommand {
     Survey survey = Survey.of(series, List.copyOf(backups.keySet()));
     print("archive", survey.pieces() + " pieces");
     survey.spans().forEach(span -> print("restores", span.first() + " to " + span.last()));
+    survey.stepsBack().forEach(shell()::warn);
     List<String> problems = survey.problems();
     if (!problems.isEmpty()) {
       String more = problems.size() > 1 ? "; " + problems.size() + " pieces are lost in all" : "";

@@ -148,6 +148,51 @@ class ArchiveTest {
   }
 
   @Test
+  void timesThatGoBackAreNoticedAndARestoreStopsAtTheFirstPassing() throws IOException {
+    cluster.archive(5, tick -> cluster.write());
+    Cut wanted = cluster.reported.get(2);
+    assertThat(cluster.restore(wanted.time().plusSeconds(1)).doubt()).isEmpty();
+    cluster.now = cluster.now.minusSeconds(600);
+    cluster.archive(70, tick -> cluster.write());
+
+    Replay replay = cluster.restore(wanted.time().plusSeconds(1));
+
+    assertThat(replay.reached()).isEqualTo(wanted);
+    assertThat(replay.doubt().orElseThrow()).contains("go back from");
+    assertThat(cluster.restore(cluster.now).doubt()).isPresent();
+    assertThat(cluster.restore(LATEST).doubt()).isEmpty();
+    assertThat(cluster.screen.text()).containsOnlyOnce("go back from");
+    assertThat(Survey.of(cluster.series, cluster.backups).stepsBack()).hasSize(1);
+    assertThat(cluster.spans()).hasSize(2).allMatch(span -> span.first().isBefore(span.last()));
+  }
+
+  @Test
+  void backupWithATimeThatIsBehindIsNoticed() throws IOException {
+    cluster.archive(70, tick -> cluster.write());
+    cluster.now = cluster.now.minusSeconds(600);
+    cluster.archive(3, tick -> cluster.write());
+    cluster.backUp();
+    cluster.archive(3, tick -> cluster.write());
+
+    assertThat(cluster.restore(cluster.now).doubt()).isPresent();
+  }
+
+  @Test
+  void restorePassesCutsWhoseTimesWereAhead() throws IOException {
+    cluster.archive(2, tick -> cluster.write());
+    cluster.now = cluster.now.plusSeconds(3_600);
+    cluster.archive(2, tick -> cluster.write());
+    cluster.now = cluster.now.minusSeconds(3_600);
+    cluster.archive(20, tick -> cluster.write());
+    Cut wanted = cluster.reported.get(20);
+
+    Replay replay = cluster.restore(wanted.time().plusSeconds(1));
+
+    assertThat(replay.reached()).isEqualTo(wanted);
+    assertThat(replay.doubt()).isPresent();
+  }
+
+  @Test
   void usersAreSavedWhenTheyChange() throws IOException {
     UserList ada = UserList.newBuilder().addUsers(UserRecord.newBuilder().setName("ada")).build();
     cluster.archive(5, tick -> cluster.users = tick < 3 ? cluster.users : ada);
