@@ -47,6 +47,9 @@ public final class EffectChain {
       mix(lifetime.expiresAt());
       mix(lifetime.lease());
     }
+    if (lifetime.isProvisional()) {
+      mix(lifetime.provisionalTtl());
+    }
   }
 
   /** Reads a byte string without copying it. */

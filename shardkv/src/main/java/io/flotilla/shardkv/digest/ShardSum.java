@@ -38,6 +38,9 @@ public final class ShardSum {
       counters.mix(tally.time().nextDue());
       counters.mix(tally.time().lastLease());
     }
+    if (tally.time().provisionalUntil() != 0) {
+      counters.mix(tally.time().provisionalUntil());
+    }
   }
 
   void add(RowKind kind, ByteString key, Row row) {

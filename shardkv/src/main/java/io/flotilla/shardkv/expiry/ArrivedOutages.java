@@ -4,7 +4,9 @@ import io.flotilla.shardkv.rules.Now;
 import io.flotilla.shardkv.rules.Outage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -12,24 +14,33 @@ import java.util.stream.Stream;
  * deadlines that came with them. Owned by the loop.
  */
 final class ArrivedOutages {
-  private List<Outage> outages = List.of();
+  /** Each with the time of its arrival on the monotonic clock. */
+  private final Map<Outage, Long> arrivals = new LinkedHashMap<>();
 
-  void add(List<Outage> arrived) {
-    outages = merge(outages, arrived);
+  void add(List<Outage> arrived, long nanos) {
+    arrived.forEach(outage -> arrivals.putIfAbsent(outage, nanos));
+    if (arrivals.size() > Outage.COUNT_MAX) {
+      arrivals.keySet().retainAll(merge(List.copyOf(arrivals.keySet()), List.of()));
+    }
   }
 
   /** The group's {@code own} outages together with those that still give a lease time. */
-  List<Outage> with(List<Outage> own, Now now) {
-    if (outages.isEmpty()) {
+  List<Outage> with(List<Outage> own, Now now, long nanos) {
+    if (arrivals.isEmpty()) {
       return own;
     }
-    // An end in the future comes from a wrong clock.
-    outages =
-        outages.stream()
-            .map(each -> new Outage(Math.min(each.end(), now.latest()), each.lengthMillis()))
-            .filter(each -> each.end() + each.lengthMillis() > now.earliest())
-            .toList();
-    return merge(own, outages);
+    List<Outage> current = new ArrayList<>();
+    for (Outage outage : List.copyOf(arrivals.keySet())) {
+      // An end after the arrival comes from a wrong clock.
+      long arrival = now.latest() - (nanos - arrivals.getOrDefault(outage, nanos)) / 1_000_000;
+      long end = Math.max(0, Math.min(outage.end(), arrival));
+      if (end + outage.lengthMillis() > now.earliest()) {
+        current.add(new Outage(end, outage.lengthMillis()));
+      } else {
+        arrivals.remove(outage);
+      }
+    }
+    return merge(own, current);
   }
 
   /** Leaves out each outage that another one covers, and then the oldest, to fit a command. */

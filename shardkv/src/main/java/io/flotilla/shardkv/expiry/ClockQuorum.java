@@ -24,6 +24,16 @@ final class ClockQuorum {
         new Now(inRange(earliest[earliest.length - majority]), inRange(latest[majority - 1])));
   }
 
+  /**
+   * Whether the bounds on the median would be apart even if no reading had taken any time. Without
+   * a majority, that cannot be ruled out.
+   */
+  static boolean disagree(List<Now> readings, int voters) {
+    List<Now> closest =
+        readings.stream().map(reading -> new Now(reading.latest(), reading.earliest())).toList();
+    return median(closest, voters).map(now -> now.earliest() < now.latest()).orElse(true);
+  }
+
   private static long inRange(long millis) {
     return Math.max(1, Math.min(millis, ExpiryLimits.TIME_MILLIS_MAX));
   }

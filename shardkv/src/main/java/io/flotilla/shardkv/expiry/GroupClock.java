@@ -29,6 +29,12 @@ public final class GroupClock {
   /** The voters' clocks are missing for less than this whenever they are read anew. */
   private static final long READING_MILLIS_MAX = 1_000;
 
+  /** Whoever waits for the time asks at least this often. */
+  private static final long ASKING_NANOS = 50 * MILLI_NANOS;
+
+  /** If nobody has asked for this long, the wait was over, even on a slow machine. */
+  private static final long UNASKED_NANOS = 500 * MILLI_NANOS;
+
   private final EventLoop loop;
   private final RaftGroup<?> raft;
   private final GroupTime time;
@@ -38,6 +44,9 @@ public final class GroupClock {
   private final ShardPauses pauses;
   private OptionalLong leaderlessSinceNanos;
   private OptionalLong timelessSinceNanos = OptionalLong.empty();
+
+  /** When the time was last asked for in vain. While nobody asks, no renewal is waiting. */
+  private long missedNanos;
 
   public GroupClock(EventLoop loop, RaftGroup<?> raft, GroupTime time, IntSupplier level) {
     this.loop = loop;
@@ -54,7 +63,7 @@ public final class GroupClock {
 
   /** Notes the outages that moves cause or bring along, from now on. */
   public void follow(KvMachine machine) {
-    machine.listeners().onOutages(arrived::add);
+    machine.listeners().onOutages(outages -> arrived.add(outages, loop.nanoTime()));
     machine
         .listeners()
         .onShard(
@@ -86,12 +95,19 @@ public final class GroupClock {
   /** The time by the clocks of the voters. If it is empty, ask again soon. */
   public Optional<Now> now() {
     Optional<Now> now = time.now(raft);
+    if (now.isPresent() || loop.nanoTime() - missedNanos > UNASKED_NANOS) {
+      endTimelessness().ifPresent(this::waitEnded);
+    }
     if (now.isEmpty()) {
-      timelessSinceNanos = OptionalLong.of(timelessSinceNanos.orElse(loop.nanoTime()));
-    } else {
-      endTimelessness().ifPresent(since -> ended(millisSince(since)));
+      missedNanos = loop.nanoTime();
+      timelessSinceNanos = OptionalLong.of(timelessSinceNanos.orElse(missedNanos));
     }
     return now;
+  }
+
+  private void waitEnded(long sinceNanos) {
+    long end = missedNanos + Math.min(loop.nanoTime() - missedNanos, ASKING_NANOS);
+    add(new Downtime(end, (end - sinceNanos) / MILLI_NANOS));
   }
 
   /**
@@ -106,7 +122,7 @@ public final class GroupClock {
 
   private OptionalLong missedSince() {
     OptionalLong since = timelessSinceNanos;
-    return since.isPresent() && millisSince(since.getAsLong()) > READING_MILLIS_MAX
+    return since.isPresent() && missedNanos - since.getAsLong() > READING_MILLIS_MAX * MILLI_NANOS
         ? OptionalLong.of(since.getAsLong() - VoterClocks.VALID_NANOS)
         : OptionalLong.empty();
   }
@@ -122,7 +138,12 @@ public final class GroupClock {
     if (!dates()) {
       return command;
     }
-    return new KvCommand.Dated(now, now.isKnown() ? outages(now) : List.of(), command);
+    if (!now.isKnown()) {
+      return new KvCommand.Dated(now, command);
+    }
+    // An older replica would store no provisional deadline.
+    boolean isDisputed = level.getAsInt() >= FeatureLevel.FIFTH && time.isDisputed(raft, now);
+    return new KvCommand.Dated(now, outages(now), isDisputed, command);
   }
 
   /**
@@ -152,7 +173,7 @@ public final class GroupClock {
       outages.add(
           new Outage(Math.max(0, now.latest() - each.millisAgo(nanos)), each.lengthMillis()));
     }
-    return arrived.with(outages, now);
+    return arrived.with(outages, now, nanos);
   }
 
   private void ended(long lengthMillis) {

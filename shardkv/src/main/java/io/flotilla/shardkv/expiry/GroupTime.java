@@ -10,6 +10,11 @@ public interface GroupTime {
   /** The time by the clocks of the group's voters. If it is empty, ask again soon. */
   Optional<Now> now(RaftGroup<?> group);
 
+  /** Whether the bounds of {@code now}, which was just read, are wide because clocks disagree. */
+  default boolean isDisputed(RaftGroup<?> group, Now now) {
+    return false;
+  }
+
   /** This node's own clock, for estimates only. */
   long localMillis();
 

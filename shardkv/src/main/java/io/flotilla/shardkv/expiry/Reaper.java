@@ -144,7 +144,7 @@ public final class Reaper {
     passTime = now.earliest();
     reapedUpTo = Math.min(reapedUpTo, passTime);
     IntStream.range(0, machine.shardBound())
-        .filter(shard -> dueOf(shard) <= passTime || (mayBeAhead && isAhead(shard, now)))
+        .filter(shard -> dueOf(shard) <= passTime || isAhead(shard, now))
         .forEach(pass::add);
     if (pass.isEmpty()) {
       mayBeAhead = false;
@@ -157,9 +157,12 @@ public final class Reaper {
     }
   }
 
+  /** Whether a wrong clock has left the shard's time or the start of a TTL in the future. */
   private boolean isAhead(int shard, Now now) {
     ShardState state = machine.shard(shard);
-    return state.phase().serves() && state.tally().time().isFarAheadOf(now);
+    ShardTime time = state.tally().time();
+    return state.phase().serves()
+        && (time.hasLateStart(now) || (mayBeAhead && time.isFarAheadOf(now)));
   }
 
   private void propose(Now now) {

@@ -76,6 +76,30 @@ public final class VoterClocks implements GroupTime {
 
   @Override
   public Optional<Now> now(RaftGroup<?> group) {
+    Poll poll = poll(group);
+    return ClockQuorum.median(poll.readings, poll.voters)
+        .filter(now -> poll.isComplete || isNarrow(now));
+  }
+
+  @Override
+  public boolean isDisputed(RaftGroup<?> group, Now now) {
+    if (isNarrow(now)) {
+      return false;
+    }
+    Poll poll = poll(group);
+    return ClockQuorum.disagree(poll.readings, poll.voters);
+  }
+
+  private static boolean isNarrow(Now now) {
+    return now.latest() - now.earliest() <= AGREEMENT_MILLIS;
+  }
+
+  /**
+   * @param isComplete whether every voter without a reading is known to be unreachable
+   */
+  private record Poll(List<Now> readings, int voters, boolean isComplete) {}
+
+  private Poll poll(RaftGroup<?> group) {
     Mark mark = watch.mark();
     List<Integer> voters = group.status().membership().voters();
     List<Now> readings = new ArrayList<>(voters.size());
@@ -91,10 +115,7 @@ public final class VoterClocks implements GroupTime {
       }
       readings.add(new Now(mark.millis(), mark.millis() + 1));
     }
-    Optional<Now> median = ClockQuorum.median(readings, voters.size());
-    return isComplete
-        ? median
-        : median.filter(now -> now.latest() - now.earliest() <= AGREEMENT_MILLIS);
+    return new Poll(readings, voters.size(), isComplete);
   }
 
   /** A clock showed {@code millis} at some moment between the request and its answer. */

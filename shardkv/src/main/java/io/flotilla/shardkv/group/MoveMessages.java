@@ -177,6 +177,7 @@ public final class MoveMessages {
         .setCounter(row.counter())
         .setExpiresAtMs(row.lifetime().expiresAt())
         .setLease(row.lifetime().lease())
+        .setProvisionalTtlMs(row.lifetime().provisionalTtl())
         .build();
   }
 
@@ -263,11 +264,12 @@ public final class MoveMessages {
   }
 
   private static Lifetime lifetime(MovedRow row) {
-    return new Lifetime(row.getLease() == 0 ? row.getExpiresAtMs() : 0, row.getLease());
+    return row.getLease() == 0 && row.getExpiresAtMs() != 0
+ ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs()) : new Lifetime(0, row.getLease());
   }
 
   private static boolean fits(MovedRow row) {
-    if (row.getExpiresAtMs() < 0 || row.getLease() < 0) {
+    if (row.getExpiresAtMs() < 0 || row.getLease() < 0 || row.getProvisionalTtlMs() < 0) {
       return false;
     }
     int key = row.getKey().size();

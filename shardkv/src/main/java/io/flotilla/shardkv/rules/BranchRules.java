@@ -119,7 +119,7 @@ final class BranchRules {
     int shard = write.key().shard();
     reaping.advance(shard, timed.now().earliest());
     Now now = new Now(states.time(shard).now(), timed.now().latest());
-    Term term = Term.until(lifetime(shard, timed).expiresAt());
+    Term term = Term.of(lifetime(shard, timed));
     return new Part.Write(write.key(), new Change.PutWith(now, term, write.value()));
   }
 
@@ -161,7 +161,7 @@ final class BranchRules {
   private Lifetime lifetime(int shard, Change.Timed timed) {
     // SAFETY locked-lifetimes-start-late: a leader that is behind, or unsure, would shorten them
     long start = Math.max(states.time(shard).now(), timed.now().latest());
-    return timed.term().startingAt(start);
+    return timed.term().startingAt(start, reaping.isDisputed());
   }
 
   /** Whether the writes succeed whatever their keys hold. */
@@ -219,7 +219,7 @@ final class BranchRules {
     }
     return leases
         .get(shard, lease)
-        .filter(held -> held.expiresAt() > states.time(shard).now())
+        .filter(held -> held.lifetime().expiresAt() > states.time(shard).now())
         .isPresent();
   }
 }

@@ -133,7 +133,7 @@ public sealed interface Change {
   record IncrementWith(Now now, Term term, long delta) implements Timed {
     @Override
     public Answer apply(Place place) throws StoreDamage {
-      return place.add(delta, term.startingAt(place.start(now)));
+      return place.add(delta, place.lifetime(term, now));
     }
   }
 

@@ -133,8 +133,12 @@ final class ChangeRules {
       return Answer.of(Kind.DELETED);
     }
 
-    /** The time at which a TTL starts. */
-    long start(Now now) {
+    /** The lifetime that {@code term} gives from now on. */
+    Lifetime lifetime(Term term, Now now) {
+      return term.startingAt(start(now), reaping.isDisputed());
+    }
+
+    private long start(Now now) {
       // SAFETY lifetimes-start-late: a leader that is behind, or unsure, would shorten them
       return Math.max(states.time(shard).now(), now.latest());
     }
@@ -148,7 +152,7 @@ final class ChangeRules {
       if (ifVersion.orElse(version) != version || (isTouch && row.isEmpty())) {
         return new Answer(Kind.NOT_STORED, version);
       }
-      Lifetime lifetime = timed.term().startingAt(start(timed.now()));
+      Lifetime lifetime = lifetime(timed.term(), timed.now());
       long holder = Lifetime.of(row).lease();
       if (lifetime.lease() != 0 && holder != lifetime.lease()) {
         if (holder != 0) {
@@ -172,13 +176,13 @@ final class ChangeRules {
       long ttlMillis = grant.term().ttlMillis();
       states.setTime(shard, states.time(shard).withNewLease());
       long id = states.time(shard).lastLease();
-      leases.add(shard, new Held(id, start(grant.now()) + ttlMillis, ttlMillis, 0, key));
+      leases.add(shard, new Held(id, lifetime(grant.term(), grant.now()), ttlMillis, 0, key));
       return new Answer(Kind.STORED, id);
     }
 
     Answer keepAlive(Change.KeepAlive renewal) throws StoreDamage {
       Held lease = leaseOf(shard, renewal.term()).orElseThrow();
-      leases.renew(shard, lease, start(renewal.now()) + lease.ttlMillis());
+      leases.renew(shard, lease, lifetime(Term.ofTtl(lease.ttlMillis()), renewal.now()));
       return new Answer(Kind.STORED, lease.id());
     }
 

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 public final class CheckpointMeta {
   private static final byte VERSION = 2;
   private static final byte TIME_TAG = 1;
+  private static final byte PROVISIONAL_TIME_TAG = 2;
 
   private CheckpointMeta() {}
 
@@ -76,9 +77,11 @@ public final class CheckpointMeta {
         states.set(shard, read(in));
       }
       while (!in.isAtEnd()) {
-        Check.that(in.readRawByte() == TIME_TAG, "checkpoint of group state has a tail");
+        byte tag = in.readRawByte();
+        Check.that(
+            tag == TIME_TAG || tag == PROVISIONAL_TIME_TAG, "checkpoint of group state has a tail");
         states.setTime(
-            in.readUInt32(), new ShardTime(in.readUInt64(), in.readUInt64(), in.readUInt64()));
+            in.readUInt32(), new ShardTime(in.readUInt64(), in.readUInt64(), in.readUInt64(), tag == TIME_TAG ? 0 : in.readUInt64()));
       }
       return chain;
     } catch (IOException e) {
@@ -90,11 +93,15 @@ public final class CheckpointMeta {
     for (int shard = 0; shard < states.bound(); shard++) {
       ShardTime time = states.time(shard);
       if (!time.equals(ShardTime.UNUSED)) {
-        out.writeRawByte(TIME_TAG);
+        boolean isProvisional = time.provisionalUntil() != 0;
+        out.writeRawByte(isProvisional ? PROVISIONAL_TIME_TAG : TIME_TAG);
         out.writeUInt32NoTag(shard);
         out.writeUInt64NoTag(time.now());
         out.writeUInt64NoTag(time.nextDue());
         out.writeUInt64NoTag(time.lastLease());
+        if (isProvisional) {
+          out.writeUInt64NoTag(time.provisionalUntil());
+        }
       }
     }
   }

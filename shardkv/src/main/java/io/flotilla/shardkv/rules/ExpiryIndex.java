@@ -19,12 +19,15 @@ import java.util.List;
  *
  * <pre>
  *   L lease version   a key of the lease
+ *   S time version    a key whose provisional TTL starts then
+ *   S time -lease     nothing; the provisional TTL of the lease starts then
  *   T time version    a key that is due then
  *   T time -lease     nothing; the lease is due then
  * </pre>
  */
 public final class ExpiryIndex {
   private static final byte BY_LEASE = 'L';
+  private static final byte BY_START = 'S';
   private static final byte BY_TIME = 'T';
   private static final int GROUP_BYTES = 1 + Long.BYTES;
 
@@ -44,7 +47,7 @@ public final class ExpiryIndex {
    * @param key empty in the entry of a lease
    */
   public record Due(long time, long lease, ByteString key) {
-    /** The entry at a cursor from {@link #from}. */
+    /** The entry at a cursor from {@link #from} or {@link #startsAfter}. */
     public static Due at(RowCursor cursor) {
       ByteBuffer numbers = cursor.key().substring(1).asReadOnlyByteBuffer();
       return new Due(numbers.getLong(), Math.max(0, -numbers.getLong()), cursor.row().value());
@@ -56,6 +59,15 @@ public final class ExpiryIndex {
    */
   public static RowCursor from(RowSource rows, Namespace namespace, long time) {
     return rows.scan(namespace, RowKind.EXPIRY, entry(BY_TIME, time, 0));
+  }
+
+  /** The entries of provisional TTLs that start after {@code time}, while {@link #isStart}. */
+  RowCursor startsAfter(Namespace namespace, long time) {
+    return rows.scan(namespace, RowKind.EXPIRY, entry(BY_START, time + 1, 0));
+  }
+
+  static boolean isStart(RowCursor cursor) {
+    return cursor.key().byteAt(0) == BY_START;
   }
 
   /** The keys of a lease. */
@@ -76,23 +88,44 @@ public final class ExpiryIndex {
       return tally;
     }
     rows.put(namespace, RowKind.EXPIRY, entry(row.head()), Row.of(key, 0));
-    return row.lifetime().lease() == 0 ? dueBy(tally, row.lifetime().expiresAt()) : tally;
+    return row.lifetime().lease() == 0
+        ? addDeadline(namespace, tally, row.lifetime(), row.counter(), key)
+        : tally;
   }
 
   void remove(Namespace namespace, RowHead row) {
     if (row.lifetime().isLimited()) {
       rows.remove(namespace, RowKind.EXPIRY, entry(row));
+      removeStart(namespace, row.lifetime(), row.counter());
     }
   }
 
-  /** Has a lease checked at {@code time}. Returns the tally with the next deadline. */
-  ShardState.Tally addLease(Namespace namespace, ShardState.Tally tally, long lease, long time) {
-    rows.put(namespace, RowKind.EXPIRY, entry(BY_TIME, time, -lease), Row.of(ByteString.EMPTY, 0));
-    return dueBy(tally, time);
+  /** Has a lease checked at its deadline. Returns the tally with the next deadline. */
+  ShardState.Tally addLease(Namespace namespace, ShardState.Tally tally, long lease, Lifetime lifetime) {
+    rows.put(namespace, RowKind.EXPIRY, entry(BY_TIME, lifetime.expiresAt(), -lease), Row.of(ByteString.EMPTY, 0));
+    return addDeadline(namespace, tally, lifetime, -lease, ByteString.EMPTY);
   }
 
-  void removeLease(Namespace namespace, long lease, long time) {
-    rows.remove(namespace, RowKind.EXPIRY, entry(BY_TIME, time, -lease));
+  void removeLease(Namespace namespace, long lease, Lifetime lifetime) {
+    rows.remove(namespace, RowKind.EXPIRY, entry(BY_TIME, lifetime.expiresAt(), -lease));
+    removeStart(namespace, lifetime, -lease);
+  }
+
+  private ShardState.Tally addDeadline(
+      Namespace namespace, ShardState.Tally tally, Lifetime lifetime, long member, ByteString key) {
+    ShardState.Tally due = dueBy(tally, lifetime.expiresAt());
+    if (!lifetime.isProvisional()) {
+      return due;
+    }
+    long start = lifetime.provisionalStart();
+    rows.put(namespace, RowKind.EXPIRY, entry(BY_START, start, member), Row.of(key, 0));
+    return due.with(due.time().provisionalTo(Math.max(start, due.time().provisionalUntil())));
+  }
+
+  private void removeStart(Namespace namespace, Lifetime lifetime, long member) {
+    if (lifetime.isProvisional()) {
+      rows.remove(namespace, RowKind.EXPIRY, entry(BY_START, lifetime.provisionalStart(), member));
+    }
   }
 
   private static ShardState.Tally dueBy(ShardState.Tally tally, long time) {

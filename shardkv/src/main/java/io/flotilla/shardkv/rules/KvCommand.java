@@ -33,8 +33,15 @@ public sealed interface KvCommand {
    *
    * @param now may be {@link Now#UNKNOWN}; the command then has no effect if it meets a lifetime
    * @param outages the recent ones, after which leases get time to be renewed
+   * @param isDisputed whether the clocks disagree, so that TTLs get provisional deadlines; from
+   *     feature level 5
    */
-  record Dated(Now now, List<Outage> outages, KvCommand bare) implements KvCommand {
+  record Dated(Now now, List<Outage> outages, boolean isDisputed, KvCommand bare) implements KvCommand {
+    /** A command whose clocks agree. */
+    public Dated(Now now, List<Outage> outages, KvCommand bare) {
+      this(now, outages, false, bare);
+    }
+
     /** A command after no outage. */
     public Dated(Now now, KvCommand bare) {
       this(now, List.of(), bare);
@@ -234,7 +241,8 @@ public sealed interface KvCommand {
   record Settle(List<Step> steps) implements KvCommand {}
 
   /**
-   * Advances the time of shards, and removes their due keys and leases, shard by shard.
+   * Advances the time of shards, and removes their due keys and leases, shard by shard. If it is
+   * dated, it also starts those provisional TTLs again that would start in the future.
    *
    * @param rowsMax bounds the work
    */

@@ -32,7 +32,7 @@ public final class LeaseRows {
    * @param keys how many keys end with it
    * @param key the key that it was granted for
    */
-  record Held(long id, long expiresAt, long ttlMillis, int keys, ByteString key) {}
+  record Held(long id, Lifetime lifetime, long ttlMillis, int keys, ByteString key) {}
 
   /** The key of a lease's row. */
   public static ByteString rowKey(long lease) {
@@ -64,19 +64,19 @@ public final class LeaseRows {
     ShardState state = states.get(shard);
     states.set(
         shard,
-        state.with(index.addLease(namespace(shard), state.tally(), lease.id, lease.expiresAt)));
+        state.with(index.addLease(namespace(shard), state.tally(), lease.id, lease.lifetime)));
     states.countSessions(shard, 1);
   }
 
   void remove(int shard, Held lease) {
     rows.remove(namespace(shard), RowKind.SESSION, rowKey(lease.id));
-    index.removeLease(namespace(shard), lease.id, lease.expiresAt);
+    index.removeLease(namespace(shard), lease.id, lease.lifetime);
     states.countSessions(shard, -1);
   }
 
-  void renew(int shard, Held lease, long expiresAt) {
+  void renew(int shard, Held lease, Lifetime lifetime) {
     remove(shard, lease);
-    add(shard, new Held(lease.id, expiresAt, lease.ttlMillis, lease.keys, lease.key));
+    add(shard, new Held(lease.id, lifetime, lease.ttlMillis, lease.keys, lease.key));
   }
 
   /** Counts a row that joins or leaves its lease, if it has one. */
@@ -87,7 +87,7 @@ public final class LeaseRows {
               old ->
                   write(
                       shard,
-                      new Held(old.id, old.expiresAt, old.ttlMillis, old.keys + more, old.key)));
+                      new Held(old.id, old.lifetime, old.ttlMillis, old.keys + more, old.key)));
     }
   }
 
@@ -99,14 +99,14 @@ public final class LeaseRows {
         namespace(shard),
         RowKind.SESSION,
         rowKey(lease.id),
-        Row.of(head.concat(lease.key), 0, Lifetime.until(lease.expiresAt)));
+        Row.of(head.concat(lease.key), 0, lease.lifetime));
   }
 
   private static Held decode(long id, Row row) {
     ByteBuffer head = row.value().asReadOnlyByteBuffer();
     return new Held(
         id,
-        row.lifetime().expiresAt(),
+        row.lifetime(),
         head.getLong(),
         head.getInt(),
         row.value().substring(HEAD_BYTES));

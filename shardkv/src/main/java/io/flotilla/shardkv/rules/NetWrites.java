@@ -70,8 +70,7 @@ record NetWrites(Collection<Part.Write> writes, Optional<Answer.Kind> obstacle) 
   }
 
   private static Change putOf(Row row) {
-    Term term = new Term(0, row.lifetime().expiresAt(), row.lifetime().lease(), ByteString.EMPTY);
-    return new Change.PutWith(Now.UNKNOWN, term, row.value());
+    return new Change.PutWith(Now.UNKNOWN, Term.of(row.lifetime()), row.value());
   }
 
   /** Whether the write's deadline had passed when it was made, so that it only removes its key. */

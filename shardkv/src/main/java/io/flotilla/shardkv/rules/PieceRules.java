@@ -6,6 +6,7 @@ import io.flotilla.shardkv.rules.KvCommand.MovedRow.Kind;
 import io.flotilla.shardkv.rules.ShardState.Tally;
 import io.flotilla.shardkv.rules.ShardState.Transit;
 import io.flotilla.shardkv.rules.ShardStatus.Verdict;
+import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.shardkv.store.row.RowKind;
@@ -80,7 +81,7 @@ final class PieceRules {
     // SAFETY moved-leases-expire: the destination builds its own index
     if (row.lifetime().isLimited()) {
       return index.addLease(
-          namespace, counted, LeaseRows.idOf(row.key()), row.lifetime().expiresAt());
+          namespace, counted, LeaseRows.idOf(row.key()), row.lifetime());
     }
     return counted;
   }
@@ -104,7 +105,7 @@ final class PieceRules {
             namespace, tally.counting(1 - oldRows, newBytes - oldBytes), row.key(), row.stored());
     long lease = row.lifetime().lease();
     // A forced recovery from a partial copy brings keys without their lease. They must end too.
-    return lease == 0 ? counted : index.addLease(namespace, counted, lease, ExpiryIndex.AT_ONCE);
+    return lease == 0 ? counted : index.addLease(namespace, counted, lease, Lifetime.until(ExpiryIndex.AT_ONCE));
   }
 
   /** Whether the piece carries changes to rows that were already copied. */
@@ -124,7 +125,7 @@ final class PieceRules {
             come.rows(),
             come.bytes(),
             come.sessions(),
-            new ShardTime(last.time(), come.time().nextDue(), last.lastLease()));
+            new ShardTime(last.time(), come.time().nextDue(), last.lastLease(), come.time().provisionalUntil()));
     // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()

@@ -26,6 +26,7 @@ final class ReapRules {
   private final TransactionRows locks;
   private final LeaseRows leases;
   private final ExpiryIndex index;
+  private final ProvisionalRules provisional;
 
   /** The command that is being applied, if it is dated. */
   private Optional<KvCommand.Dated> date = Optional.empty();
@@ -37,6 +38,7 @@ final class ReapRules {
     this.locks = locks;
     this.leases = new LeaseRows(states, rows);
     this.index = new ExpiryIndex(rows);
+    this.provisional = new ProvisionalRules(states, rows, keys, locks);
   }
 
   /** Called before each command. */
@@ -47,6 +49,11 @@ final class ReapRules {
   /** Whether the command is {@link KvCommand.Dated}. Other commands keep their older effect. */
   boolean isDated() {
     return date.isPresent();
+  }
+
+  /** Whether the TTLs that the command starts get provisional deadlines. */
+  boolean isDisputed() {
+    return date.isPresent() && date.get().isDisputed();
   }
 
   /**
@@ -92,6 +99,7 @@ final class ReapRules {
     for (int shard : reap.shards()) {
       if (advance(shard, reap.now())) {
         left -= reapShard(shard, left);
+        left -= provisional.restart(shard, date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN), left);
       }
       if (left <= 0) {
         break;
@@ -168,7 +176,7 @@ final class ReapRules {
     if (until <= states.time(shard).now()) {
       return false;
     }
-    leases.renew(shard, lease.get(), until);
+    leases.renew(shard, lease.get(), new Lifetime(until, 0, isDisputed() ? lease.get().ttlMillis() : 0));
     return true;
   }
 
@@ -237,7 +245,7 @@ final class ReapRules {
     if (due.lease() == 0) {
       expireIndexed(shard, due.key());
     } else {
-      index.removeLease(namespace(shard), due.lease(), due.time());
+      index.removeLease(namespace(shard), due.lease(), Lifetime.until(due.time()));
       reapLease(shard, due.lease());
     }
     ShardState.Tally after = states.get(shard).tally();

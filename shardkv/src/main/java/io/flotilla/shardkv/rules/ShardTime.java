@@ -6,18 +6,32 @@ package io.flotilla.shardkv.rules;
  * @param now the highest time that a command has carried since it was last set back
  * @param nextDue no row is due before this time; {@link #NEVER} if no row has a deadline
  * @param lastLease the id of the newest lease
+ * @param provisionalUntil no provisional TTL starts after this time; 0 if there never was one
  */
-public record ShardTime(long now, long nextDue, long lastLease) {
+public record ShardTime(long now, long nextDue, long lastLease, long provisionalUntil) {
   /** After all deadlines. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /** The time of a shard that has never used expiry. */
-  public static final ShardTime UNUSED = new ShardTime(0, NEVER, 0);
+  public static final ShardTime UNUSED = new ShardTime(0, NEVER, 0, 0);
 
   /**
    * A time that is further ahead of the voters' clocks is set back. A nearer one waits for them.
    */
   public static final long AHEAD_MILLIS_MAX = 60_000;
+
+  /** A provisional TTL may start this far in the future, because readings of clocks vary. */
+  private static final long START_MILLIS_MAX = 100;
+
+  /** Whether a provisional TTL may start in the future, so that it must be started again. */
+  public boolean hasLateStart(Now clocks) {
+    return clocks.isKnown() && provisionalUntil > latestStart(clocks);
+  }
+
+  /** The latest time at which a TTL that was given before these clocks were read may start. */
+  long latestStart(Now clocks) {
+    return Math.max(now, clocks.latest()) + START_MILLIS_MAX;
+  }
 
   /** Whether clocks that were wrong have left this time behind. */
   public boolean isFarAheadOf(Now clocks) {
@@ -43,7 +57,7 @@ public record ShardTime(long now, long nextDue, long lastLease) {
   }
 
   ShardTime setTo(long time) {
-    return new ShardTime(time, nextDue, lastLease);
+    return new ShardTime(time, nextDue, lastLease, provisionalUntil);
   }
 
   ShardTime dueBy(long time) {
@@ -51,12 +65,16 @@ public record ShardTime(long now, long nextDue, long lastLease) {
   }
 
   ShardTime dueAt(long time) {
-    return new ShardTime(now, time, lastLease);
+    return new ShardTime(now, time, lastLease, provisionalUntil);
+  }
+
+  ShardTime provisionalTo(long time) {
+    return new ShardTime(now, nextDue, lastLease, time);
   }
 
   /** Ids follow the time, so that a shard recovered from an old copy does not use one again. */
   ShardTime withNewLease() {
     // SAFETY lease-ids-are-new: an old owner would renew or revoke the lease of another
-    return new ShardTime(now, nextDue, Math.max(lastLease + 1, now));
+    return new ShardTime(now, nextDue, Math.max(lastLease + 1, now), provisionalUntil);
   }
 }

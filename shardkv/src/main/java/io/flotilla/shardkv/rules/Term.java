@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.flotilla.shardkv.store.row.Lifetime;
 
 /**
- * A requested lifetime. At most one of the numbers is above 0; none means forever.
+ * A requested lifetime. At most one of the numbers is above 0; none means forever. Only a
+ * provisional deadline has both its time and its TTL.
  *
  * @param leaseKey the key that the lease was granted for
  */
@@ -24,7 +25,18 @@ public record Term(long ttlMillis, long expiresAt, long lease, ByteString leaseK
     return new Term(0, 0, id, key);
   }
 
-  Lifetime startingAt(long start) {
-    return new Lifetime(ttlMillis > 0 ? start + ttlMillis : expiresAt, lease);
+  /** Gives a lifetime again that has already started. */
+  static Term of(Lifetime lifetime) {
+    return new Term(
+        lifetime.provisionalTtl(), lifetime.expiresAt(), lifetime.lease(), ByteString.EMPTY);
+  }
+
+  /**
+   * @param isDisputed whether {@code start} may come from a clock that is ahead
+   */
+  Lifetime startingAt(long start, boolean isDisputed) {
+    return ttlMillis > 0 && expiresAt == 0
+        ? new Lifetime(start + ttlMillis, lease, isDisputed ? ttlMillis : 0)
+        : new Lifetime(expiresAt, lease, ttlMillis);
   }
 }

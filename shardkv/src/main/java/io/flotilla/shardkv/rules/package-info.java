@@ -18,6 +18,7 @@
  * │ ├ BranchRules, NetWrites           check, fold and apply its writes
  * │ └ PartRules, TransactionRows       evaluate its parts; its locks and decisions
  * ├ ReapRules, ShardTime, Outage       remove what is due by the shard's time
+ * ├ ProvisionalRules                   corrects deadlines from a clock that was ahead
  * │ └ ExpiryIndex, LeaseRows           rows by deadline and by lease; the leases
  * ├ ReservationRules, ReservedStep     give a shard to one writer; that writer's steps
  * │ └ ReservationRows, Reservation     who may write, and the writer's notes

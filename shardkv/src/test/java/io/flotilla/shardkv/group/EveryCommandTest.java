@@ -104,7 +104,7 @@ final class EveryCommandTest {
                   new KvCommand.Reap(100, 1, List.of(SHARD)),
                   new KvCommand.ReapKey(100, SHARD, BYTES),
                   new KvCommand.Dated(
-                      NOW, List.of(new Outage(90, 5)), new KvCommand.Settle(STEPS))))
+                      NOW, List.of(new Outage(90, 5)), true, new KvCommand.Settle(STEPS))))
           .toList();
 
   @Test

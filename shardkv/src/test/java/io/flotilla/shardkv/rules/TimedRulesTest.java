@@ -176,7 +176,7 @@ final class TimedRulesTest {
     grant();
     ShardStates loaded = new ShardStates(group.id, (shard, before, after) -> {});
     CheckpointMeta.decode(CheckpointMeta.encode(group.states, 0), loaded);
-    assertThat(loaded.time(SHARD)).isEqualTo(new ShardTime(100, 110, 100));
+    assertThat(loaded.time(SHARD)).isEqualTo(new ShardTime(100, 110, 100, 0));
   }
 
   private KvResult onLease(Change change) {

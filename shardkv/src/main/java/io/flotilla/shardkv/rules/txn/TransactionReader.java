@@ -158,12 +158,7 @@ public final class TransactionReader {
 
   private Term term() throws IOException {
     Term term = new Term(time(), time(), number(), in.readBytes());
-    require(
-        term.lease() >= 0
-            && Long.signum(term.ttlMillis())
-                    + Long.signum(term.expiresAt())
-                    + Long.signum(term.lease())
-                <= 1);
+    require(term.lease() == 0 || (term.lease() > 0 && term.ttlMillis() + term.expiresAt() == 0));
     return term;
   }
 

@@ -158,6 +158,37 @@ final class ClockJumpsTest {
   }
 
   @ParameterizedTest(name = "by {0} ms")
+  @CsvSource({"3600000", "30000", "-3600000"})
+  void ttlsThatStartedByOneOfTwoClocksLastTheirTimeOnceTheClocksAgree(long errorMillis) {
+    Duration ttl = Duration.ofSeconds(10);
+    ClusterNode wrong = scene.cluster().nodes().get(0);
+    ClusterNode down = scene.cluster().nodes().get(2);
+    scene.cluster().awaitLatestLevel();
+    wrong.process().crash(false);
+    wrong.skewWallClock(errorMillis);
+    wrong.restart();
+    scene.pass(3 * SECOND);
+    down.process().crash(false);
+    scene.pass(7 * SECOND);
+    put("login", ttl);
+    scene.await(client.put(KEY, KEY, PutOptions.lease(scene.await(client.grantLease(KEY, ttl)))));
+    Instant fixed = Instant.ofEpochMilli(scene.cluster().trueMillis()).plus(Duration.ofHours(2));
+    scene.await(client.put("fixed", "v", PutOptions.expiresAt(fixed)));
+
+    wrong.process().crash(false);
+    wrong.skewWallClock(0);
+    wrong.restart();
+    down.restart();
+
+    scene.pass(9 * SECOND);
+    assertThat(Stream.of("login", "lock")).allMatch(this::exists);
+    scene.pass(5 * SECOND);
+    assertThat(Stream.of("login", "lock")).noneMatch(this::exists);
+    assertThat(scene.await(client.timeToLive(ByteString.copyFromUtf8("fixed"))).orElseThrow())
+        .isGreaterThan(Duration.ofMinutes(119));
+  }
+
+  @ParameterizedTest(name = "by {0} ms")
   @CsvSource({"-600000", "50000"})
   void cutHasTheTrueTimeWhicheverClockIsWrong(long errorMillis) {
     for (ClusterNode node : scene.cluster().nodes()) {
