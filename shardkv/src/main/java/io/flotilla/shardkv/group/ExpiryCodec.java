@@ -98,7 +98,7 @@ final class ExpiryCodec {
         CommandDate.newBuilder()
             .setEarliestMs(dated.now().earliest())
             .setLatestMs(dated.now().latest())
-.setIsDisputed(dated.isDisputed());
+            .setIsDisputed(dated.isDisputed());
     message.addAllOutages(toProto(dated.outages()));
     Check.that(message.getOutagesCount() <= Outage.COUNT_MAX, "a date does not fit its length");
     ByteString date = message.build().toByteString();
@@ -117,7 +117,9 @@ final class ExpiryCodec {
         .flatMap(
             outages ->
                 KvCommandCodec.decode(bare)
-                    .map(command -> new KvCommand.Dated(now, outages, date.getIsDisputed(), command)));
+                    .map(
+                        command ->
+                            new KvCommand.Dated(now, outages, date.getIsDisputed(), command)));
   }
 
   static List<CommandDate.Outage> toProto(List<Outage> outages) {

@@ -265,7 +265,8 @@ public final class MoveMessages {
 
   private static Lifetime lifetime(MovedRow row) {
     return row.getLease() == 0 && row.getExpiresAtMs() != 0
- ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs()) : new Lifetime(0, row.getLease());
+        ? new Lifetime(row.getExpiresAtMs(), 0, row.getProvisionalTtlMs())
+        : new Lifetime(0, row.getLease());
   }
 
   private static boolean fits(MovedRow row) {

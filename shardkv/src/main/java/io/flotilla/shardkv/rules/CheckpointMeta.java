@@ -81,7 +81,12 @@ public final class CheckpointMeta {
         Check.that(
             tag == TIME_TAG || tag == PROVISIONAL_TIME_TAG, "checkpoint of group state has a tail");
         states.setTime(
-            in.readUInt32(), new ShardTime(in.readUInt64(), in.readUInt64(), in.readUInt64(), tag == TIME_TAG ? 0 : in.readUInt64()));
+            in.readUInt32(),
+            new ShardTime(
+                in.readUInt64(),
+                in.readUInt64(),
+                in.readUInt64(),
+                tag == TIME_TAG ? 0 : in.readUInt64()));
       }
       return chain;
     } catch (IOException e) {

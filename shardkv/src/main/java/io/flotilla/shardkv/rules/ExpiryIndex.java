@@ -101,8 +101,13 @@ public final class ExpiryIndex {
   }
 
   /** Has a lease checked at its deadline. Returns the tally with the next deadline. */
-  ShardState.Tally addLease(Namespace namespace, ShardState.Tally tally, long lease, Lifetime lifetime) {
-    rows.put(namespace, RowKind.EXPIRY, entry(BY_TIME, lifetime.expiresAt(), -lease), Row.of(ByteString.EMPTY, 0));
+  ShardState.Tally addLease(
+      Namespace namespace, ShardState.Tally tally, long lease, Lifetime lifetime) {
+    rows.put(
+        namespace,
+        RowKind.EXPIRY,
+        entry(BY_TIME, lifetime.expiresAt(), -lease),
+        Row.of(ByteString.EMPTY, 0));
     return addDeadline(namespace, tally, lifetime, -lease, ByteString.EMPTY);
   }
 

@@ -36,7 +36,8 @@ public sealed interface KvCommand {
    * @param isDisputed whether the clocks disagree, so that TTLs get provisional deadlines; from
    *     feature level 5
    */
-  record Dated(Now now, List<Outage> outages, boolean isDisputed, KvCommand bare) implements KvCommand {
+  record Dated(Now now, List<Outage> outages, boolean isDisputed, KvCommand bare)
+      implements KvCommand {
     /** A command whose clocks agree. */
     public Dated(Now now, List<Outage> outages, KvCommand bare) {
       this(now, outages, false, bare);

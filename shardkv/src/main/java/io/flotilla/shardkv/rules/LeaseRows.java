@@ -105,11 +105,7 @@ public final class LeaseRows {
   private static Held decode(long id, Row row) {
     ByteBuffer head = row.value().asReadOnlyByteBuffer();
     return new Held(
-        id,
-        row.lifetime(),
-        head.getLong(),
-        head.getInt(),
-        row.value().substring(HEAD_BYTES));
+        id, row.lifetime(), head.getLong(), head.getInt(), row.value().substring(HEAD_BYTES));
   }
 
   private Namespace namespace(int shard) {

@@ -80,8 +80,7 @@ final class PieceRules {
     Tally counted = tally.withSessions(tally.sessions() + 1);
     // SAFETY moved-leases-expire: the destination builds its own index
     if (row.lifetime().isLimited()) {
-      return index.addLease(
-          namespace, counted, LeaseRows.idOf(row.key()), row.lifetime());
+      return index.addLease(namespace, counted, LeaseRows.idOf(row.key()), row.lifetime());
     }
     return counted;
   }
@@ -105,7 +104,9 @@ final class PieceRules {
             namespace, tally.counting(1 - oldRows, newBytes - oldBytes), row.key(), row.stored());
     long lease = row.lifetime().lease();
     // A forced recovery from a partial copy brings keys without their lease. They must end too.
-    return lease == 0 ? counted : index.addLease(namespace, counted, lease, Lifetime.until(ExpiryIndex.AT_ONCE));
+    return lease == 0
+        ? counted
+        : index.addLease(namespace, counted, lease, Lifetime.until(ExpiryIndex.AT_ONCE));
   }
 
   /** Whether the piece carries changes to rows that were already copied. */
@@ -125,7 +126,11 @@ final class PieceRules {
             come.rows(),
             come.bytes(),
             come.sessions(),
-            new ShardTime(last.time(), come.time().nextDue(), last.lastLease(), come.time().provisionalUntil()));
+            new ShardTime(
+                last.time(),
+                come.time().nextDue(),
+                last.lastLease(),
+                come.time().provisionalUntil()));
     // SAFETY counts-must-agree: the received totals must equal the source's
     boolean whole =
         come.rows() == last.rows()

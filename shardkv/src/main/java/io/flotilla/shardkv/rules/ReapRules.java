@@ -99,7 +99,8 @@ final class ReapRules {
     for (int shard : reap.shards()) {
       if (advance(shard, reap.now())) {
         left -= reapShard(shard, left);
-        left -= provisional.restart(shard, date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN), left);
+        left -=
+            provisional.restart(shard, date.map(KvCommand.Dated::now).orElse(Now.UNKNOWN), left);
       }
       if (left <= 0) {
         break;
@@ -176,7 +177,8 @@ final class ReapRules {
     if (until <= states.time(shard).now()) {
       return false;
     }
-    leases.renew(shard, lease.get(), new Lifetime(until, 0, isDisputed() ? lease.get().ttlMillis() : 0));
+    leases.renew(
+        shard, lease.get(), new Lifetime(until, 0, isDisputed() ? lease.get().ttlMillis() : 0));
     return true;
   }
 

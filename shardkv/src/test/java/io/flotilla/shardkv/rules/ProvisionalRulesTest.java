@@ -77,9 +77,9 @@ final class ProvisionalRulesTest {
   @Test
   void lockedKeyKeepsItsVersion() {
     put("k", TTL);
-    Part reads = new Part(List.of(), List.of(), List.of(), List.of(new Part.Key(SHARD, bytes("k"))));
-    group.apply(
-        new KvCommand.Prepare(SHARD, SHARD + 1, new OpId(TestGroup.EARLY, 1, 1), 0, reads));
+    Part reads =
+        new Part(List.of(), List.of(), List.of(), List.of(new Part.Key(SHARD, bytes("k"))));
+    group.apply(new KvCommand.Prepare(SHARD, SHARD + 1, new OpId(TestGroup.EARLY, 1, 1), 0, reads));
     var before = group.rows();
 
     reap(group, new Now(200, 200));

@@ -59,7 +59,11 @@ public record Lifetime(long expiresAt, long lease, long provisionalTtl) {
   /** The bytes that precede the stored value of a row with a limited lifetime. */
   public ByteString header() {
     return ByteString.copyFrom(
-        ByteBuffer.allocate(HEADER_BYTES).put(isProvisional() ? PROVISIONAL_STRING : STRING).putLong(expiresAt).putLong(isProvisional() ? provisionalTtl : lease).flip());
+        ByteBuffer.allocate(HEADER_BYTES)
+            .put(isProvisional() ? PROVISIONAL_STRING : STRING)
+            .putLong(expiresAt)
+            .putLong(isProvisional() ? provisionalTtl : lease)
+            .flip());
   }
 
   /** Reads a {@link #header} whose checksum was verified. */

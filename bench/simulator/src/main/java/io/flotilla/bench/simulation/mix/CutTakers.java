@@ -88,6 +88,7 @@ final class CutTakers implements Activity {
     Check.that(
         run.applied
             .allowances()
+            .clocks()
             .mayBeTimeOf(label, askedMillis, sinceMillis, run.cluster.trueMillis()),
         "cuts: a state that began at %d has the time %d",
         sinceMillis,

@@ -5,6 +5,7 @@ import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.ReplicaObserver;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.bench.simulation.model.ClockDoubts;
 import io.flotilla.bench.simulation.model.Exchange;
 import io.flotilla.bench.simulation.workload.Recorder;
 import io.flotilla.sim.Simulation;
@@ -91,6 +92,20 @@ public final class Run {
     await("an admin call ends", call::isDone);
     Check.that(!call.isCompletedExceptionally(), "liveness: an admin call failed: %s", call);
     return call.join();
+  }
+
+  /**
+   * Gives a repaired cluster the time to correct the deadlines that a wrong clock has left, and
+   * lets them pass.
+   */
+  public void outlastProvisionalDeadlines() {
+    ClockDoubts clocks = applied.allowances().clocks();
+    if (clocks.hadDispute()) {
+      liveness.awaitNoTransactions();
+      clocks.calmFrom(cluster.trueMillis());
+      long endMillis = clocks.restartedByMillis() + Ttls.MILLIS_MAX;
+      simulation.runFor((endMillis - cluster.trueMillis()) * 1_000_000);
+    }
   }
 
   /** Continues in an event of its own, because a future would swallow a failed check. */

@@ -1,6 +1,7 @@
 package io.flotilla.bench.simulation.mix;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.FeatureLevel;
 import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.rpc.Rpc;
 import io.flotilla.base.rpc.RpcReply;
@@ -27,16 +28,28 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Shows the {@link Allowances} what makes a leader unsure of the time, and what an outage is. */
+/**
+ * Shows the {@link Allowances} what makes a leader unsure of the time, and what an outage is. An
+ * outage counts for one group. The quoted sentences are from docs/use/expiry.md.
+ */
 public final class TimeDoubts implements Judge {
   private static final String CLOCK_READ = "flotilla.internal.v1.Clock/Read";
   private static final long MILLI = 1_000_000;
 
-  /** Renewals wait for the voters' clocks, so missing them for longer than this is an outage. */
-  private static final long MISSED_CLOCK_MILLIS_MAX = 1_000;
+  /**
+   * "The group could not read its clocks, or a move paused one of its shards, for more than 1 s." A
+   * fast clock measures that sooner.
+   */
+  private static final long WAIT_MILLIS_MAX = 995;
 
-  /** A move that pauses its shard for a second is an outage; a fast clock measures that sooner. */
-  private static final long PAUSE_MILLIS_MAX = 995;
+  /** "A replica is unreachable for 5 s after a failed one", and no call waits for it meanwhile. */
+  private static final long UNREACHABLE_MILLIS = 4_995;
+
+  /**
+   * The leader "reads all clocks again ... if it has not run for 200 ms". Stalls of this length and
+   * the 50 ms between its looks can void one reading after the other.
+   */
+  private static final long STALL_NANOS_MIN = 150 * MILLI;
 
   private final SimCluster cluster;
   private final Allowances allowances;
@@ -44,6 +57,7 @@ public final class TimeDoubts implements Judge {
   private final Map<Integer, Long> lastOutageByGid = new TreeMap<>();
   private final Map<Long, Long> frozenSinceByMove = new TreeMap<>();
   private final Set<Long> arrivedMoves = new TreeSet<>();
+  private final Set<String> starved = new TreeSet<>();
 
   public TimeDoubts(SimCluster cluster, Allowances allowances) {
     this.cluster = cluster;
@@ -61,18 +75,22 @@ public final class TimeDoubts implements Judge {
   @Override
   public void opened(ObservedReplica replica) {
     if (replica.view instanceof ReplicaViews.OfGroup group) {
-      group.machine().listeners().onShard(new Moves(replica.group.gid()));
+      group.machine().listeners().onShard(new Moves(replica));
     }
   }
 
   @Override
   public void changed(ObservedReplica replica, GroupStatus before) {
-    if (!replica.isController() && replica.status().leader() != before.leader()) {
-      allowances.outageEnds(cluster.trueMillis());
-    } else if (replica.status().isLeader()
-        && !replica.status().membership().equals(before.membership())
-        && missesAClock(replica.group.gid())) {
-      // Other voters end the wait for a clock, although that clock has not answered.
+    GroupStatus status = replica.status();
+    if (replica.isController() || !status.isLeader()) {
+      return;
+    }
+    // "There was an election."
+    boolean isElected = !before.isLeader() || before.term() != status.term();
+    // Other voters end the wait for a clock, although that clock has not answered.
+    if (isElected
+        || (!status.membership().equals(before.membership())
+            && missesAClock(replica.group.gid()))) {
       outageEnds(replica.group.gid(), cluster.trueMillis());
     }
   }
@@ -82,17 +100,34 @@ public final class TimeDoubts implements Judge {
         .anyMatch(reads -> reads.missesAClock() && reads.led().contains(gid));
   }
 
-  private void happened(String node, String label, long nanos) {
-    if (label.equals("clock jump")) {
-      long now = cluster.trueMillis();
-      allowances.clockWrong(now, now, nanos / MILLI + 1);
-      allowances.outageEnds(now);
-    } else if (label.equals("paused")) {
-      allowances.outageEnds(cluster.trueMillis() + nanos / MILLI);
+  private void happened(String name, String label, long nanos) {
+    switch (label) {
+      case "clock jump" -> {
+        allowances.clocks().jumped(cluster.trueMillis(), nanos / MILLI + 1);
+        interrupted(name);
+      }
+      case "paused" -> cluster.simulation().at(nanos, "pause ends", () -> interrupted(name));
+      case "loops stall" -> {
+        if (nanos >= STALL_NANOS_MIN) {
+          starved.add(name);
+        } else if (starved.remove(name)) {
+          interrupted(name);
+        }
+      }
+      default -> {}
     }
   }
 
-  /** A group shares its outages among all its shards. */
+  /** "The leader's process was paused or starved, or its monotonic clock jumped." */
+  private void interrupted(String name) {
+    for (TimedReads reads : readsByNode.values()) {
+      if (reads.node.process().toString().equals(name)) {
+        reads.led().forEach(gid -> outageEnds(gid, cluster.trueMillis()));
+      }
+    }
+  }
+
+  /** "An outage counts for all leases of its group." */
   private void outageEnds(int gid, long millis) {
     BitSet held = new BitSet();
     for (ClusterNode node : cluster.nodes()) {
@@ -109,22 +144,25 @@ public final class TimeDoubts implements Judge {
   }
 
   /** The shard brings the outages of its source, also those that have not ended. */
-  private void arrived(int gid, int shard, ShardState.Transit transit) {
-    long now = cluster.trueMillis();
-    boolean isOngoing =
-        now - frozenSinceByMove.getOrDefault(transit.move(), now) > PAUSE_MILLIS_MAX
-            || missesAClock(transit.peer());
-    outageEnds(gid, isOngoing ? now : allowances.outageOfMoving(shard, now));
+  private void arrived(ObservedReplica replica, int shard, ShardState.Transit transit) {
+    boolean isFirst = arrivedMoves.add(transit.move());
+    if (isFirst || replica.status().isLeader()) {
+      long now = cluster.trueMillis();
+      long frozen = frozenSinceByMove.getOrDefault(transit.move(), now);
+      long brought = allowances.arrived(shard, frozen, now);
+      boolean isOngoing = now - frozen > WAIT_MILLIS_MAX || missesAClock(transit.peer());
+      outageEnds(replica.group.gid(), isOngoing ? now : brought);
+    }
   }
 
   /** Follows the moves of one replica. */
   private final class Moves implements ShardListener {
-    private final int gid;
+    private final ObservedReplica replica;
     private final long openedMillis = cluster.trueMillis();
     private final Map<Integer, Long> pausedSince = new TreeMap<>();
 
-    Moves(int gid) {
-      this.gid = gid;
+    Moves(ObservedReplica replica) {
+      this.replica = replica;
     }
 
     @Override
@@ -134,12 +172,12 @@ public final class TimeDoubts implements Judge {
         pausedSince.put(shard, now);
         if (after.phase() == Phase.FROZEN) {
           frozenSinceByMove.putIfAbsent(after.transit().move(), now);
-        } else if (arrivedMoves.add(after.transit().move())) {
-          arrived(gid, shard, after.transit());
+        } else {
+          arrived(replica, shard, after.transit());
         }
       } else if (isPaused(before) && after.phase().serves()) {
-        if (now - pausedSince.getOrDefault(shard, openedMillis) > PAUSE_MILLIS_MAX) {
-          outageEnds(gid, now);
+        if (now - pausedSince.getOrDefault(shard, openedMillis) > WAIT_MILLIS_MAX) {
+          outageEnds(replica.group.gid(), now);
         }
       }
     }
@@ -155,8 +193,10 @@ public final class TimeDoubts implements Judge {
     private final Rpc rpc;
     private final EventLoop loop;
 
-    /** For each address, when the first of its unanswered readings began. */
+    /** For each address, when the first of its unanswered readings began, by the node's clock. */
     private final TreeMap<String, Long> missedSince = new TreeMap<>();
+
+    private final TreeMap<String, Long> failedMillis = new TreeMap<>();
 
     TimedReads(ClusterNode node, Rpc rpc, EventLoop loop) {
       this.node = node;
@@ -177,27 +217,49 @@ public final class TimeDoubts implements Judge {
 
     private RpcReply timed(String address, RpcReply reply) {
       long asked = cluster.trueMillis();
-      missedSince.putIfAbsent(address, asked);
+      missedSince.putIfAbsent(address, localMillis());
       return Replies.of(
           answer -> {
             reply.answer(answer);
             loop.execute(() -> answered(address, asked));
           },
-          reply::fail);
+          failure -> {
+            reply.fail(failure);
+            loop.execute(() -> failed(address));
+          });
     }
 
     private void answered(String address, long askedMillis) {
-      long now = cluster.trueMillis();
-      allowances.clockRead(askedMillis, now);
-      if (now - missedSince.getOrDefault(address, askedMillis) > MISSED_CLOCK_MILLIS_MAX) {
-        led().forEach(gid -> outageEnds(gid, now));
-      }
+      allowances.clocks().read(askedMillis, cluster.trueMillis());
+      waitEnds(address);
       missedSince.remove(address);
+      failedMillis.remove(address);
+    }
+
+    private void failed(String address) {
+      int level = node.operations().map(Operations::level).orElse(0);
+      allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.FIFTH);
+      Long before = failedMillis.put(address, localMillis());
+      if (before == null || localMillis() - before > UNREACHABLE_MILLIS) {
+        waitEnds(address);
+      }
+    }
+
+    private void waitEnds(String address) {
+      long now = localMillis();
+      if (now - missedSince.getOrDefault(address, now) > WAIT_MILLIS_MAX
+          || starved.contains(node.process().toString())) {
+        led().forEach(gid -> outageEnds(gid, cluster.trueMillis()));
+      }
     }
 
     boolean missesAClock() {
-      long now = cluster.trueMillis();
-      return missedSince.values().stream().anyMatch(since -> now - since > MISSED_CLOCK_MILLIS_MAX);
+      long now = localMillis();
+      return missedSince.values().stream().anyMatch(since -> now - since > WAIT_MILLIS_MAX);
+    }
+
+    private long localMillis() {
+      return loop.nanoTime() / MILLI;
     }
 
     /** Only the leases of the groups that the node leads wait for its readings. */

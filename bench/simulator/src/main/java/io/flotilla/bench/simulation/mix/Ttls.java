@@ -14,6 +14,9 @@ record Ttls(RandomGenerator random) implements Activity {
 
   private static final int DOUBLINGS_MAX = 12;
 
+  /** No key or lease of the mixed load has a longer TTL. */
+  static final long MILLIS_MAX = 1L << DOUBLINGS_MAX;
+
   /** Short and long times are equally likely. */
   static long millis(RandomGenerator random) {
     return 1 + random.nextLong(2L << random.nextInt(DOUBLINGS_MAX));

@@ -14,28 +14,20 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What happened in a run that allows a key or lease to outlive its deadline, or requires it. */
+/**
+ * What happened in a run that allows a key or lease to outlive its deadline, or requires it. The
+ * quoted sentences are from docs/use/expiry.md.
+ */
 public final class Allowances {
-  /** Covers rounding, and clocks that run at a wrong rate. */
-  static final long ROUNDING_MILLIS = 15;
-
-  /** How long a leader goes by one reading of another node's clock. */
-  private static final long READING_MILLIS = 5_000;
-
-  private record Doubt(long fromMillis, long toMillis, long millis) {
-    boolean affects(long from, long to) {
-      return fromMillis <= to && from <= toMillis + READING_MILLIS;
-    }
-  }
-
   /** The leases of these shards may get time to be renewed from {@code millis} on. */
   private record OutageEnd(IntPredicate shards, long millis) {}
 
   /** The group of these shards had no leader between the two times. */
   private record Leaderless(IntPredicate shards, long fromMillis, long toMillis) {}
+
+  private record Arrival(int shard, long millis) {}
 
   private record Election(long millis, long knowsSinceMillis) {}
 
@@ -53,8 +45,8 @@ public final class Allowances {
   }
 
   private final int shardCount;
-  private final List<Doubt> readings = new ArrayList<>();
-  private final List<Doubt> errors = new ArrayList<>();
+  private final ClockDoubts clocks = new ClockDoubts();
+  private final List<Arrival> arrivals = new ArrayList<>();
   private final List<OutageEnd> outages = new ArrayList<>();
   private final List<Leaderless> leaderless = new ArrayList<>();
   private final List<Election> elections = new ArrayList<>();
@@ -67,29 +59,29 @@ public final class Allowances {
     this.shardCount = shardCount;
   }
 
-  /** A node has read another's clock. The reading is uncertain by its duration. */
-  public void clockRead(long fromMillis, long toMillis) {
-    readings.add(new Doubt(fromMillis, toMillis, toMillis - fromMillis));
+  /** What the clocks allow. */
+  public ClockDoubts clocks() {
+    return clocks;
   }
 
-  /** A clock is wrong by {@code errorMillis} during this time, or jumps by it. */
-  public void clockWrong(long fromMillis, long toMillis, long errorMillis) {
-    errors.add(new Doubt(fromMillis, toMillis, Math.abs(errorMillis)));
-  }
-
-  /** An election or a pause of a node ends, after which owners get time to renew their leases. */
-  public void outageEnds(long millis) {
-    outageEnds(shard -> true, millis);
-  }
-
-  /** The same for an outage that concerns only the leases of these shards. */
+  /**
+   * An outage of the group of these shards ends. "A lease ... does not end before the group has
+   * served again for as long as the outage lasted, or for the lease's TTL if that is shorter."
+   */
   public void outageEnds(IntPredicate shards, long millis) {
     outages.add(new OutageEnd(shards, millis));
   }
 
-  /** The end of the last outage of a shard that moves now, as a reading of the clocks dates it. */
-  public long outageOfMoving(int shard, long millis) {
-    return Math.min(millis, lastOutage(shard, millis) + doubtMillis(millis, millis));
+  /**
+   * A shard that was frozen at {@code frozenMillis} arrives in its next group. Returns the latest
+   * end of the outages that it brings. "A shard that moves takes its outages along."
+   */
+  public long arrived(int shard, long frozenMillis, long millis) {
+    arrivals.add(new Arrival(shard, millis));
+    // "If the leader has no reading at that moment, its own clock dates them."
+    long doubt = clocks.usual(frozenMillis, millis) + clocks.error(frozenMillis, millis);
+    long last = lastOutage(shard, millis);
+    return last == 0 ? 0 : Math.min(millis, last + doubt);
   }
 
   /** The group of these shards had no leader, so their leases must get time to be renewed. */
@@ -97,7 +89,10 @@ public final class Allowances {
     leaderless.add(new Leaderless(shards, fromMillis, toMillis));
   }
 
-  /** A replica is elected that was created at {@code sinceMillis}. It knows no earlier outage. */
+  /**
+   * A replica is elected that was created at {@code sinceMillis}. "A replica that was added after
+   * an outage does not know of it."
+   */
   public void leaderKnowsOutagesSince(long sinceMillis, long millis) {
     elections.add(new Election(millis, sinceMillis));
   }
@@ -132,28 +127,6 @@ public final class Allowances {
                     : Stream.of(claim.key().bytes()));
   }
 
-  /**
-   * Whether {@code label} may be the time of a cut that was taken between {@code fromMillis} and
-   * {@code toMillis}, of a state that began at {@code sinceMillis}.
-   */
-  public boolean mayBeTimeOf(long label, long fromMillis, long sinceMillis, long toMillis) {
-    return Math.max(fromMillis, sinceMillis) - ROUNDING_MILLIS <= label
-        && label <= toMillis + doubtMillis(fromMillis, toMillis);
-  }
-
-  /** How far a leader's idea of the time can be from the truth between these times. */
-  long doubtMillis(long fromMillis, long toMillis) {
-    return ROUNDING_MILLIS
-        + within(readings, fromMillis, toMillis).max().orElse(0)
-        + within(errors, fromMillis, toMillis).sum();
-  }
-
-  private static LongStream within(List<Doubt> doubts, long fromMillis, long toMillis) {
-    return doubts.stream()
-        .filter(doubt -> doubt.affects(fromMillis, toMillis))
-        .mapToLong(Doubt::millis);
-  }
-
   /** The end of the key's last outage that had ended by {@code millis}; 0 if there was none. */
   long lastOutage(ByteString key, long millis) {
     return lastOutage(KeySlot.shard(key, shardCount), millis);
@@ -183,11 +156,34 @@ public final class Allowances {
           && span.shards.test(KeySlot.shard(key, shardCount))
           && wasAlive.test(span.fromMillis)
           && !isForgotten(span, millis)
-          && millis + ROUNDING_MILLIS + within(errors, span.toMillis, millis).sum() < until) {
+          && millis + shortening(KeySlot.shard(key, shardCount), span.toMillis, millis) < until) {
         return true;
       }
     }
     return false;
+  }
+
+  /**
+   * "A jump of the leader's monotonic clock shortens the extra time", and so does a wrong clock
+   * that dates the outages of a moving shard.
+   */
+  private long shortening(int shard, long fromMillis, long toMillis) {
+    boolean hasMoved =
+        arrivals.stream()
+            .anyMatch(
+                each ->
+                    each.shard == shard && fromMillis <= each.millis && each.millis <= toMillis);
+    return ClockDoubts.ROUNDING_MILLIS
+        + clocks.jumps(fromMillis, toMillis)
+        + (hasMoved ? clocks.error(fromMillis, toMillis) : 0);
+  }
+
+  /**
+   * How long after its deadline a call between these times may see a key. "A read that waits while
+   * the leader's monotonic clock jumps can show a key that is due by up to the jump."
+   */
+  long lateness(long fromMillis, long toMillis) {
+    return clocks.whole(fromMillis, toMillis) + clocks.jumps(fromMillis, toMillis);
   }
 
   private boolean isForgotten(Leaderless span, long millis) {
@@ -195,7 +191,11 @@ public final class Allowances {
         .anyMatch(each -> each.millis <= millis && each.knowsSinceMillis > span.fromMillis);
   }
 
-  /** Whether another transaction than {@code call} had locked such a key between these times. */
+  /**
+   * Whether another transaction than {@code call} had locked such a key between these times. "A key
+   * that a transaction has locked stays until the lock is released, and so does its lease with all
+   * its keys."
+   */
   boolean isHeld(Predicate<ByteString> keys, Exchange call, long fromMillis, long toMillis) {
     // A transaction looks at a key when it locks it, which may be long before it takes effect.
     long looksFrom = call.request instanceof TransactRequest ? call.begin.millis() : fromMillis;

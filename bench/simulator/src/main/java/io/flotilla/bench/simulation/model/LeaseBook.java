@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * through outages, not much longer, and once it has ended for one caller it has ended for all.
  */
 final class LeaseBook {
+  /** docs/use/expiry.md: "The leader notices the end of an outage within 50 ms." */
+  private static final long NOTICED_MILLIS = 50;
+
   private record Id(int slot, long lease) {
     static Id of(ByteString key, long lease) {
       return new Id(KeySlot.slot(key), lease);
@@ -52,7 +55,8 @@ final class LeaseBook {
     private boolean mayBeDueBy(long millis) {
       return renewals.stream()
           .filter(Exchange::isAnswered)
-          .allMatch(call -> call.begin.millis() + ttlMillis <= millis + Allowances.ROUNDING_MILLIS);
+          .allMatch(
+              call -> call.begin.millis() + ttlMillis <= millis + ClockDoubts.ROUNDING_MILLIS);
     }
 
     private boolean isInGrace(long millis) {
@@ -161,15 +165,9 @@ final class LeaseBook {
         return Optional.of("a lease ends for all or for nobody: it had ended for " + other);
       }
     }
-    long start = allowances.lastOutage(life.key, toMillis);
-    for (Exchange renewal : life.renewals) {
-      if (!renewal.equals(call) && renewal.begin.millis() <= toMillis) {
-        long end = renewal.end.millis();
-        start = Math.max(start, end + allowances.doubtMillis(renewal.begin.millis(), end));
-      }
-    }
+    long start = latestStart(life, call, toMillis);
     boolean isLate =
-        start + life.ttlMillis + allowances.doubtMillis(begin, toMillis) < begin
+        start + life.ttlMillis + allowances.lateness(begin, toMillis) < begin
             && !allowances.isHeld(
                 key -> KeySlot.slot(key) == id.slot(), call, fromMillis, toMillis);
     return isLate && call.isExpiryExact
@@ -179,6 +177,31 @@ final class LeaseBook {
                 + " was due by "
                 + Texts.time(start + life.ttlMillis))
         : Optional.empty();
+  }
+
+  /** The latest time from which the lease's TTL can run when {@code call} takes effect. */
+  private long latestStart(Life life, Exchange call, long toMillis) {
+    ClockDoubts clocks = allowances.clocks();
+    long renewedMillis =
+        life.renewals.stream()
+            .filter(each -> each.isAnswered() && each.end.millis() < call.begin.millis())
+            .mapToLong(each -> each.begin.millis())
+            .max()
+            .orElse(0);
+    long outage = allowances.lastOutage(life.key, toMillis) + NOTICED_MILLIS;
+    long start = outage + clocks.usual(outage, Math.min(toMillis, outage + life.ttlMillis));
+    long since = toMillis;
+    for (Exchange renewal : life.renewals) {
+      long begin = renewal.begin.millis();
+      long end = renewal.end.millis();
+      // A renewal replaces the deadline of one that had ended before it began.
+      if (!renewal.equals(call) && begin <= toMillis && end >= renewedMillis) {
+        start = Math.max(start, end + clocks.usual(begin, end));
+        since = Math.min(since, begin);
+      }
+    }
+    // The extra time after an outage may be given at any moment, also by a disputed time.
+    return clocks.putOff(start, since, toMillis);
   }
 
   private Life life(LeaseId lease) {

@@ -6,30 +6,64 @@ import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.TransactRequest;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Judges when keys end, by the true time: never early, and late only by the {@link Allowances}. */
 final class Lifetimes {
   private final LeaseBook leases;
   private final Allowances allowances;
+  private final ClockDoubts clocks;
+
+  /** For each provisional lifetime, when the earliest call began that can have asked for it. */
+  private final Map<Lifetime, Long> askedMillis = new LinkedHashMap<>();
 
   Lifetimes(LeaseBook leases, Allowances allowances) {
     this.leases = leases;
     this.allowances = allowances;
+    this.clocks = allowances.clocks();
   }
 
   /** Whether a change gives its key the lifetime that {@code call} has asked for. */
   boolean fits(Expiry asked, Lifetime given, Exchange call, Change change) {
     if (!asked.hasTtlMs()) {
-      return given.equals(new Lifetime(asked.getAtMs(), asked.getLease().getId()));
+      return given.expiresAt() == asked.getAtMs() && given.lease() == asked.getLease().getId();
     }
     long start = given.expiresAt() - asked.getTtlMs();
     long begin = call.begin.millis();
     // Below level 4, the TTL of a transaction may start as late as its decision arrives.
     long end = call.isExpiryExact ? Math.min(call.end.millis(), change.millis()) : change.millis();
-    return given.lease() == 0
-        && begin - Allowances.ROUNDING_MILLIS <= start
-        && start <= end + allowances.doubtMillis(begin, end);
+    long doubt = given.isProvisional() ? clocks.whole(begin, end) : clocks.lasting(begin, end);
+    boolean fits =
+        given.lease() == 0
+            && (!given.isProvisional() || given.provisionalTtl() == asked.getTtlMs())
+            && begin - ClockDoubts.ROUNDING_MILLIS <= start
+            && start <= end + doubt;
+    if (fits && given.isProvisional()) {
+      askedMillis.merge(given, begin, Math::min);
+    }
+    return fits;
+  }
+
+  /**
+   * Whether a change only moves the provisional deadline of {@code row} up, and not too far.
+   * docs/use/expiry.md: "The key then gets a new version, as by touch."
+   */
+  boolean isRestart(Row row, Change change) {
+    Lifetime before = row.lifetime();
+    Lifetime after = Lifetime.of(change.row());
+    Long asked = askedMillis.get(before);
+    boolean isRestart =
+        asked != null
+            && after.provisionalTtl() == before.provisionalTtl()
+            && change.row().orElseThrow().value().equals(row.value())
+            && after.expiresAt() < before.expiresAt()
+            && asked - ClockDoubts.ROUNDING_MILLIS <= after.provisionalStart();
+    if (isRestart) {
+      askedMillis.merge(after, asked, Math::min);
+    }
+    return isRestart;
   }
 
   /** Whether {@code row} is allowed to expire at the time of this change. */
@@ -38,7 +72,7 @@ final class Lifetimes {
     return lifetime.lease() != 0
         ? leases.mayEndBy(change.key(), lifetime.lease(), change.millis())
         : lifetime.isLimited()
-            && lifetime.expiresAt() <= change.millis() + Allowances.ROUNDING_MILLIS;
+            && lifetime.expiresAt() <= change.millis() + ClockDoubts.ROUNDING_MILLIS;
   }
 
   /**
@@ -53,11 +87,15 @@ final class Lifetimes {
     long begin = call.begin.millis();
     // A write of one key waits until that key has no lock.
     boolean passesLocks = call.operation().hasGet() || call.request instanceof TransactRequest;
+    long deadline =
+        lifetime.isProvisional()
+            ? Math.min(lifetime.expiresAt(), clocks.restartedByMillis() + lifetime.provisionalTtl())
+            : lifetime.expiresAt();
     boolean isLate =
         call.isExpiryExact
             && lifetime.isLimited()
-            && lifetime.expiresAt() < begin
-            && lifetime.expiresAt() + allowances.doubtMillis(begin, toMillis) < begin
+            && deadline < begin
+            && deadline + allowances.lateness(begin, toMillis) < begin
             && !(passesLocks && allowances.isHeld(key::equals, call, fromMillis, toMillis));
     return isLate
         ? Optional.of("late expiry: " + Texts.of(key) + " was " + Texts.of(Optional.of(row)))

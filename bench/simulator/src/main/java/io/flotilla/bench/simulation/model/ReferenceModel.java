@@ -30,8 +30,9 @@ import java.util.stream.Stream;
  * Judges all calls of a run against one {@link SingleCopy}, in one order that respects real time.
  *
  * <p>The order is the {@link Ledger}'s, except that all writes of a transaction take effect with
- * its {@linkplain Receipts receipt}. Each change must be an expiry that is due, or what a call that
- * was running then would do. A call that changed nothing must agree with one state during the call.
+ * its {@linkplain Receipts receipt}. Each change must be an expiry that is due, the correction of a
+ * provisional deadline, or what a call that was running then would do. A call that changed nothing
+ * must agree with one state during the call.
  */
 public final class ReferenceModel {
   private final Map<Long, Exchange> calls = new TreeMap<>();
@@ -49,6 +50,7 @@ public final class ReferenceModel {
   private final Set<Exchange> committed = new LinkedHashSet<>();
   private final Map<Change, List<Exchange>> causes = new LinkedHashMap<>();
   private final Map<Exchange, List<Change>> effects = new LinkedHashMap<>();
+  private int restarts;
 
   private ReferenceModel(List<Exchange> history, Allowances allowances) {
     this.leases = new LeaseBook(history, allowances);
@@ -92,6 +94,11 @@ public final class ReferenceModel {
   /** Whether a change had taken effect at a moment. A transaction's may be applied later. */
   public boolean hadTakenEffect(Change change, Moment moment) {
     return effective.getOrDefault(change, change.entry()) < moment.entries();
+  }
+
+  /** How many provisional deadlines of keys were moved up. */
+  public int restarts() {
+    return restarts;
   }
 
   /** Throws if a row is left that had to be gone when {@code since} began. */
@@ -159,7 +166,9 @@ public final class ReferenceModel {
     Change change = together.get(0);
     List<Exchange> candidates = candidates(together);
     candidates.forEach(call -> effects(call).add(change));
-    if (!isExpiry(change, entry)) {
+    if (copy.latest(change.key()).filter(row -> lifetimes.isRestart(row, change)).isPresent()) {
+      restarts++;
+    } else if (!isExpiry(change, entry)) {
       if (candidates.isEmpty()) {
         throw new AssertionError(unexplained(change));
       }

@@ -7,7 +7,8 @@
  * ├ Ledger, Moment       every change of a key, in the order of its first apply
  * ├ Exchange             one call as its client saw it
  * ├ Receipts             show in the ledger when a transaction commits
- * └ Allowances           locks, outages and uncertain clocks, which may delay an expiry
+ * └ Allowances           locks and outages, which may delay an expiry
+ *   └ ClockDoubts        how far wrong or slow clocks may delay it
  * ReferenceModel         replays the ledger and judges every answer
  * ├ SingleCopy           the keys at any moment
  * ├ Execution, Answers   what one call does to them; the answer that it got

@@ -247,6 +247,7 @@ public final class SeedRun {
 
   private void judge() {
     Ledger ledger = run.applied.ledger();
+    run.outlastProvisionalDeadlines();
     Moment calm = ledger.now();
     simulation.runFor(REAPED_NANOS);
     run.liveness.awaitNoTransactions();

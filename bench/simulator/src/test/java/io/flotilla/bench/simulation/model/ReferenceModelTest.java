@@ -39,6 +39,7 @@ final class ReferenceModelTest {
   private static final ByteString ONE = copyFromUtf8("1");
   private static final long LEASE = 7;
   private static final long TTL = 1_000;
+  private static final long HOUR = 3_600_000;
 
   private long millis = 1_000_000;
   private long entry;
@@ -134,14 +135,52 @@ final class ReferenceModelTest {
   }
 
   @Test
-  void aDueKeyMayBeSeenOnlyWhileAClockIsInDoubt() {
+  void aDueKeyMayBeSeenOnlyWhileAClockIsWrongAndAnotherIsUnreachable() {
     writeWithTtl(A);
     millis += 2 * TTL;
     end(begin(get(A)), found(version));
     refuses("late expiry");
 
-    allowances.clockWrong(millis, millis, 2 * TTL);
+    allowances.clocks().wrong(millis, millis, 2 * TTL);
+    refuses("late expiry");
+
+    allowances.clocks().missed(millis, true);
     accepts();
+  }
+
+  @Test
+  void aTtlThatStartsByAWrongClockMustBeProvisional() {
+    dispute();
+    write(A, Expiry.newBuilder().setTtlMs(TTL), new Lifetime(millis + HOUR + TTL, 0, TTL));
+    accepts();
+
+    write(B, Expiry.newBuilder().setTtlMs(TTL), Lifetime.until(millis + HOUR + TTL));
+    refuses("strict serializability");
+  }
+
+  @Test
+  void aProvisionalDeadlineMayMoveUpOnlyToItsTtl() {
+    dispute();
+    write(A, Expiry.newBuilder().setTtlMs(TTL), new Lifetime(millis + HOUR + TTL, 0, TTL));
+    apply(A, row(new Lifetime(millis + TTL, 0, TTL)), false);
+    accepts();
+
+    apply(A, row(new Lifetime(millis + TTL / 2, 0, TTL)), false);
+    refuses("strict serializability");
+  }
+
+  @Test
+  void aKeyOfADisputeMayNotOutliveItsTtlInACalmCluster() {
+    dispute();
+    write(A, Expiry.newBuilder().setTtlMs(TTL), new Lifetime(millis + HOUR + TTL, 0, TTL));
+    isSeenAMinuteLaterOnlyWithoutCalm(A);
+  }
+
+  @Test
+  void aLeaseOfADisputeMayNotOutliveItsTtlInACalmCluster() {
+    dispute();
+    grantWithKeys();
+    isSeenAMinuteLaterOnlyWithoutCalm(B);
   }
 
   @Test
@@ -216,6 +255,20 @@ final class ReferenceModelTest {
 
     assertThatThrownBy(() -> other.changed(0, A, 1, 0, Optional.of(Row.of(B, 1)), false))
         .hasMessageStartingWith("one version, one value");
+  }
+
+  private void dispute() {
+    allowances.clocks().wrong(millis, millis, HOUR);
+    allowances.clocks().missed(millis, true);
+  }
+
+  private void isSeenAMinuteLaterOnlyWithoutCalm(ByteString key) {
+    millis += 60_000;
+    end(begin(get(key)), found(version));
+    accepts();
+
+    allowances.clocks().calmFrom(millis - 60_000);
+    refuses("late expiry");
   }
 
   private void accepts() {
