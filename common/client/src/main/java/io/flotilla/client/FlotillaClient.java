@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import io.flotilla.client.transaction.TransactionRun;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -224,7 +225,13 @@ public final class FlotillaClient implements KeyValueStore {
   @Internal
   public CompletableFuture<TransactionResult> transactIf(
       Transaction transaction, Supplier<CompletableFuture<Boolean>> check) {
-    return core.transactions.transact(options, transaction.request(), Optional.of(check));
+    return core.transactions.transact(options, transaction.request(), run -> run.checkWith(check));
+  }
+
+  /** A transaction that fails with BUSY after a conflict, instead of locking shard by shard. */
+  @Internal
+  public CompletableFuture<TransactionResult> transactOnce(Transaction transaction) {
+    return core.transactions.transact(options, transaction.request(), TransactionRun::tryOnce);
   }
 
   @Override

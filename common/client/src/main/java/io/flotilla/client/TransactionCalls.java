@@ -1,5 +1,6 @@
 package io.flotilla.client;
 
+import java.util.function.Consumer;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.OptimisticTransaction;
@@ -37,14 +38,12 @@ final class TransactionCalls {
   }
 
   CompletableFuture<TransactionResult> transact(CallOptions options, TransactRequest request) {
-    return transact(options, request, Optional.empty());
+    return transact(options, request, run -> {});
   }
 
-  /** See {@link TransactionRun#checkWith}. */
+  /** {@code adjust} gets the run before it starts. */
   CompletableFuture<TransactionResult> transact(
-      CallOptions options,
-      TransactRequest request,
-      Optional<Supplier<CompletableFuture<Boolean>>> check) {
+      CallOptions options, TransactRequest request, Consumer<TransactionRun> adjust) {
     CompletableFuture<TransactionResult> result = seams.loop().newFuture();
     int bytes = request.getSerializedSize();
     if (request.getThenCount() + request.getOtherwiseCount() > 0) {
@@ -71,7 +70,7 @@ final class TransactionCalls {
               admission.leave(bytes);
             });
     run.traceIn(options.trace());
-    check.ifPresent(run::checkWith);
+    adjust.accept(run);
     inbox.add(run);
     Futures.onCancel(result, () -> seams.loop().execute(run::end));
     return flushes.track(options, result);

@@ -34,6 +34,9 @@ public interface DataSession {
   /** Makes the coming EXEC fail, because a command inside MULTI was refused. */
   void spoil();
 
+  /** The same for a known command. A refused WATCH makes EXEC fail even before MULTI. */
+  void refused(Command command);
+
   /** Discards MULTI and WATCH. Commands that are running still get their replies. */
   void reset();
 }

@@ -208,8 +208,10 @@ final class ExpiryGate {
         answerGet(group, operation, found.getGet());
       } else if (found.hasScan() && hasExpiringRow(found.getScan())) {
         answerScan(group, operation, found.getScan().toBuilder());
-      } else if (!found.hasLook() || isLookCurrent(group, operation)) {
+      } else if (!found.hasLook()) {
         operation.complete(found);
+      } else if (isLookCurrent(group, operation)) {
+        answerLook(group, operation, found);
       }
     } catch (StoreDamage damage) {
       operation.complete(Refusals.notLeader(0));
@@ -225,6 +227,16 @@ final class ExpiryGate {
     } catch (StoreDamage damage) {
       operation.complete(Refusals.notLeader(0));
     }
+  }
+
+  private void answerLook(OpenGroup group, PendingOperation operation, Outcome found) {
+    if (!operation.request().getLook().getWantsTime()) {
+      operation.complete(found);
+      return;
+    }
+    timeFor(group, operation)
+        .map(now -> found.getLook().toBuilder().setNowMs(now.earliest()))
+        .ifPresent(look -> operation.complete(Outcome.newBuilder().setLook(look).build()));
   }
 
   private void answerGet(OpenGroup group, PendingOperation operation, GetResponse got)

@@ -65,6 +65,7 @@ public final class TransactionRun {
   private Optional<CommitTry> current = Optional.empty();
   private Optional<CallTrace> trace = Optional.empty();
   private int tries;
+  private boolean isTriedOnce;
   private boolean isOver;
 
   public TransactionRun(
@@ -98,6 +99,11 @@ public final class TransactionRun {
     check = Optional.of(condition);
   }
 
+  /** Makes it fail with BUSY if its first try aborts. Call this before it starts. */
+  public void tryOnce() {
+    isTriedOnce = true;
+  }
+
   public boolean isOver() {
     return isOver;
   }
@@ -106,6 +112,8 @@ public final class TransactionRun {
   public void start() {
     if (request.getSerializedSize() == 0) {
       succeed(true, List.of());
+    } else if (isTriedOnce && tries > 0) {
+      fail(new FlotillaException(Code.BUSY, "other transactions hold the keys"));
     } else if (context.router().map().isEmpty()) {
       later(this::start, context.watch()::cause);
     } else {

@@ -62,6 +62,7 @@ public final class ConfigReference {
       case ADVERTISE_CLIENT -> config.advertised().client();
       case ADVERTISE_PEER -> config.advertised().peer();
       case ADVERTISE_ADMIN_HOSTS -> config.advertised().adminHosts();
+      case REDIS_ORDERED_PIPELINES -> config.redis().isOrdered();
       case CONTROLLERS -> List.copyOf(config.controllers().entrySet());
       case HEARTBEAT -> Durations.exact(raft.heartbeatNanos());
       case ELECTION ->

@@ -94,6 +94,12 @@ public enum Keys {
       Kind.LIST,
       "[]",
       "More host names under which the page and `/api` may be opened."),
+  REDIS_ORDERED_PIPELINES(
+      "redis.ordered-pipelines",
+      Kind.FLAG,
+      "true",
+      "Whether all commands of a Redis connection take effect in order. With `false`, those on"
+          + " different keys run concurrently."),
   CONTROLLERS(
       "controllers",
       Kind.LIST,

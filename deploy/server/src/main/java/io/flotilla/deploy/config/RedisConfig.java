@@ -10,9 +10,10 @@ import java.util.stream.Stream;
  * @param single where it looks like one Redis
  * @param cluster where it looks like Redis Cluster
  * @param advertised where cluster clients are sent; present if {@code cluster} is
+ * @param isOrdered whether a connection's commands on different keys keep their order too
  */
 public record RedisConfig(
-    Optional<HostPort> single, Optional<HostPort> cluster, Optional<HostPort> advertised) {
+    Optional<HostPort> single, Optional<HostPort> cluster, Optional<HostPort> advertised, boolean isOrdered) {
 
   /**
    * @param clientHost the advertised host of the client port
@@ -37,7 +38,9 @@ public record RedisConfig(
         cluster.map(
             listen ->
                 advertised.orElse(
-                    listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)));
+                    listen.isEveryAddress() ? new HostPort(clientHost, listen.port()) : listen)),
+        settings.find(Keys.REDIS_ORDERED_PIPELINES).isEmpty()
+            || settings.flag(Keys.REDIS_ORDERED_PIPELINES));
   }
 
   /** The addresses on which the node listens. */

@@ -40,6 +40,7 @@ final class RedisPorts implements AutoCloseable {
                   System::currentTimeMillis,
                   logins,
                   config.advertised(),
+                  config.isOrdered(),
                   Resources.version()));
     }
     return role;

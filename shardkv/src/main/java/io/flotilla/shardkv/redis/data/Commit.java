@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.base.rpc.CallerMemory;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
@@ -25,8 +27,9 @@ import java.util.function.Consumer;
 
 /**
  * Executes jobs at one instant: it reads their rows, runs their rules, and writes if no row that
- * they depend on has changed. After a conflict, it takes priority on the keys and starts again.
- * Owned by the loop.
+ * they depend on has changed. After a conflict, it takes priority on the keys and starts again. A
+ * pipeline on several keys is handed back instead, because its jobs need not be atomic. Owned by
+ * the loop.
  */
 final class Commit {
   /** Learns what is left to do, after the other jobs have their replies. */
@@ -35,26 +38,34 @@ final class Commit {
      * The commit is over.
      *
      * @param rest the last jobs, which have not been executed
-     * @param areRefused whether the store has refused them together, so that each must try alone
+     * @param areRefused whether they were refused together, so that fewer must try
      */
     void ended(List<Job> rest, boolean areRefused);
   }
+
+  /**
+   * A full disk, a standby, an old feature level and the limits of a transaction refuse only some
+   * commands. None of these codes leaves an outcome open.
+   */
+  private static final List<Code> REFUSALS_OF_SOME =
+      List.of(Code.NO_SPACE, Code.RESERVED, Code.UNSUPPORTED, Code.INVALID_ARGUMENT);
 
   private final Store store;
   private final List<Job> jobs;
   private final List<ByteString> keys;
   private final Listener listener;
   private final HeldValues held;
+  private final Map<ByteString, Long> times = new TreeMap<>(KeyOrder.UNSIGNED);
   private KeyPriorities priorities;
   private long readNanos;
 
   /**
-   * @param jobs one job, or several that have the same single key
+   * @param jobs those of one key, or those of one connection. A job with absent keys is alone.
    */
   Commit(Store store, List<Job> jobs, Listener listener) {
     this.store = store;
     this.jobs = jobs;
-    this.keys = jobs.get(0).keys();
+    this.keys = Job.keysOf(jobs);
     this.listener = listener;
     this.held = new HeldValues(jobs.get(0).memory());
     this.priorities = new KeyPriorities(store.client(), 0);
@@ -81,7 +92,7 @@ final class Commit {
 
   /** Writes that depend on no row, such as those of SET and MSET, save the read. */
   private void runUnread() {
-    run(Collections.emptyMap(), jobs.size());
+    run(Collections.emptyMap());
   }
 
   private void read() {
@@ -103,43 +114,74 @@ final class Commit {
           for (int i = 0; i < keys.size(); i++) {
             stored.put(keys.get(i), outcomes.get(i).getGet());
           }
-          run(stored, jobs.size());
+          run(stored);
         },
         // The other jobs may be of connections that have room.
-        failure -> fail(held.isRefused() ? 1 : jobs.size(), failure));
+        failure -> fail(held.isRefused() && !isPipeline() ? 1 : jobs.size(), failure));
   }
 
-  /** Runs up to {@code count} jobs, and commits them. */
-  private void run(Map<ByteString, GetResponse> stored, int count) {
-    Rows rows = new Rows(stored, store.epochMillis().getAsLong());
-    List<Reply> replies = new ArrayList<>(count);
-    int untilCreated = 0;
-    for (Job job : jobs.subList(0, count)) {
-      if (!replies.isEmpty() && mustWait(job, rows)) {
-        break;
-      }
-      replies.add(job.rule().apply(job.request(), rows));
-      if (rows.lacksRows()) {
-        read();
-        return;
-      }
-      if (count > 1 && rows.mayBeCreated(keys.get(0))) {
-        untilCreated = replies.size();
-      }
+  private boolean isPipeline() {
+    return jobs.size() > 1 && keys.size() > 1;
+  }
+
+  private void run(Map<ByteString, GetResponse> stored) {
+    Draft draft = Draft.of(jobs, () -> new Rows(stored, times, store.epochMillis().getAsLong()));
+    if (draft.rows().lacksRows()) {
+      read();
+    } else if (!draft.rows().lackingTime().isEmpty()) {
+      readTimes(draft.rows().lackingTime(), () -> run(stored));
+    } else if (!held.add(Math.max(0, draft.madeBytes(jobs) - held.bytes()))) {
+      fail(draft.replies().size(), new FlotillaException(Code.BUSY, CallerMemory.FULL.message()));
+    } else {
+      finish(draft, stored);
     }
-    // SAFETY redis-created-keys-are-written: a WATCH would miss a key that came and went
-    if (untilCreated > 0 && untilCreated < replies.size()) {
-      run(stored, untilCreated);
+  }
+
+  private void readTimes(List<ByteString> lacking, Runnable then) {
+    Store inTime = inTime();
+    store.when(
+        Store.all(lacking.stream().map(inTime::timeOf).toList()),
+        found -> {
+          for (int i = 0; i < lacking.size(); i++) {
+            times.put(lacking.get(i), found.get(i));
+          }
+          then.run();
+        },
+        failure -> fail(jobs.size(), failure));
+  }
+
+  private void finish(Draft draft, Map<ByteString, GetResponse> stored) {
+    List<Compare> compares = draft.rows().compares();
+    List<Write> writes = draft.rows().writes();
+    if (isPipeline() && writes.isEmpty() && compares.size() > 1) {
+      store.when(
+          SteadyRows.changed(inTime(), draft.rows().keysRead(), stored),
+          changed -> answerUpTo(changed, draft.replies()),
+          failure -> fail(jobs.size(), failure));
       return;
     }
-    List<Compare> compares = rows.compares();
-    List<Write> writes = rows.writes();
     // SAFETY redis-only-one-get-needs-no-commit: several gets are answered at different moments
     if (!writes.isEmpty() || compares.size() > 1) {
-      commit(compares, writes, replies);
+      commit(compares, writes, draft.replies());
       return;
     }
-    answerReads(replies);
+    answerReads(draft.replies());
+  }
+
+  /** A first job with one key took effect when that key was read, which was before all others. */
+  private void answerUpTo(Set<ByteString> changed, List<Reply> replies) {
+    int count = jobs.get(0).keys().size() == 1 ? 1 : 0;
+    for (; count < replies.size(); count++) {
+      // SAFETY redis-pipelined-reads-are-steady: a later read could show an earlier moment
+      if (jobs.get(count).keys().stream().anyMatch(changed::contains)) {
+        break;
+      }
+    }
+    if (count == 0) {
+      handBack();
+    } else {
+      answer(replies.subList(0, count));
+    }
   }
 
   /** Nothing was written, so an EXEC can still fail if an absent key has come and gone. */
@@ -153,11 +195,6 @@ final class Commit {
         absent.get().haveStayedAbsent(inTime()),
         have -> answer(have ? replies : List.of(Reply.NIL_ARRAY)),
         failure -> fail(1, failure));
-  }
-
-  private boolean mustWait(Job job, Rows rows) {
-    return rows.hasWorkedEnough()
-        || (job.rule().needs() == Rule.Needs.VERSION && rows.isWritten(keys.get(0)));
   }
 
   private void commit(List<Compare> compares, List<Write> writes, List<Reply> replies) {
@@ -191,7 +228,10 @@ final class Commit {
           .client()
           .transactIf(transaction, () -> absent.get().haveStayedAbsent(inTime()));
     }
-    return inTime().client().transact(transaction);
+    // Further tries would hold more and more locks for a round in each shard.
+    return isPipeline()
+        ? inTime().client().transactOnce(transaction)
+        : inTime().client().transact(transaction);
   }
 
   private void release() {
@@ -200,7 +240,12 @@ final class Commit {
   }
 
   private void retry() {
+    if (isPipeline()) {
+      handBack();
+      return;
+    }
     release();
+    times.clear();
     if (store.isTooLateFor(jobs.get(0).deadlineNanos())) {
       fail(1, new FlotillaException(Code.BUSY, "other writers keep changing the keys"));
       return;
@@ -220,14 +265,19 @@ final class Commit {
     listener.ended(jobs.subList(replies.size(), jobs.size()), false);
   }
 
+  private void handBack() {
+    release();
+    listener.ended(jobs, true);
+  }
+
   /** Fails the first {@code count} jobs. */
   private void fail(int count, FlotillaException failure) {
-    release();
-    // A full disk or a standby refuses only some commands. Neither code leaves an outcome open.
-    if (count > 1 && (failure.code() == Code.NO_SPACE || failure.code() == Code.RESERVED)) {
-      listener.ended(jobs, true);
+    boolean isCrowded = held.isRefused() || (isPipeline() && failure.code() == Code.BUSY);
+    if ((count > 1 || isPipeline()) && (isCrowded || REFUSALS_OF_SOME.contains(failure.code()))) {
+      handBack();
       return;
     }
+    release();
     jobs.subList(0, count).forEach(job -> job.fail(failure));
     listener.ended(jobs.subList(count, jobs.size()), false);
   }

@@ -19,12 +19,14 @@ import java.util.random.RandomGenerator;
 public final class DataCommands {
   private final Store store;
   private final KeyQueues queues;
+  private final boolean isOrdered;
   private final Cursors cursors = new Cursors();
 
   /**
    * @param client runs on {@code loop}, and has the rights of the node
-   * @param timeout for a command on keys, from the end of those that its connection sent before it
+   * @param timeout for a command on keys, without the time in which those before it succeed
    * @param shardCount 0 while the node has no map
+   * @param isOrdered whether a connection's commands on different keys keep their order too
    */
   public DataCommands(
       EventLoop loop,
@@ -32,11 +34,13 @@ public final class DataCommands {
       Duration timeout,
       IntSupplier shardCount,
       LongSupplier epochMillis,
-      RandomGenerator random) {
+      RandomGenerator random,
+      boolean isOrdered) {
     this.store =
         new Store(
             loop, client.withDeadline(timeout), timeout.toNanos(), shardCount, epochMillis, random);
     this.queues = new KeyQueues(store);
+    this.isOrdered = isOrdered;
   }
 
   /** The commands that a session executes. */
@@ -64,6 +68,8 @@ public final class DataCommands {
    * @param memory the connection's account, for the values that its commands read
    */
   public DataSession open(Optional<Masters> masters, CallerMemory memory) {
-    return new Session(store, queues, new Keyspace(store, cursors, masters, memory), memory);
+    CommandOrder order =
+        isOrdered ? new PipelineOrder(store, queues) : new PerKeyOrder(store, queues);
+    return new Session(store, order, new Keyspace(store, cursors, masters, memory), memory);
   }
 }

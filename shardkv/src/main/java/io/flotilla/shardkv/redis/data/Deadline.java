@@ -1,5 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
+import java.util.function.LongSupplier;
+import java.util.OptionalLong;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.v1.Expiry;
@@ -7,15 +9,19 @@ import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.LeaseId;
 
 /**
- * When a key ends. It is known both as a time and as a duration, so that a TTL is measured by the
- * clock of the key's leader and not by that of this node.
+ * When a key ends. A command gives either a time or a duration, and only the key's shard knows how
+ * one becomes the other. The clock of this node has no say.
  *
  * @param expiry what a write sends. A lease has only its id here.
- * @param atMillis since 1970
+ * @param at in milliseconds since 1970
+ * @param left in milliseconds
  */
-record Deadline(Expiry expiry, long atMillis, long leftMillis) {
+record Deadline(Expiry expiry, OptionalLong at, OptionalLong left) {
   static final Deadline NEVER =
-      new Deadline(Expiry.newBuilder().setNever(true).build(), Long.MAX_VALUE, Long.MAX_VALUE);
+      new Deadline(
+          Expiry.newBuilder().setNever(true).build(),
+          OptionalLong.of(Long.MAX_VALUE),
+          OptionalLong.of(Long.MAX_VALUE));
 
   /** The four ways in which a command gives a time. */
   enum Form {
@@ -33,39 +39,38 @@ record Deadline(Expiry expiry, long atMillis, long leftMillis) {
     }
 
     /** The deadline that {@code number} stands for. It may have passed. */
-    Deadline read(long number, long nowMillis, String command) {
-      long atMillis;
-      try {
-        atMillis =
-            Math.addExact(Math.multiplyExact(number, unitMillis), isRelative ? nowMillis : 0);
-      } catch (ArithmeticException overflow) {
+    Deadline read(long number, String command) {
+      if (number < Long.MIN_VALUE / unitMillis || number > numberMax()) {
         throw invalid(command);
       }
-      // Programs give the greatest number for "never", and the store's last time serves as well.
-      atMillis = isRelative ? atMillis : Math.min(atMillis, ExpiryLimits.TIME_MILLIS_MAX);
-      long leftMillis = Math.max(atMillis, nowMillis) - nowMillis;
-      if (isRelative && leftMillis > ExpiryLimits.TTL_MILLIS_MAX) {
+      long millis = number * unitMillis;
+      if (isRelative && millis > ExpiryLimits.TTL_MILLIS_MAX) {
         throw new CommandError(invalid(command).getMessage() + ": a TTL is at most 10 years");
       }
-      Expiry.Builder expiry = Expiry.newBuilder();
-      return new Deadline(
-          (isRelative ? expiry.setTtlMs(leftMillis) : expiry.setAtMs(atMillis)).build(),
-          atMillis,
-          leftMillis);
+      // Programs give the greatest number for "never", and the store's last time serves as well.
+      return isRelative
+          ? after(Math.max(0, millis))
+          : until(Math.min(millis, ExpiryLimits.TIME_MILLIS_MAX));
+    }
+
+    /** Redis refuses a number whose time does not fit 64 bits. */
+    private long numberMax() {
+      return (Long.MAX_VALUE - (isRelative ? ExpiryLimits.TIME_MILLIS_MAX : 0)) / unitMillis;
     }
 
     /** Like {@link #read}, for the commands that take only a number above 0. */
-    Deadline readPositive(ByteString word, long nowMillis, String command) {
+    Deadline readPositive(ByteString word, String command) {
       long number = Counters.integer(word);
       if (number <= 0) {
         throw invalid(command);
       }
-      return read(number, nowMillis, command);
+      return read(number, command);
     }
 
     /** The deadline in this form, rounded to the nearest unit. */
-    long show(Deadline deadline) {
-      return ((isRelative ? deadline.leftMillis : deadline.atMillis) + unitMillis / 2) / unitMillis;
+    long show(Deadline deadline, LongSupplier now) {
+      long millis = isRelative ? deadline.leftMillis(now) : deadline.atMillis(now);
+      return (millis + unitMillis / 2) / unitMillis;
     }
 
     private static CommandError invalid(String command) {
@@ -81,21 +86,48 @@ record Deadline(Expiry expiry, long atMillis, long leftMillis) {
     if (row.getLease() != 0) {
       expiry.setLease(LeaseId.newBuilder().setId(row.getLease()));
     }
-    return new Deadline(expiry.build(), row.getExpiresAtMs(), row.getTtlMs());
+    return new Deadline(
+        expiry.build(), OptionalLong.of(row.getExpiresAtMs()), OptionalLong.of(row.getTtlMs()));
+  }
+
+  private static Deadline after(long millis) {
+    return new Deadline(
+        Expiry.newBuilder().setTtlMs(millis).build(), OptionalLong.empty(), OptionalLong.of(millis));
+  }
+
+  private static Deadline until(long millis) {
+    return new Deadline(
+        Expiry.newBuilder().setAtMs(millis).build(),
+        OptionalLong.of(millis),
+        millis > 0 ? OptionalLong.empty() : OptionalLong.of(0));
   }
 
   boolean isNever() {
     return expiry.hasNever();
   }
 
-  boolean hasPassed() {
-    return leftMillis == 0;
+  /** Whether it has passed whatever the time is. The store takes no such deadline. */
+  boolean hasAlwaysPassed() {
+    return left.equals(OptionalLong.of(0));
+  }
+
+  /** Like the other methods, it asks {@code now} only if the answer depends on the time. */
+  boolean hasPassed(LongSupplier now) {
+    return leftMillis(now) == 0;
   }
 
   /** Positive if this deadline is later than {@code other}, and negative if it is earlier. */
-  int compareWith(Deadline other) {
-    return expiry.hasTtlMs()
-        ? Long.compare(leftMillis, other.leftMillis)
-        : Long.compare(atMillis, other.atMillis);
+  int compareWith(Deadline other, LongSupplier now) {
+    return at.isEmpty()
+        ? Long.compare(leftMillis(now), other.leftMillis(now))
+        : Long.compare(atMillis(now), other.atMillis(now));
+  }
+
+  private long atMillis(LongSupplier now) {
+    return at.orElseGet(() -> now.getAsLong() + left.orElseThrow());
+  }
+
+  private long leftMillis(LongSupplier now) {
+    return left.orElseGet(() -> Math.max(0, at.orElseThrow() - now.getAsLong()));
   }
 }

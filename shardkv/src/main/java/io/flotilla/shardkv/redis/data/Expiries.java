@@ -1,5 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
+import java.util.function.LongSupplier;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -16,17 +17,18 @@ final class Expiries {
   /** Serves EXPIRE, PEXPIRE, EXPIREAT and PEXPIREAT. */
   static Reply expire(Request request, Rows rows) {
     Set<String> conditions = conditions(request);
-    Deadline deadline = deadline(request, rows.nowMillis());
+    Deadline deadline = deadline(request);
+    LongSupplier now = rows.time(request.word(1));
     Optional<Rows.Entry> entry =
         rows.get(request.word(1))
             .filter(
-                old -> conditions.stream().allMatch(each -> holds(each, old.deadline(), deadline)));
+                old -> conditions.stream().allMatch(each -> holds(each, old.deadline(), deadline, now)));
     entry.ifPresent(old -> rows.put(request.word(1), old.value(), deadline));
     return Reply.of(entry.isPresent() ? 1 : 0);
   }
 
   /** The deadline that such a command sets. */
-  static Deadline deadline(Request request, long nowMillis) {
+  static Deadline deadline(Request request) {
     String command = request.keyword(0);
     Deadline.Form form =
         switch (command) {
@@ -35,7 +37,7 @@ final class Expiries {
           case "expireat" -> Deadline.Form.EXAT;
           default -> Deadline.Form.PXAT;
         };
-    return form.read(Counters.integer(request.word(2)), nowMillis, command);
+    return form.read(Counters.integer(request.word(2)), command);
   }
 
   private static Set<String> conditions(Request request) {
@@ -55,12 +57,12 @@ final class Expiries {
     return conditions;
   }
 
-  private static boolean holds(String condition, Deadline old, Deadline asked) {
+  private static boolean holds(String condition, Deadline old, Deadline asked, LongSupplier now) {
     return switch (condition) {
       case "nx" -> old.isNever();
       case "xx" -> !old.isNever();
-      case "gt" -> asked.compareWith(old) > 0;
-      default -> asked.compareWith(old) < 0;
+      case "gt" -> asked.compareWith(old, now) > 0;
+      default -> asked.compareWith(old, now) < 0;
     };
   }
 
@@ -72,9 +74,10 @@ final class Expiries {
 
   /** Serves TTL, PTTL, EXPIRETIME and PEXPIRETIME. */
   static Reply show(Request request, Rows rows, Deadline.Form form) {
+    LongSupplier now = rows.time(request.word(1));
     return Reply.of(
         rows.get(request.word(1))
-            .map(entry -> entry.deadline().isNever() ? -1L : form.show(entry.deadline()))
+            .map(entry -> entry.deadline().isNever() ? -1L : form.show(entry.deadline(), now))
             .orElse(-2L));
   }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What one command has read so far, counted against its connection's budget. Reading has no effect,
- * so a command that finds no room can still be refused. Owned by the loop.
+ * What one command has read and computed so far, counted against its connection's budget. Neither
+ * has an effect, so a command that finds no room can still be refused. Owned by the loop.
  */
 final class HeldValues {
   /** So little is never refused, and is not worth the budget's lock. */

@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.redis.data;
 
+import io.flotilla.base.shard.KeyOrder;
+import java.util.TreeSet;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.client.FlotillaException;
@@ -18,7 +21,7 @@ import java.util.function.Consumer;
  * @param deadlineNanos when it must have its reply
  * @param mayOverlap whether it is an increment that follows no command of its connection on the
  *     key. Such jobs have no order and no conflicts, so they need not wait for each other.
- * @param absent the watched keys of an EXEC, if some of them were absent
+ * @param guards the watched keys of an EXEC, if it has any
  * @param memory the account of its connection
  */
 record Job(
@@ -27,19 +30,55 @@ record Job(
     List<ByteString> keys,
     long deadlineNanos,
     boolean mayOverlap,
-    Optional<WatchedKeys> absent,
+    Optional<WatchedKeys> guards,
     CallerMemory memory,
     Consumer<Reply> done) {
+  /** The keys of the jobs, without repetitions. */
+  static List<ByteString> keysOf(List<Job> jobs) {
+    if (jobs.size() == 1) {
+      return jobs.get(0).keys;
+    }
+    Set<ByteString> keys = new TreeSet<>(KeyOrder.UNSIGNED);
+    jobs.forEach(job -> keys.addAll(job.keys));
+    return List.copyOf(keys);
+  }
+
+  /**
+   * The job as it leaves the order of its connection.
+   *
+   * @param isFirstOnKey whether no earlier command of the connection can still use its first key
+   * @param onReply runs before the reply is passed on
+   */
+  Job started(long newDeadlineNanos, boolean isFirstOnKey, Consumer<Reply> onReply) {
+    return new Job(
+        rule,
+        request,
+        keys,
+        newDeadlineNanos,
+        isFirstOnKey && Shortcuts.isIncrement(rule),
+        guards,
+        memory,
+        onReply.andThen(done));
+  }
+
+  /** The guards, if some of their keys were absent. That is known once every WATCH has ended. */
+  Optional<WatchedKeys> absent() {
+    return guards.filter(WatchedKeys::hasAbsentKeys);
+  }
+
+  boolean isRead() {
+    return rule.command().kind() == Command.Kind.READ;
+  }
+
   String name() {
     return rule.command().name();
   }
 
   /** Answers after a failure of the store, which may have hit a write that it committed with. */
   void fail(FlotillaException failure) {
-    boolean isRead = rule.command().kind() == Command.Kind.READ;
     done.accept(
         Failures.of(
-            isRead && !failure.isRetrySafe()
+            isRead() && !failure.isRetrySafe()
                 ? new FlotillaException(
                     FlotillaException.Code.UNAVAILABLE, "the key's group did not answer in time")
                 : failure));

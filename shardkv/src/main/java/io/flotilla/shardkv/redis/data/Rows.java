@@ -1,5 +1,8 @@
 package io.flotilla.shardkv.redis.data;
 
+import java.util.function.LongSupplier;
+import java.util.TreeSet;
+import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
@@ -37,7 +40,9 @@ final class Rows {
   record Entry(ByteString value, Deadline deadline) {}
 
   private final Map<ByteString, GetResponse> stored;
-  private final long nowMillis;
+  private final Map<ByteString, Long> times;
+  private final long guessedMillis;
+  private final Set<ByteString> lackingTime = new TreeSet<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Long> versionsRead = new TreeMap<>(KeyOrder.UNSIGNED);
   private final Map<ByteString, Optional<Entry>> written = new TreeMap<>(KeyOrder.UNSIGNED);
   private boolean lacksRows;
@@ -45,10 +50,13 @@ final class Rows {
 
   /**
    * @param stored empty for a first run, which shows whether the commands need rows at all
+   * @param times the time of the shards of those keys for which an earlier run has lacked it
+   * @param guessedMillis lets a run go on without a time, so that it finds all that it lacks
    */
-  Rows(Map<ByteString, GetResponse> stored, long nowMillis) {
+  Rows(Map<ByteString, GetResponse> stored, Map<ByteString, Long> times, long guessedMillis) {
     this.stored = stored;
-    this.nowMillis = nowMillis;
+    this.times = times;
+    this.guessedMillis = guessedMillis;
   }
 
   static void checkLength(long valueBytes) {
@@ -58,14 +66,20 @@ final class Rows {
     }
   }
 
-  long nowMillis() {
-    return nowMillis;
+  /** The time of the key's shard, in milliseconds since 1970. Asking for it may cost a read. */
+  LongSupplier time(ByteString key) {
+    return () -> {
+      if (!times.containsKey(key)) {
+        lackingTime.add(key);
+      }
+      return times.getOrDefault(key, guessedMillis);
+    };
   }
 
   Optional<Entry> get(ByteString key) {
     Optional<Entry> own = written.get(key);
     if (own != null) {
-      return own;
+      return own.filter(entry -> !entry.deadline().hasPassed(time(key)));
     }
     GetResponse row = read(key);
     return row.getFound()
@@ -101,14 +115,14 @@ final class Rows {
     return row;
   }
 
-  /** Sets a key. A deadline that has passed removes it. */
+  /** Sets a key. Its shard removes it if the deadline has passed. */
   void put(ByteString key, ByteString value, Deadline deadline) {
     checkLength(value.size());
     if (deadline.expiry().hasLease() && leasedWrite(key, value, deadline).isEmpty()) {
       throw new CommandError("the key has a lease, which this command cannot keep");
     }
     written.put(
-        key, deadline.hasPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
+        key, deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
   }
 
   /** Sets the value of a key, and keeps its deadline. */
@@ -152,6 +166,25 @@ final class Rows {
   /** Whether a command has asked for a row that was not read. The run then means nothing. */
   boolean lacksRows() {
     return lacksRows;
+  }
+
+  /** The keys whose time a command has asked for in vain. With any, the run means nothing. */
+  List<ByteString> lackingTime() {
+    return List.copyOf(lackingTime);
+  }
+
+  /** The keys on whose rows the replies and writes depend. */
+  List<ByteString> keysRead() {
+    return List.copyOf(versionsRead.keySet());
+  }
+
+  /** The bytes of the values that the commands have left. */
+  long writtenBytes() {
+    long bytes = 0;
+    for (Optional<Entry> entry : written.values()) {
+      bytes += entry.isPresent() ? entry.get().value().size() : 0;
+    }
+    return bytes;
   }
 
   boolean isWritten(ByteString key) {

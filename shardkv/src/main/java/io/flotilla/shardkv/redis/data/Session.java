@@ -8,7 +8,6 @@ import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.TransactionLimits;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.DataSession;
-import io.flotilla.shardkv.redis.data.CommandOrder.Mode;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
@@ -25,7 +24,6 @@ final class Session implements DataSession {
       Reply.error("a key has 1 to " + KeyLimits.KEY_BYTES_MAX + " bytes");
 
   private final Store store;
-  private final KeyQueues queues;
   private final Keyspace keyspace;
   private final CallerMemory memory;
   private final CommandOrder order;
@@ -35,12 +33,11 @@ final class Session implements DataSession {
   /** The memory of the transactions between their EXEC and its reply. */
   private long runningBytes;
 
-  Session(Store store, KeyQueues queues, Keyspace keyspace, CallerMemory memory) {
+  Session(Store store, CommandOrder order, Keyspace keyspace, CallerMemory memory) {
     this.store = store;
-    this.queues = queues;
     this.keyspace = keyspace;
     this.memory = memory;
-    this.order = new CommandOrder(store.loop());
+    this.order = order;
     this.watched = new WatchedKeys(store);
   }
 
@@ -49,10 +46,7 @@ final class Session implements DataSession {
     List<ByteString> keys = command.keys(request);
     for (ByteString key : keys) {
       if (key.isEmpty() || key.size() > KeyLimits.KEY_BYTES_MAX) {
-        spoil();
-        if (command.name().equals("watch")) {
-          watched.spoil();
-        }
+        refused(command);
         done.accept(KEY_LIMIT);
         return;
       }
@@ -80,7 +74,7 @@ final class Session implements DataSession {
           spoil();
           done.accept(Multi.NOT_ALLOWED);
         } else {
-          add(Mode.ALONE, List.of(), done, reply -> keyspace.execute(request, access, reply));
+          addAlone(done, reply -> keyspace.execute(request, access, reply));
         }
       }
     }
@@ -88,25 +82,16 @@ final class Session implements DataSession {
 
   private void submit(Rule rule, Request request, List<ByteString> keys, Consumer<Reply> done) {
     if (keys.size() <= TransactionLimits.KEYS_MAX) {
-      Mode mode = keys.size() == 1 ? Mode.QUEUED : Mode.AFTER_ITS_KEYS;
-      boolean mayOverlap = Shortcuts.isIncrement(rule) && order.isIdle(keys.get(0));
-      add(mode, keys, done, job(rule, request, keys, mayOverlap, Optional.empty()));
+      order.add(job(rule, request, keys, Optional.empty(), done));
     } else if (ManyKeys.serves(rule.command())) {
-      add(
-          Mode.ALONE,
-          List.of(),
-          done,
-          reply -> new ManyKeys(store, rule, request, memory, reply).next());
+      addAlone(done, reply -> new ManyKeys(store, rule, request, memory, reply).next());
     } else {
       done.accept(Multi.TOO_MANY_KEYS);
     }
   }
 
-  private void add(
-      Mode mode, List<ByteString> keys, Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
-    order.add(
-        mode,
-        keys,
+  private void addAlone(Consumer<Reply> done, Consumer<Consumer<Reply>> work) {
+    order.addAlone(
         over ->
             work.accept(
                 reply -> {
@@ -134,7 +119,7 @@ final class Session implements DataSession {
     } else {
       List<ByteString> added = current.add(keys);
       // It runs alone, because a watched key may guard other keys that are read after it.
-      add(Mode.ALONE, List.of(), done, reply -> current.read(added, reply));
+      addAlone(done, reply -> current.read(added, reply));
     }
   }
 
@@ -160,35 +145,18 @@ final class Session implements DataSession {
           runningBytes -= bytes;
           done.accept(commands.complete(reply));
         };
-    if (guards.keys().isEmpty()) {
-      submit(rule, request, keys, completed);
-      return;
-    }
-    add(
-        Mode.AFTER_ITS_KEYS,
-        keys,
-        completed,
-        job(rule, request, keys, /* mayOverlap= */ false, Optional.of(guards)));
+    Optional<WatchedKeys> guarded = Optional.of(guards).filter(any -> !any.keys().isEmpty());
+    order.add(job(rule, request, keys, guarded, completed));
   }
 
-  /** The deadline and the absent keys are taken when the job starts, after any earlier WATCH. */
-  private Consumer<Consumer<Reply>> job(
+  private Job job(
       Rule rule,
       Request request,
       List<ByteString> keys,
-      boolean mayOverlap,
-      Optional<WatchedKeys> guards) {
-    return reply ->
-        queues.add(
-            new Job(
-                rule,
-                request,
-                keys,
-                store.newDeadlineNanos(),
-                mayOverlap,
-                guards.filter(WatchedKeys::hasAbsentKeys),
-                memory,
-                reply));
+      Optional<WatchedKeys> guards,
+      Consumer<Reply> done) {
+    return new Job(
+        rule, request, keys, store.newDeadlineNanos(), /* mayOverlap= */ false, guards, memory, done);
   }
 
   private Reply forget() {
@@ -223,6 +191,15 @@ final class Session implements DataSession {
   @Override
   public void spoil() {
     multi.ifPresent(Multi::spoil);
+  }
+
+  @Override
+  public void refused(Command command) {
+    spoil();
+    if (command.name().equals("watch")) {
+      // SAFETY redis-refused-watches-fail-exec: it would commit without its guard
+      watched.spoil();
+    }
   }
 
   @Override

@@ -20,7 +20,7 @@ record SetCommand(
   static Reply set(Request request, Rows rows) {
     SetCommand options = ofSet(request);
     ByteString key = request.word(1);
-    Deadline deadline = options.deadline(rows.nowMillis(), "set");
+    Deadline deadline = options.deadline("set");
     Rows.checkLength(request.word(2).size());
     Reply old = options.returnsOld ? Strings.get(request, rows) : Reply.NIL;
     if (!options.condition.isEmpty() && !options.holds(rows.value(key))) {
@@ -38,7 +38,7 @@ record SetCommand(
     SetCommand options = parse(request, false);
     Optional<Rows.Entry> entry = rows.get(request.word(1));
     if (entry.isPresent() && !options.lifetime.isEmpty()) {
-      Deadline deadline = options.deadline(rows.nowMillis(), "getex");
+      Deadline deadline = options.deadline("getex");
       if (!deadline.isNever() || !entry.get().deadline().isNever()) {
         rows.put(request.word(1), entry.get().value(), deadline);
       }
@@ -100,12 +100,12 @@ record SetCommand(
     return request.word(index);
   }
 
-  Deadline deadline(long nowMillis, String command) {
+  Deadline deadline(String command) {
     return switch (lifetime) {
       case "", "keepttl", "persist" -> Deadline.NEVER;
       default ->
           Deadline.Form.valueOf(lifetime.toUpperCase(Locale.ROOT))
-              .readPositive(time, nowMillis, command);
+              .readPositive(time, command);
     };
   }
 

@@ -29,7 +29,8 @@ final class Shortcuts {
   /** Starts the operation that serves all these jobs, if there is one. */
   static Optional<CompletableFuture<List<Reply>>> start(Store store, List<Job> jobs) {
     try {
-      if (jobs.stream().allMatch(job -> isIncrement(job.rule()))) {
+      List<ByteString> keys = jobs.get(0).keys();
+      if (jobs.stream().allMatch(job -> isIncrement(job.rule()) && job.keys().equals(keys))) {
         return increments(store, jobs);
       }
       return jobs.size() == 1
@@ -108,8 +109,8 @@ final class Shortcuts {
   }
 
   private static Optional<CompletableFuture<Reply>> touch(Store store, Request request) {
-    Deadline deadline = Expiries.deadline(request, store.epochMillis().getAsLong());
-    if (request.size() > 3 || deadline.hasPassed()) {
+    Deadline deadline = Expiries.deadline(request);
+    if (request.size() > 3 || deadline.hasAlwaysPassed()) {
       return Optional.empty();
     }
     TouchRequest.Builder touch =
@@ -125,11 +126,9 @@ final class Shortcuts {
     if (!options.condition().equals("nx") || options.returnsOld()) {
       return Optional.empty();
     }
-    Deadline deadline = options.deadline(store.epochMillis().getAsLong(), "set");
-    return deadline.hasPassed()
-        ? Optional.empty()
-        : Optional.of(
-            create(store, request, deadline).thenApply(isSet -> isSet ? Reply.OK : Reply.NIL));
+    Deadline deadline = options.deadline("set");
+    return Optional.of(
+        create(store, request, deadline).thenApply(isSet -> isSet ? Reply.OK : Reply.NIL));
   }
 
   private static CompletableFuture<Boolean> create(

@@ -51,6 +51,13 @@ record Store(
     return client.call(key, () -> operation, outcome -> outcome);
   }
 
+  /** The time of the key's shard. A leader of release 0.4.0 does not tell it. */
+  CompletableFuture<Long> timeOf(ByteString key) {
+    return call(key, Operation.newBuilder().setLook(WatchedKeys.lookAt(key).setWantsTime(true)))
+        .thenApply(outcome -> outcome.getLook().getNowMs())
+        .thenApply(millis -> millis != 0 ? millis : epochMillis.getAsLong());
+  }
+
   /** Goes on in a task of the loop, because a future would swallow a broken invariant. */
   <T> void when(CompletableFuture<T> call, Consumer<T> then, Consumer<FlotillaException> failed) {
     var unused =

@@ -43,7 +43,7 @@ final class Strings {
   }
 
   static Reply setex(Request request, Rows rows, Deadline.Form form) {
-    Deadline deadline = form.readPositive(request.word(2), rows.nowMillis(), request.keyword(0));
+    Deadline deadline = form.readPositive(request.word(2), request.keyword(0));
     rows.put(request.word(1), request.word(3), deadline);
     return Reply.OK;
   }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 final class WatchedKeys {
   /** The state of the key is not known, so it counts as changed. */
-  private static final long UNKNOWN = 0;
+  static final long UNKNOWN = 0;
 
   private static final ByteString ZEROS = ByteString.copyFrom(new byte[64]);
 
@@ -71,11 +71,10 @@ final class WatchedKeys {
         failure -> done.accept(Failures.of(failure)));
   }
 
-  private static CompletableFuture<Long> mark(Store store, ByteString key) {
-    LookRequest.Builder look =
-        LookRequest.newBuilder().setPart(Transaction.when(Transaction.absent(key)).request());
+  /** A version, the complement of the counter of an absent key's shard, or {@link #UNKNOWN}. */
+  static CompletableFuture<Long> mark(Store store, ByteString key) {
     return store
-        .call(key, Operation.newBuilder().setLook(look))
+        .call(key, Operation.newBuilder().setLook(lookAt(key)))
         .thenCompose(
             outcome ->
                 outcome.getLook().hasVote()
@@ -84,6 +83,10 @@ final class WatchedKeys {
                     : store
                         .call(key, Requests.exists(key))
                         .thenApply(got -> got.getGet().getVersion()));
+  }
+
+  static LookRequest.Builder lookAt(ByteString key) {
+    return LookRequest.newBuilder().setPart(Transaction.when(Transaction.absent(key)).request());
   }
 
   /** Makes EXEC fail, because a WATCH was refused and a pipeline may not have waited for that. */

@@ -26,10 +26,12 @@ final class ConnectionCommands {
           entry("ping", -1),
           entry("readonly", 1),
           entry("readwrite", 1),
+          entry("role", 1),
           entry("select", 2),
           entry("time", 1),
           entry("wait", 3));
 
+  private static final List<String> SHOWING_ROLE = List.of("hello", "info", "role");
   private static final int NAME_BYTES_MAX = 1 << 10;
   private static final int QUOTED_CHARS_MAX = 128;
   private static final Reply PONG = new Reply.Status("PONG");
@@ -55,6 +57,11 @@ final class ConnectionCommands {
 
   static boolean needsNoLogin(Command command) {
     return command.kind() == Command.Kind.CONNECTION && BEFORE_LOGIN.contains(command);
+  }
+
+  /** Whether the reply needs the {@link SiteRole}. */
+  static boolean showsRole(Command command) {
+    return command.kind() == Command.Kind.CONNECTION && SHOWING_ROLE.contains(command.name());
   }
 
   /** The error for a subcommand that the port lacks, or that has the wrong arguments. */
@@ -105,7 +112,8 @@ final class ConnectionCommands {
       case "wait" -> await(request);
       case "command" -> face.server().command(request);
       case "config" -> face.server().config(request);
-      case "info" -> face.server().info(request);
+      case "info" -> face.server().info(request, face.role().isStandby());
+      case "role" -> ServerCommands.role(face.role().isStandby());
       case "time" -> face.server().time();
       case "function" ->
           request.keyword(1).equals("flush")
@@ -172,7 +180,7 @@ final class ConnectionCommands {
         Reply.of("mode"),
         Reply.of(Face.mode(face.topology().isPresent())),
         Reply.of("role"),
-        Reply.of("master"),
+        Reply.of(face.role().isStandby() ? "replica" : "master"),
         Reply.of("modules"),
         Reply.array());
   }

@@ -69,7 +69,7 @@ final class Dispatcher {
         && (request.keyword(0).equals("post") || request.keyword(0).equals("host:"));
   }
 
-  /** Whether a login or a survey is under way, before which no further command may start. */
+  /** Whether a login or a question to other nodes is under way, before which no further command may start. */
   boolean isWaiting() {
     return isWaiting;
   }
@@ -99,8 +99,38 @@ final class Dispatcher {
     }
     Command command = known.get();
     if (!command.fits(request)) {
-      refuse(command, Reply.wrongArity(command.name()), place);
-    } else if (ConnectionCommands.needsNoLogin(command)) {
+      refuseArity(command, place);
+    } else if (ConnectionCommands.showsRole(command) && !face.role().isKnown()) {
+      await(face.role()::find, () -> admit(command, request, place, hasRoom));
+    } else {
+      admit(command, request, place, hasRoom);
+    }
+  }
+
+  /** A WATCH without keys guards nothing, so as in Redis it leaves the coming EXEC alone. */
+  private void refuseArity(Command command, Place place) {
+    Reply error = Reply.wrongArity(command.name());
+    if (command.name().equals("watch")) {
+      refuse(error, place);
+    } else {
+      refuse(command, error, place);
+    }
+  }
+
+  private void await(Consumer<Runnable> question, Runnable then) {
+    isWaiting = true;
+    question.accept(
+        () -> {
+          isWaiting = false;
+          if (!isClosed) {
+            then.run();
+            onResumed.run();
+          }
+        });
+  }
+
+  private void admit(Command command, Request request, Place place, boolean hasRoom) {
+    if (ConnectionCommands.needsNoLogin(command)) {
       changeConnection(command, request, place);
     } else {
       check(command, request, hasRoom)
@@ -117,13 +147,21 @@ final class Dispatcher {
     place.answer(error, connection.protocol());
   }
 
+  /** The same for a request of which only the name is known. */
+  void refuse(String name, Reply error, Place place) {
+    face.server()
+        .find(name)
+        .ifPresentOrElse(command -> refuse(command, error, place), () -> refuse(error, place));
+  }
+
   private void refuse(Command command, Reply error, Place place) {
     if (command.name().equals("exec") && error instanceof Reply.Failure failure) {
       session.reset();
       String reason = failure.line().replaceFirst("^ERR ", "");
       refuse(new Reply.Failure("EXECABORT Transaction discarded because of: " + reason), place);
     } else {
-      refuse(error, place);
+      session.refused(command);
+      place.answer(error, connection.protocol());
     }
   }
 
@@ -136,7 +174,8 @@ final class Dispatcher {
     if (usesData && !hasRoom) {
       return Optional.of(Failures.of(CallerMemory.FULL));
     }
-    if (access instanceof Access.Unrestricted) {
+    // After a refused MULTI, its commands would run one by one. They and EXEC are checked instead.
+    if (access instanceof Access.Unrestricted || command.name().equals("multi")) {
       return Optional.empty();
     }
     // This is the only check, because the port reaches the store with the rights of its node.
@@ -180,7 +219,7 @@ final class Dispatcher {
     }
     int slot = slotOf(command.keys(request));
     if (slot == SEVERAL_SLOTS) {
-      refuse(CROSS_SLOT, place);
+      refuse(command, CROSS_SLOT, place);
     } else if (queuedSlot == SEVERAL_SLOTS && command.name().equals("exec")) {
       session.reset();
       refuse(CROSS_SLOT, place);
@@ -189,15 +228,7 @@ final class Dispatcher {
     } else if (topology.isFresh()) {
       redirect(slot, command, request, place);
     } else {
-      isWaiting = true;
-      topology.refresh(
-          () -> {
-            isWaiting = false;
-            if (!isClosed) {
-              redirect(slot, command, request, place);
-              onResumed.run();
-            }
-          });
+      await(topology::refresh, () -> redirect(slot, command, request, place));
     }
   }
 
@@ -213,6 +244,7 @@ final class Dispatcher {
         slot == NO_SLOT ? Optional.empty() : face.topology().orElseThrow().redirect(slot);
     if (leader.isPresent()) {
       refuse(
+          command,
           new Reply.Failure("MOVED " + slot + " " + ClusterCommands.address(leader.get())), place);
     } else {
       executeIn(slot, command, request, place);

@@ -17,6 +17,7 @@ record Face(
     Logins logins,
     DataCommands data,
     ServerCommands server,
+    SiteRole role,
     Optional<Topology> topology) {
 
   /** The name of the face in HELLO and INFO. */

@@ -92,7 +92,7 @@ final class RedisConnection implements ByteStream.Listener {
         dispatcher.dispatch(whole.request(), replies.add(whole.bytes()), hasRoom);
       }
     } else if (found instanceof RequestReader.Skipped skipped) {
-      dispatcher.refuse(skipped.error(), replies.add(0));
+      dispatcher.refuse(skipped.name(), skipped.error(), replies.add(0));
     } else {
       dispatcher.refuse(((RequestReader.Broken) found).error(), replies.add(0));
       end();

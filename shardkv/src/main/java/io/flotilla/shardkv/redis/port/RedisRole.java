@@ -46,6 +46,7 @@ public final class RedisRole implements NodeRole {
   private final WallClock clock;
   private final Logins logins;
   private final Optional<HostPort> clusterAddress;
+  private final boolean isOrdered;
   private final String release;
   private final Set<RedisConnection> open = new LinkedHashSet<>();
   private Optional<Running> running = Optional.empty();
@@ -55,6 +56,7 @@ public final class RedisRole implements NodeRole {
   /**
    * @param logins finds the users of connections over TLS
    * @param clusterAddress where clients reach the cluster face; empty if the node has none
+   * @param isOrdered whether a connection's commands on different keys keep their order too
    * @param release the version that INFO shows
    */
   public RedisRole(
@@ -62,11 +64,13 @@ public final class RedisRole implements NodeRole {
       WallClock clock,
       Logins logins,
       Optional<HostPort> clusterAddress,
+      boolean isOrdered,
       String release) {
     this.data = data;
     this.clock = clock;
     this.logins = logins;
     this.clusterAddress = clusterAddress;
+    this.isOrdered = isOrdered;
     this.release = release;
   }
 
@@ -133,8 +137,10 @@ public final class RedisRole implements NodeRole {
             topology.isPresent() ? CLUSTER_DEADLINE : SINGLE_DEADLINE,
             () -> map.get().map(ShardMap::shardCount).orElse(0),
             clock::millis,
-            seams.random()),
+            seams.random(),
+            isOrdered),
         new ServerCommands(loop, clock, release, topology.isPresent(), open::size, map),
+        new SiteRole(loop, operations, client),
         topology);
   }
 

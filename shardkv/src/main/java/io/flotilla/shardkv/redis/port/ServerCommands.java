@@ -136,7 +136,14 @@ final class ServerCommands {
     return new Reply.Pairs(found);
   }
 
-  Reply info(Request request) {
+  /** A standby knows neither the address of its primary nor whether its mirror runs. */
+  static Reply role(boolean isStandby) {
+    return isStandby
+        ? Reply.array(Reply.of("slave"), Reply.of("?"), Reply.of(0), Reply.of("none"), Reply.of(-1))
+        : Reply.array(Reply.of("master"), Reply.of(0), Reply.array());
+  }
+
+  Reply info(Request request, boolean isStandby) {
     Map<String, String> sections = new LinkedHashMap<>();
     sections.put(
         "Server",
@@ -150,7 +157,7 @@ final class ServerCommands {
         "Clients", lines("connected_clients:" + connections.getAsInt(), "blocked_clients:0"));
     sections.put("Memory", lines("maxmemory:0", "maxmemory_policy:noeviction"));
     sections.put("Persistence", lines("loading:0", "aof_enabled:1"));
-    sections.put("Replication", lines("role:master", "connected_slaves:0"));
+    sections.put("Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
     sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));
     List<String> asked = keywords(request, 1);
     if (!asked.isEmpty() && asked.stream().noneMatch(ALL_SECTIONS::contains)) {

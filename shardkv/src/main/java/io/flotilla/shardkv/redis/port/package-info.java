@@ -4,6 +4,7 @@
  * <pre>
  * RedisRole               the port's part in a node; accepts connections
  * ├ Face                  what the connections of one face share
+ * ├ SiteRole              whether the cluster is a standby
  * └ Topology              which node a cluster client should ask for a slot
  *   └ ToldMasters         what it has told clients lately, so that their scans miss no shard
  * RedisConnection         reads requests while there is room for their replies
@@ -11,7 +12,7 @@
  * └ Dispatcher            checks a request, and redirects it or passes it on
  *   ├ Login               who the caller is
  *   ├ ConnectionCommands  HELLO, CLIENT, PING and the like
- *   ├ ServerCommands      COMMAND, CONFIG and INFO
+ *   ├ ServerCommands      COMMAND, CONFIG, INFO and ROLE
  *   └ ClusterCommands     CLUSTER
  * </pre>
  */

@@ -30,6 +30,8 @@ public final class RequestReader {
   private static final int DIGITS_MAX = 18;
   private static final long NO_NUMBER = Long.MAX_VALUE;
   private static final int LINE_BYTES_KEPT = 32;
+
+  private static final int NAME_BYTES_MAX = 32;
   private static final byte[] NO_BYTES = {};
 
   /** What the reader has found. */
@@ -38,8 +40,12 @@ public final class RequestReader {
   /** A request, which takes about {@code bytes} of memory. */
   public record Whole(Request request, long bytes) implements Found {}
 
-  /** A request that was too large and has been skipped. The next one can be read. */
-  public record Skipped(Reply error) implements Found {}
+  /**
+   * A request that was too large and has been skipped. The next one can be read.
+   *
+   * @param name in lower case; empty if it is too long for a command
+   */
+  public record Skipped(String name, Reply error) implements Found {}
 
   /** Bytes that are no request. Nothing can be read after them. */
   public record Broken(Reply error) implements Found {}
@@ -57,6 +63,7 @@ public final class RequestReader {
   private byte[] line = new byte[LINE_BYTES_KEPT];
   private int lineBytes;
   private boolean isLineEndless;
+  private String skippedName = "";
   private List<ByteString> words = new ArrayList<>();
   private long wordsLeft;
   private long requestBytes;
@@ -139,6 +146,7 @@ public final class RequestReader {
     wordBytesRead = 0;
     requestBytes += WORD_BYTES + length;
     if (isSkipping() && !words.isEmpty()) {
+      skippedName = words.get(0).size() <= NAME_BYTES_MAX ? new Request(words).keyword(0) : "";
       words = new ArrayList<>();
     }
     return go(State.WORD);
@@ -177,12 +185,14 @@ public final class RequestReader {
     Found found =
         isSkipping()
             ? new Skipped(
+                skippedName,
                 Reply.error(
                     "a command has at most "
                         + REQUEST_BYTES_MAX
                         + " bytes, and a value at most "
                         + KeyLimits.VALUE_BYTES_MAX))
             : new Whole(new Request(words), requestBytes);
+    skippedName = "";
     words = new ArrayList<>();
     requestBytes = 0;
     state = State.START;

@@ -2,6 +2,7 @@ package io.flotilla.shardkv.redis.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.Command;
@@ -45,7 +46,7 @@ class RulesTest {
           """)
   void lastReplyIsThatOfRedis(String commands, String expected) {
     GetResponse absent = GetResponse.getDefaultInstance();
-    Rows rows = new Rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), NOW);
+    Rows rows = new Rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), Map.of(KEY, NOW), 0);
 
     Reply last = run(commands, rows);
 
@@ -55,7 +56,7 @@ class RulesTest {
 
   @Test
   void commandsAfterASetNeedNoRowAndBecomeOneWrite() {
-    Rows rows = new Rows(Map.of(), NOW);
+    Rows rows = new Rows(Map.of(), Map.of(KEY, NOW), 0);
 
     run("SET k 1; INCR k; APPEND k x", rows);
 
@@ -64,10 +65,26 @@ class RulesTest {
     assertThat(rows.writes()).containsExactly(Transaction.put(KEY, ByteString.copyFromUtf8("2x")));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "SET k 1 EXAT 5, false",
+    "SET k 1 EX 5; INCR k; TTL k; EXPIRE k 9 GT, false",
+    "SET k 1 EXAT 5; GET k, true",
+    "SET k 1 EX 5; EXPIRETIME k, true",
+    "SET k 1 EX 5; EXPIREAT k 9 GT, true"
+  })
+  void onlyCommandsThatDependOnTheTimeAskForIt(String commands, boolean asks) {
+    Rows rows = new Rows(Map.of(), Map.of(), NOW);
+
+    run(commands, rows);
+
+    assertThat(rows.lackingTime()).isEqualTo(asks ? List.of(KEY) : List.of());
+  }
+
   @Test
   void rewriteComparesTheVersionAndKeepsTheLeadersDeadline() {
     GetResponse.Builder row = GetResponse.newBuilder().setFound(true).setVersion(7);
-    Rows rows = new Rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), NOW);
+    Rows rows = new Rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), Map.of(KEY, NOW), 0);
 
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 

@@ -74,6 +74,7 @@ public final class ClusterNode {
   private Optional<HistoryLimits> history = Optional.empty();
   private boolean servesRedis;
   private boolean isRelaying = true;
+  private boolean ordersPipelines;
   private Optional<RedisRole> redis = Optional.empty();
   private long wallErrorMillis;
   private long sleptMillis;
@@ -285,8 +286,14 @@ public final class ClusterNode {
   }
 
   /** Opens both faces of the Redis port from the next start on. */
-  public void serveRedis() {
+  public void serveRedis(boolean isOrdered) {
     servesRedis = true;
+    ordersPipelines = isOrdered;
+  }
+
+  /** Its setting {@code redis.ordered-pipelines}. */
+  public boolean ordersPipelines() {
+    return ordersPipelines;
   }
 
   /** Needs {@link #serveRedis}. */
@@ -369,6 +376,7 @@ public final class ClusterNode {
             new Clock(),
             (origin, accepted, refused) -> accepted.accept(Access.FULL),
             Optional.of(HostPort.parse(cluster)),
+            ordersPipelines,
             "simulated");
     SimNetwork network = simulation.network();
     RandomGenerator random = process.random("redis");

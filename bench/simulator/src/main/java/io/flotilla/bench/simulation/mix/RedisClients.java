@@ -8,6 +8,8 @@ import java.util.random.RandomGenerator;
 
 /** Every node has a Redis port, on which the {@link RedisWorkload} runs. */
 final class RedisClients implements Activity {
+  private static final int UNORDERED_OF = 4;
+
   private final RandomGenerator random;
   private Optional<RedisWorkload> load = Optional.empty();
 
@@ -17,7 +19,7 @@ final class RedisClients implements Activity {
 
   @Override
   public void install(Run run) {
-    run.cluster.nodes().forEach(ClusterNode::serveRedis);
+    run.cluster.nodes().forEach(node -> node.serveRedis(random.nextInt(UNORDERED_OF) != 0));
   }
 
   @Override

@@ -19,6 +19,7 @@ final class RedisDeadline {
   private final RandomGenerator random;
   private final List<String> names;
   private OptionalLong deadline = OptionalLong.empty();
+  private OptionalLong given = OptionalLong.empty();
   private int absences;
 
   /** Half of the keys have both names in one slot. */
@@ -28,9 +29,16 @@ final class RedisDeadline {
     this.names = List.of(stem + "a", stem + "b");
   }
 
-  Request create() {
-    return Request.of(
-        "SET", names.get(0), "v", "PX", Integer.toString(1 + random.nextInt(TTL_MILLIS_MAX)));
+  /** Half of the keys get a time, about which the next command makes the port ask their shard. */
+  List<Request> create(long nowMillis) {
+    int ttl = 1 + random.nextInt(TTL_MILLIS_MAX);
+    if (random.nextBoolean()) {
+      return List.of(Request.of("SET", names.get(0), "v", "PX", Integer.toString(ttl)));
+    }
+    given = OptionalLong.of(nowMillis + ttl);
+    return List.of(
+        Request.of("SET", names.get(0), "v", "PXAT", Long.toString(nowMillis + ttl)),
+        Request.of("PTTL", names.get(0)));
   }
 
   /** A change that keeps the deadline, and then a look at both names. */
@@ -56,7 +64,7 @@ final class RedisDeadline {
     long millis = ((Reply.Int) present.get(0)).value();
     Check.that(absences == 0, "redis: %s has returned after its expiry", names);
     Check.that(
-        present.size() == 1 && millis > 0 && millis == deadline.orElse(millis),
+        present.size() == 1 && millis > 0 && millis == deadline.orElse(given.orElse(millis)),
         "redis: %s had the deadline %s, and has %s now",
         names,
         deadline,

@@ -1,5 +1,6 @@
 package io.flotilla.bench.simulation.workload;
 
+import java.util.stream.IntStream;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.workload.RedisSteps.Step;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -18,6 +19,7 @@ final class RedisHistory {
   private final Simulation simulation;
   private final List<ListTransaction> transactions = new ArrayList<>();
   private final List<List<Effect>> pipelines = new ArrayList<>();
+  private final List<Effect.Read> orders = new ArrayList<>();
   private long unknownIncrements;
 
   RedisHistory(Simulation simulation) {
@@ -32,8 +34,15 @@ final class RedisHistory {
     return OpStatus.OK;
   }
 
-  /** Records a pipeline that has just got its last reply. */
-  void add(String client, long beginNanos, List<Step> steps, List<Reply> replies) {
+  /**
+   * Records a pipeline that has just got its last reply. A step with an unknown outcome has no
+   * place in its order: "A write that is answered with UNKNOWN may still take effect after later
+   * commands" (redis-commands.md, Pipelines).
+   *
+   * @param isOrdered whether its node promises the order of commands on different keys
+   */
+  void add(
+      String client, long beginNanos, List<Step> steps, List<Reply> replies, boolean isOrdered) {
     List<Effect> effects = new ArrayList<>();
     int end = 0;
     for (Step step : steps) {
@@ -46,8 +55,23 @@ final class RedisHistory {
         unknownIncrements += step.requests().get(0).text(0).equals("INCR") ? 1 : 0;
       }
     }
-    effects.forEach(effect -> add(client, beginNanos, OpStatus.OK, effect));
+    (isOrdered && effects.size() > 1 ? chained(effects) : effects)
+        .forEach(effect -> add(client, beginNanos, OpStatus.OK, effect));
     pipelines.add(effects);
+  }
+
+  /** Lets each step also append to an imagined list, so that every serial order keeps theirs. */
+  private List<Effect> chained(List<Effect> effects) {
+    String key = "order of pipeline " + pipelines.size();
+    List<String> places = IntStream.range(0, effects.size()).mapToObj(i -> "step " + i).toList();
+    orders.add(new Effect.Read(key, places));
+    List<Effect> chained = new ArrayList<>();
+    for (Effect effect : effects) {
+      List<Effect.Append> appends = new ArrayList<>(effect.appends());
+      appends.add(new Effect.Append(key, places.get(chained.size())));
+      chained.add(new Effect(effect.reads(), effect.outdated(), appends));
+    }
+    return chained;
   }
 
   void add(String client, long beginNanos, OpStatus status, Effect effect) {
@@ -65,7 +89,12 @@ final class RedisHistory {
    * @param counts the replies of INCR
    */
   void judge(List<Effect.Read> lists, Set<Long> counts, long counter) {
-    Optional<String> anomaly = SerializabilityChecker.anomaly(transactions);
+    long end = simulation.now() + 1;
+    List<ListTransaction> all = new ArrayList<>(transactions);
+    all.add(
+        new ListTransaction(
+            "orders", end, end, OpStatus.OK, List.of(RedisSteps.NOTHING.reading(orders))));
+    Optional<String> anomaly = SerializabilityChecker.anomaly(all);
     Check.that(anomaly.isEmpty(), "redis: strict serializability: %s", anomaly.orElse(""));
     pipelines.forEach(effects -> lists.forEach(list -> requireOrder(effects, list)));
     Check.that(

@@ -46,9 +46,9 @@ final class RedisSteps {
     this.random = random;
   }
 
-  /** Half of the steps use {@code hot}, so that they wait for each other. */
+  /** Many steps use {@code hot}, so that they wait for each other. */
   Step any(String hot) {
-    return switch (random.nextInt(12)) {
+    return switch (random.nextInt(16)) {
       case 0, 1, 2 -> append(hot);
       case 3, 4 -> read("GET", List.of(hot));
       case 5 -> transaction(List.of(hot), List.of(hot));
@@ -56,6 +56,8 @@ final class RedisSteps {
       case 7 -> transaction(lists(random.nextInt(3)), lists(random.nextInt(3)));
       case 8, 9 -> increment();
       case 10 -> random.nextBoolean() ? rename() : findToken();
+      case 11, 12 -> append(lists(1).get(0));
+      case 13, 14 -> read("GET", lists(1));
       default -> random.nextBoolean() ? setTwins() : compareTwins();
     };
   }

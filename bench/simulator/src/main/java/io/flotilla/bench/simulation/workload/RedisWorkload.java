@@ -206,10 +206,11 @@ public final class RedisWorkload {
 
     void send(List<Step> pipeline, Consumer<List<Reply>> then) {
       long begin = simulation.now();
+      boolean isOrdered = cluster.nodes().get(node - 1).ordersPipelines();
       ask(
           pipeline.stream().flatMap(step -> step.requests().stream()).toList(),
           replies -> {
-            history.add(name, begin, pipeline, replies);
+            history.add(name, begin, pipeline, replies, isOrdered);
             then.accept(replies);
           });
     }
@@ -337,7 +338,7 @@ public final class RedisWorkload {
       if (expiring.isEmpty()) {
         RedisDeadline key = new RedisDeadline(random, "redis-ttl" + ++deadlines);
         ask(
-            List.of(key.create()),
+            key.create(cluster.trueMillis()),
             replies -> {
               expiring = Optional.of(key).filter(any -> areAnswers(replies));
               if (expiring.isPresent()) {

@@ -4,6 +4,9 @@ import static io.flotilla.bench.simulation.cluster.RedisScene.MILLI;
 import static io.flotilla.bench.simulation.cluster.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flotilla.v1.Purpose;
+import io.flotilla.client.reserve.ReservedWriter;
+import io.flotilla.client.reserve.Reservations;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
@@ -99,6 +102,30 @@ class RedisCommandsTest {
   }
 
   @Test
+  void shardDecidesWhetherATimeHasPassedWhateverTheClockOfTheNode() {
+    long now = redis.scene.cluster().trueMillis() / 1_000;
+    ClusterNode wrong = redis.scene.cluster().nodes().get(0);
+    for (long error : List.of(3_600_000L, -3_600_000L)) {
+      wrong.skewWallClock(error);
+      for (String set :
+          List.of("EXPIREAT k %d", "EXPIREAT k %d LT", "SET k 1 EXAT %d", "GETEX k EXAT %d")) {
+        String soon = String.format(Locale.ROOT, set, now + 600);
+        String past = String.format(Locale.ROOT, set, now - 600);
+        ask("SET k 1");
+        assertThat(ask(soon + "; GET k")).as(soon).endsWith("; 1");
+        ask("SET k 1");
+        assertThat(ask("MULTI; " + soon + "; INCR k; TTL k; EXEC")).matches(".* 2 (59\\d|60\\d)]");
+        assertThat(redis.ask(other, "EXPIRETIME k")).isEqualTo(Long.toString(now + 600));
+        assertThat(ask(past + "; GET k")).as(past).endsWith("; nil");
+        ask("SET k 1");
+        assertThat(ask("MULTI; " + past + "; INCR k; TTL k; EXEC")).endsWith(" 1 -1]");
+      }
+      assertThat(ask("SET k 1 EX 900; EXPIREAT k " + (now + 600) + " LT")).isEqualTo("OK; 1");
+    }
+    wrong.skewWallClock(0);
+  }
+
+  @Test
   void timeAfterTheYear9999BecomesItsEnd() {
     assertThat(ask("SET k v EXAT 400000000000; PEXPIRETIME k")).isEqualTo("OK; 253402300799999");
   }
@@ -155,7 +182,7 @@ class RedisCommandsTest {
 
   @Test
   void watchOfAnAbsentKeySeesItComeAndGo() {
-    for (String pipeline : List.of("SET k v; DEL k", "GET k; INCR k; GETDEL k; GET k")) {
+    for (String pipeline : List.of("SET k v; DEL k", "GET k; INCR k; GETDEL k; GET k", "SET k v; SET l v; RENAME k m; DEL l", "SET k v; PEXPIREAT k 1")) {
       ask("WATCH k");
       redis.ask(other, pipeline);
 
@@ -213,8 +240,11 @@ class RedisCommandsTest {
 
   @Test
   void pipelineKeepsTheOrderOfEachKey() {
-    assertThat(ask("MSET a 1 b 2; INCR a; RENAME a c; GET a; INCR c; MGET b c; DEL b c; GET c"))
-        .isEqualTo("OK; 2; OK; nil; 3; [2 3]; 2; nil");
+    String commands = "MSET a 1 b 2; INCR a; RENAME a c; GET a; INCR c; MGET b c; DEL b c; GET c";
+
+    for (RedisLink each : List.of(link, redis.connect(RedisScene.UNORDERED))) {
+      assertThat(redis.ask(each, commands)).isEqualTo("OK; 2; OK; nil; 3; [2 3]; 2; nil");
+    }
   }
 
   /** Kvrocks 1305. */
@@ -307,12 +337,35 @@ class RedisCommandsTest {
 
     assertThat(redis.execute("MGET a" + each(200, " k%d"), Access.FULL, memory))
         .hasSizeGreaterThan(60_000);
-    for (String large : List.of("MGET a b" + each(200, " k%d"), "RENAME a b", "KEYS *")) {
+    for (String large : List.of("MGET a b" + each(200, " k%d"), "RENAME a b", "KEYS *", "SETBIT c 8000000 1", "SETRANGE c 999999 x")) {
       assertThat(redis.execute(large, Access.FULL, memory))
           .startsWith("TRYAGAIN this node has no more room");
       assertThat(held[0]).isZero();
     }
-    assertThat(ask("EXISTS a b")).isEqualTo("2");
+    assertThat(ask("EXISTS a b c")).isEqualTo("2");
+  }
+
+  @Test
+  void standbyIsAReplicaAtNodesWithAndWithoutShardsUntilItIsPromoted() {
+    IntStream.range(0, redis.scene.shards()).forEach(shard -> redis.scene.moveTo(shard, 1));
+    List<RedisLink> links = IntStream.rangeClosed(1, 4).mapToObj(redis::connect).toList();
+    Reservations reservations = redis.library.reservations();
+    ReservedWriter mirror =
+        redis.scene.await(
+            reservations.look().thenCompose(seen -> reservations.reserve(seen, Purpose.STANDBY, 0)));
+    redis.scene.pass(1_000 * MILLI);
+    for (RedisLink each : links) {
+      assertThat(redis.ask(each, "HELLO; ROLE; INFO replication"))
+          .contains("role replica", "[slave ? 0 none -1]", "role:slave");
+    }
+
+    redis.scene.await(mirror.release(0));
+
+    redis.scene.pass(1_000 * MILLI);
+    for (RedisLink each : links) {
+      assertThat(redis.ask(each, "INFO replication; ROLE; HELLO"))
+          .contains("role master", "[master 0 []]", "role:master");
+    }
   }
 
   private String ask(String commands) {

@@ -2,6 +2,8 @@ package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.raft.host.DiskQuota;
@@ -37,9 +39,10 @@ class RedisContentionTest {
     assertThat(hot.nanos()).isLessThan(spread.nanos() * 21 / 20);
   }
 
-  @Test
-  void pipelineOfOneKeySharesLogEntries() {
-    RedisLink link = redis.connect(1);
+  @ParameterizedTest
+  @ValueSource(ints = {1, RedisScene.UNORDERED})
+  void pipelineOfOneKeySharesLogEntries(int node) {
+    RedisLink link = redis.connect(node);
     redis.ask(link, "DEL shared");
     long entries = redis.entries();
 
@@ -84,7 +87,7 @@ class RedisContentionTest {
 
   @Test
   void commandThatArrivesDuringACommitOfItsKeyWaitsForIt() {
-    RedisLink link = redis.connect(1);
+    RedisLink link = redis.connect(RedisScene.UNORDERED);
     for (int count = 1; count <= ROUNDS; count++) {
       var unused = redis.send(link, "INCRBYFLOAT awaited 1");
       redis.scene.pass(count * RedisScene.MILLI / ROUNDS);
@@ -103,6 +106,7 @@ class RedisContentionTest {
     full.scene.pass(3_000 * RedisScene.MILLI);
 
     assertThat(full.ask(link, "GET k; APPEND k x; GET k")).matches("v; OOM [^\\n]*; v");
+    assertThat(full.ask(link, "GET k; SET l x; GET l; DEL m")).matches("v; OOM [^\\n]*; nil; 0");
     assertThat(full.ask(link, "GETDEL k; EXISTS k")).isEqualTo("v; 0");
   }
 
@@ -116,14 +120,14 @@ class RedisContentionTest {
     lost.scene.pass(1_000 * RedisScene.MILLI);
 
     List<String> replies =
-        lost.scene.await(10_100 * RedisScene.MILLI, lost.send(link, "APPEND k x"));
+        lost.scene.await(10_100 * RedisScene.MILLI, lost.send(link, "APPEND k x; GET l; DEL m n"));
 
-    assertThat(replies.get(0)).startsWith("TRYAGAIN");
+    assertThat(replies).allMatch(reply -> reply.startsWith("TRYAGAIN"));
   }
 
   @Test
-  void pipelineOfDifferentKeysTakesAboutAsLongAsOneCommand() {
-    RedisLink link = redis.connect(1);
+  void unorderedPipelineOfDifferentKeysTakesAboutAsLongAsOneCommand() {
+    RedisLink link = redis.connect(RedisScene.UNORDERED);
     String pipeline =
         IntStream.range(0, 50)
             .mapToObj(i -> "APPEND p" + i + " x")

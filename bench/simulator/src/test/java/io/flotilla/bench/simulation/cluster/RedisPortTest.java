@@ -47,7 +47,7 @@ final class RedisPortTest {
   @BeforeEach
   void start() {
     for (ClusterNode node : cluster.nodes()) {
-      node.serveRedis();
+      node.serveRedis(true);
       node.wrapServer(server -> new CountedBatches(server, node.id()));
       node.process().crash(false);
       node.restart();
@@ -80,6 +80,26 @@ final class RedisPortTest {
     assertThat(error(replies.get(3))).startsWith("EXECABORT");
     assertThat(replies.get(4)).isEqualTo(Reply.NIL);
     assertThat(replies.get(7)).isEqualTo(Reply.array(PONG));
+  }
+
+  @Test
+  void refusedWatchFailsExecEvenIfTheClientDoesNotLook() {
+    Link full = new Link(1, false);
+    cluster.nodes().get(0).process().callerMemory().limit(-1);
+    assertThat(error(full.call("WATCH key"))).startsWith("TRYAGAIN");
+    cluster.nodes().get(0).process().callerMemory().limit(Long.MAX_VALUE);
+    Link crossing = new Link(leader().id(), true);
+    assertThat(error(crossing.call("WATCH key other"))).startsWith("CROSSSLOT");
+    Link oversized = new Link(1, false);
+    oversized.stream.write(ReplyWriter.encode(Request.of("WATCH", KEY, "k".repeat(17 << 20))));
+    assertThat(error(oversized.await(1).get(0))).contains("a command has at most");
+
+    for (Link link : List.of(full, crossing, oversized)) {
+      link.send("MULTI\r\nINCR key\r\nEXEC\r\n");
+      assertThat(link.await(3)).endsWith(Reply.NIL_ARRAY);
+    }
+    full.send("MULTI\r\nINCR key\r\nEXEC\r\n");
+    assertThat(full.await(3)).endsWith(Reply.array(Reply.of(1)));
   }
 
   @Test

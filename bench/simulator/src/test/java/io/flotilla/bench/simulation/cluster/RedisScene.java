@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 final class RedisScene {
   static final long MILLI = 1_000_000L;
 
+  /** The node whose setting {@code redis.ordered-pipelines} is false. */
+  static final int UNORDERED = 3;
+
   final Simulation simulation = new Simulation(11);
   final Scene scene = new Scene(simulation, 4);
   final FlotillaClient library;
@@ -40,7 +43,7 @@ final class RedisScene {
 
   RedisScene(Consumer<ClusterNode> install) {
     for (ClusterNode node : scene.cluster().nodes()) {
-      node.serveRedis();
+      node.serveRedis(node.id() != UNORDERED);
       install.accept(node);
       node.process().crash(false);
       node.restart();
@@ -92,7 +95,8 @@ final class RedisScene {
               Duration.ofSeconds(10),
               scene::shards,
               scene.cluster()::trueMillis,
-              random)
+              random,
+              true)
           .open(Optional.empty(), memory)
           .execute(command, request, access, reply::complete);
       return text(scene.await(reply));
@@ -117,7 +121,7 @@ final class RedisScene {
   }
 
   private static String text(Reply reply) {
-    if (reply instanceof Reply.Array array) {
+    if (reply instanceof Reply.Aggregate array) {
       return array.items().stream()
           .map(RedisScene::text)
           .collect(Collectors.joining(" ", "[", "]"));

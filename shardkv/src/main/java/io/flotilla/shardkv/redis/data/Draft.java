@@ -1,0 +1,92 @@
+package io.flotilla.shardkv.redis.data;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.base.shard.KeyOrder;
+import io.flotilla.client.TransactionLimits;
+import io.flotilla.shardkv.redis.resp.Reply;
+import io.flotilla.shardkv.redis.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * What the first jobs of a {@link Commit} would write and answer. It covers as many of them as can
+ * share one commit, and at least one. Pure.
+ *
+ * @param replies one for each job that it covers
+ */
+record Draft(Rows rows, List<Reply> replies) {
+  /**
+   * @param unchanged makes the rows as they are before the first job
+   */
+  static Draft of(List<Job> jobs, Supplier<Rows> unchanged) {
+    Rows rows = unchanged.get();
+    List<Reply> replies = new ArrayList<>(jobs.size());
+    Passing passing = new Passing();
+    int sharing = 1;
+    for (Job job : jobs) {
+      if (!replies.isEmpty() && mustWait(job, rows)) {
+        break;
+      }
+      replies.add(job.rule().apply(job.request(), rows));
+      if (rows.lacksRows() || jobs.size() == 1) {
+        return new Draft(rows, replies);
+      }
+      if (rows.writtenBytes() > TransactionLimits.BYTES_MAX) {
+        break;
+      }
+      passing.follow(job, rows);
+      // SAFETY redis-created-keys-are-written: a WATCH would miss a key that came and went
+      if (!passing.gone.isEmpty()) {
+        continue;
+      }
+      sharing = replies.size();
+    }
+    return sharing < replies.size()
+        ? of(jobs.subList(0, sharing), unchanged)
+        : new Draft(rows, replies);
+  }
+
+  private static boolean mustWait(Job job, Rows rows) {
+    return rows.hasWorkedEnough()
+        || (job.rule().needs() == Rule.Needs.VERSION
+            && job.keys().stream().anyMatch(rows::isWritten));
+  }
+
+  /**
+   * The bytes of the writes and replies beyond those of the requests, which the connection counts.
+   * It also counts the reply of a read, which it can still refuse.
+   */
+  long madeBytes(List<Job> jobs) {
+    long bytes = rows.writtenBytes();
+    for (int i = 0; i < replies.size(); i++) {
+      Job job = jobs.get(i);
+      if (!job.isRead() || job.name().equals("exec")) {
+        bytes += ReplyWriter.bytesMax(replies.get(i));
+        for (ByteString word : job.request().words()) {
+          bytes -= word.size();
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /** Finds the keys that one job may have created, and a later one has removed. */
+  private static final class Passing {
+    final Set<ByteString> created = new TreeSet<>(KeyOrder.UNSIGNED);
+    final Set<ByteString> gone = new TreeSet<>(KeyOrder.UNSIGNED);
+
+    void follow(Job job, Rows rows) {
+      for (ByteString key : job.keys()) {
+        if (created.contains(key) && !rows.has(key)) {
+          gone.add(key);
+        } else if (rows.mayBeCreated(key)) {
+          created.add(key);
+          gone.remove(key);
+        }
+      }
+    }
+  }
+}

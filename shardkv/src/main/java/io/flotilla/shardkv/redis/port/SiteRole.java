@@ -1,0 +1,94 @@
+package io.flotilla.shardkv.redis.port;
+
+import io.flotilla.base.shard.ShardMap;
+import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.client.FlotillaClient;
+import io.flotilla.shardkv.rules.Reservation;
+import io.flotilla.shardkv.service.OpenGroup;
+import io.flotilla.shardkv.service.Operations;
+import io.flotilla.shardkv.store.row.StoreDamage;
+import io.flotilla.v1.Purpose;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether the cluster is a standby, which Redis calls a replica. A mirror reserves every shard, so
+ * any shard on this node shows that, even in an outage. A node without one asks. Owned by the loop.
+ */
+final class SiteRole {
+  /** Libraries send HELLO when they connect, and must not wait out an outage for it. */
+  private static final Duration PATIENCE = Duration.ofMillis(500);
+
+  private static final long FRESH_NANOS = 1_000_000_000;
+
+  private final EventLoop loop;
+  private final Operations operations;
+  private final FlotillaClient client;
+
+  /** At most one for each connection. */
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  private boolean wasStandby;
+  private long staleNanos;
+
+  SiteRole(EventLoop loop, Operations operations, FlotillaClient client) {
+    this.loop = loop;
+    this.operations = operations;
+    this.client = client.withDeadline(PATIENCE);
+    this.staleNanos = loop.nanoTime();
+  }
+
+  /** Whether {@link #isStandby} is as good as it gets without {@link #find}. */
+  boolean isKnown() {
+    return loop.nanoTime() - staleNanos < 0 || ofLocalShard().isPresent();
+  }
+
+  boolean isStandby() {
+    wasStandby = ofLocalShard().orElse(wasStandby);
+    return wasStandby;
+  }
+
+  /** Asks the cluster. Without an answer, the last one stands. */
+  void find(Runnable then) {
+    waiting.add(then);
+    if (waiting.size() == 1) {
+      var unused =
+          client
+              .reservations()
+              .first()
+              .thenApply(first -> Optional.of(first.getPurpose() == Purpose.STANDBY))
+              .exceptionally(failure -> Optional.empty())
+              .thenAccept(answer -> loop.execute(() -> found(answer)));
+    }
+  }
+
+  private void found(Optional<Boolean> isStandby) {
+    wasStandby = isStandby.orElse(wasStandby);
+    staleNanos = loop.nanoTime() + FRESH_NANOS;
+    List<Runnable> answered = List.copyOf(waiting);
+    waiting.clear();
+    answered.forEach(Runnable::run);
+  }
+
+  private Optional<Boolean> ofLocalShard() {
+    int shards = operations.map().map(ShardMap::shardCount).orElse(0);
+    for (OpenGroup group : operations.groups()) {
+      for (int shard = 0; shard < shards && group.machine().isOpen(); shard++) {
+        if (group.machine().shard(shard).phase().serves()) {
+          return isReservedForStandby(group, shard);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Boolean> isReservedForStandby(OpenGroup group, int shard) {
+    try {
+      return Optional.of(group.machine().reservation(shard).use() == Reservation.Use.STANDBY);
+    } catch (StoreDamage damage) {
+      return Optional.empty();
+    }
+  }
+}
