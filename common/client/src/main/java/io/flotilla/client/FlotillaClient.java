@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import io.flotilla.client.transaction.TransactionRun;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.grpc.GrpcRpc;
 import io.flotilla.base.grpc.NetworkLoop;
@@ -20,6 +19,7 @@ import io.flotilla.client.request.RangeDelete;
 import io.flotilla.client.request.Requests;
 import io.flotilla.client.reserve.Reservations;
 import io.flotilla.client.scan.ScanRows;
+import io.flotilla.client.transaction.TransactionRun;
 import io.flotilla.client.view.Views;
 import io.flotilla.client.watch.ChangeCheck;
 import io.flotilla.client.watch.Watch;

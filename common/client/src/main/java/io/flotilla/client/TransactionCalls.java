@@ -1,6 +1,5 @@
 package io.flotilla.client;
 
-import java.util.function.Consumer;
 import io.flotilla.client.atomically.ConflictBackoff;
 import io.flotilla.client.atomically.CurrentRun;
 import io.flotilla.client.atomically.OptimisticTransaction;
@@ -15,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Starts the transactions of a client, and knows those that are running. */
 final class TransactionCalls {

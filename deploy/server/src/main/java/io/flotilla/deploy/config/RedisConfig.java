@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * @param isOrdered whether a connection's commands on different keys keep their order too
  */
 public record RedisConfig(
-    Optional<HostPort> single, Optional<HostPort> cluster, Optional<HostPort> advertised, boolean isOrdered) {
+    Optional<HostPort> single,
+    Optional<HostPort> cluster,
+    Optional<HostPort> advertised,
+    boolean isOrdered) {
 
   /**
    * @param clientHost the advertised host of the client port

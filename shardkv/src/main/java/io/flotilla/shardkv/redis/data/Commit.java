@@ -1,8 +1,7 @@
 package io.flotilla.shardkv.redis.data;
 
-import io.flotilla.base.rpc.CallerMemory;
-import java.util.Set;
 import com.google.protobuf.ByteString;
+import io.flotilla.base.rpc.CallerMemory;
 import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
@@ -21,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.redis.data;
 
-import java.util.function.LongSupplier;
-import java.util.OptionalLong;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.ExpiryLimits;
 import io.flotilla.v1.Expiry;
 import io.flotilla.v1.GetResponse;
 import io.flotilla.v1.LeaseId;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * When a key ends. A command gives either a time or a duration, and only the key's shard knows how
@@ -92,7 +92,9 @@ record Deadline(Expiry expiry, OptionalLong at, OptionalLong left) {
 
   private static Deadline after(long millis) {
     return new Deadline(
-        Expiry.newBuilder().setTtlMs(millis).build(), OptionalLong.empty(), OptionalLong.of(millis));
+        Expiry.newBuilder().setTtlMs(millis).build(),
+        OptionalLong.empty(),
+        OptionalLong.of(millis));
   }
 
   private static Deadline until(long millis) {

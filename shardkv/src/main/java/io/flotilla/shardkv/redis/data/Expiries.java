@@ -1,12 +1,12 @@
 package io.flotilla.shardkv.redis.data;
 
-import java.util.function.LongSupplier;
 import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** The commands that set and show the deadline of a key. Pure. */
 final class Expiries {
@@ -22,7 +22,9 @@ final class Expiries {
     Optional<Rows.Entry> entry =
         rows.get(request.word(1))
             .filter(
-                old -> conditions.stream().allMatch(each -> holds(each, old.deadline(), deadline, now)));
+                old ->
+                    conditions.stream()
+                        .allMatch(each -> holds(each, old.deadline(), deadline, now)));
     entry.ifPresent(old -> rows.put(request.word(1), old.value(), deadline));
     return Reply.of(entry.isPresent() ? 1 : 0);
   }

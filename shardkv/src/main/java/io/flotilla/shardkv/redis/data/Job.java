@@ -1,10 +1,8 @@
 package io.flotilla.shardkv.redis.data;
 
-import io.flotilla.base.shard.KeyOrder;
-import java.util.TreeSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.CallerMemory;
+import io.flotilla.base.shard.KeyOrder;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.shardkv.redis.Command;
 import io.flotilla.shardkv.redis.Failures;
@@ -12,6 +10,8 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.Request;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,6 @@
 package io.flotilla.shardkv.redis.data;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.base.runtime.EventLoop;
 import io.flotilla.base.shard.KeyOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.flotilla.shardkv.redis.data;
 
-import java.util.function.LongSupplier;
-import java.util.TreeSet;
-import java.util.Set;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.DecimalValue;
 import io.flotilla.base.shard.KeyLimits;
@@ -19,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -122,7 +122,8 @@ final class Rows {
       throw new CommandError("the key has a lease, which this command cannot keep");
     }
     written.put(
-        key, deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
+        key,
+        deadline.hasAlwaysPassed() ? Optional.empty() : Optional.of(new Entry(value, deadline)));
   }
 
   /** Sets the value of a key, and keeps its deadline. */

@@ -156,7 +156,14 @@ final class Session implements DataSession {
       Optional<WatchedKeys> guards,
       Consumer<Reply> done) {
     return new Job(
-        rule, request, keys, store.newDeadlineNanos(), /* mayOverlap= */ false, guards, memory, done);
+        rule,
+        request,
+        keys,
+        store.newDeadlineNanos(),
+        /* mayOverlap= */ false,
+        guards,
+        memory,
+        done);
   }
 
   private Reply forget() {

@@ -104,8 +104,7 @@ record SetCommand(
     return switch (lifetime) {
       case "", "keepttl", "persist" -> Deadline.NEVER;
       default ->
-          Deadline.Form.valueOf(lifetime.toUpperCase(Locale.ROOT))
-              .readPositive(time, command);
+          Deadline.Form.valueOf(lifetime.toUpperCase(Locale.ROOT)).readPositive(time, command);
     };
   }
 

@@ -69,7 +69,10 @@ final class Dispatcher {
         && (request.keyword(0).equals("post") || request.keyword(0).equals("host:"));
   }
 
-  /** Whether a login or a question to other nodes is under way, before which no further command may start. */
+  /**
+   * Whether a login or a question to other nodes is under way, before which no further command may
+   * start.
+   */
   boolean isWaiting() {
     return isWaiting;
   }
@@ -245,7 +248,8 @@ final class Dispatcher {
     if (leader.isPresent()) {
       refuse(
           command,
-          new Reply.Failure("MOVED " + slot + " " + ClusterCommands.address(leader.get())), place);
+          new Reply.Failure("MOVED " + slot + " " + ClusterCommands.address(leader.get())),
+          place);
     } else {
       executeIn(slot, command, request, place);
     }

@@ -157,7 +157,8 @@ final class ServerCommands {
         "Clients", lines("connected_clients:" + connections.getAsInt(), "blocked_clients:0"));
     sections.put("Memory", lines("maxmemory:0", "maxmemory_policy:noeviction"));
     sections.put("Persistence", lines("loading:0", "aof_enabled:1"));
-    sections.put("Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
+    sections.put(
+        "Replication", lines(isStandby ? "role:slave" : "role:master", "connected_slaves:0"));
     sections.put("Cluster", lines("cluster_enabled:" + (isCluster ? 1 : 0)));
     List<String> asked = keywords(request, 1);
     if (!asked.isEmpty() && asked.stream().noneMatch(ALL_SECTIONS::contains)) {

@@ -1,7 +1,7 @@
 package io.flotilla.shardkv.redis.port;
 
-import io.flotilla.base.shard.ShardMap;
 import io.flotilla.base.runtime.EventLoop;
+import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.shardkv.rules.Reservation;
 import io.flotilla.shardkv.service.OpenGroup;

@@ -2,7 +2,6 @@ package io.flotilla.shardkv.redis.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.flotilla.client.Transaction;
 import io.flotilla.shardkv.redis.Command;
@@ -10,6 +9,7 @@ import io.flotilla.shardkv.redis.resp.Reply;
 import io.flotilla.shardkv.redis.resp.ReplyWriter;
 import io.flotilla.shardkv.redis.resp.Request;
 import io.flotilla.v1.GetResponse;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +46,8 @@ class RulesTest {
           """)
   void lastReplyIsThatOfRedis(String commands, String expected) {
     GetResponse absent = GetResponse.getDefaultInstance();
-    Rows rows = new Rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), Map.of(KEY, NOW), 0);
+    Rows rows =
+        new Rows(Map.of(KEY, absent, ByteString.copyFromUtf8("l"), absent), Map.of(KEY, NOW), 0);
 
     Reply last = run(commands, rows);
 
@@ -84,7 +85,8 @@ class RulesTest {
   @Test
   void rewriteComparesTheVersionAndKeepsTheLeadersDeadline() {
     GetResponse.Builder row = GetResponse.newBuilder().setFound(true).setVersion(7);
-    Rows rows = new Rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), Map.of(KEY, NOW), 0);
+    Rows rows =
+        new Rows(Map.of(KEY, row.setExpiresAtMs(50).setTtlMs(20).build()), Map.of(KEY, NOW), 0);
 
     assertThat(run("APPEND k x; PTTL k", rows)).isEqualTo(Reply.of(20));
 

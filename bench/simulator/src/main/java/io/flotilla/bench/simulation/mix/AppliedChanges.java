@@ -8,14 +8,17 @@ import io.flotilla.shardkv.group.KvMachine;
 import io.flotilla.shardkv.rules.txn.Lock;
 import io.flotilla.shardkv.service.OpenGroup;
 import io.flotilla.shardkv.service.Operations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Listens to every replica. It fills the {@link Ledger}, shows the locks to the {@link Allowances},
@@ -45,6 +48,7 @@ public final class AppliedChanges {
   private final List<BiConsumer<ClusterNode, KvMachine>> openListeners = new ArrayList<>();
   private final long[] bytesByNode;
   private final long[] tasksByNode;
+  private Optional<StoredChanges> stored = Optional.empty();
 
   public AppliedChanges(SimCluster cluster) {
     this.cluster = cluster;
@@ -68,8 +72,23 @@ public final class AppliedChanges {
     openListeners.add(listener);
   }
 
-  /** The nodes that have run since they applied a change, and have applied little after it. */
+  /** From now on, the nodes keep their changes on disk for {@code age}. */
+  void keepOnDisk(Duration age) {
+    stored = Optional.of(new StoredChanges(cluster, age));
+    onOpened(stored.get()::opened);
+  }
+
+  /** The running nodes that must have a change in memory or on disk. */
   List<Integer> holders(int shard, long version) {
+    return Stream.concat(
+            inMemory(shard, version).stream(),
+            stored.stream().flatMap(onDisk -> onDisk.holders(shard, version).stream()))
+        .distinct()
+        .toList();
+  }
+
+  /** The nodes that have run since they applied a change, and have applied little after it. */
+  private List<Integer> inMemory(int shard, long version) {
     // Pages may be half empty, and are evicted whole.
     long surelyKept = cluster.config().store().memoryBytes() / 8 / 3;
     return copies.getOrDefault(new Place(shard, version), List.of()).stream()

@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Nodes keep their history on disk, sometimes too little of it, and a {@link JudgedFeed} follows
- * it. After the repair, another feed reads everything from the start.
+ * Nodes keep their history on disk, sometimes too little of it or too briefly, and a {@link
+ * JudgedFeed} follows it. After the repair, another feed reads everything from the start. One of
+ * the two uses plain gRPC.
  */
 final class Feeds implements Activity {
   private final RandomGenerator random;
-  private final StoredChanges stored = new StoredChanges();
   private final FeedSpec spec;
+  private final boolean isFirstPlain;
   private Optional<JudgedFeed> running = Optional.empty();
 
   Feeds(RandomGenerator random) {
@@ -25,18 +26,22 @@ final class Feeds implements Activity {
     this.spec =
         FeedSpec.prefix(random.nextBoolean() ? ByteString.EMPTY : MixedKeys.prefix(""))
             .every(Duration.ofMillis(random.nextInt(100, 2_000)));
+    this.isFirstPlain = random.nextBoolean();
   }
 
   @Override
   public void install(Run run) {
-    HistoryLimits limits = new HistoryLimits(16_384L << random.nextInt(8), Duration.ofDays(10_000));
+    Duration age =
+        random.nextBoolean() ? Duration.ofDays(1) : Duration.ofSeconds(1L << random.nextInt(6));
+    HistoryLimits limits = new HistoryLimits(16_384L << random.nextInt(8), age);
     run.cluster.nodes().forEach(node -> node.keepHistory(limits));
-    run.applied.onOpened(stored::opened);
+    run.applied.keepOnDisk(age);
   }
 
   @Override
   public void start(Run run, long nanos) {
-    running = Optional.of(new JudgedFeed(run, stored, spec, "feed"));
+    running =
+        Optional.of(new JudgedFeed(run, isFirstPlain ? Route.PLAIN : Route.LIBRARY, spec, "feed"));
     running.get().start(Optional.empty());
   }
 
@@ -45,7 +50,8 @@ final class Feeds implements Activity {
     run.cluster.awaitLatestLevel();
     running.orElseThrow().finish();
     long[] start = new long[run.cluster.config().shards()];
-    JudgedFeed late = new JudgedFeed(run, stored, spec, "late feed");
+    JudgedFeed late =
+        new JudgedFeed(run, isFirstPlain ? Route.LIBRARY : Route.PLAIN_IN_CALM, spec, "late feed");
     late.start(Optional.of(Cut.of(run.cluster.id(), Instant.EPOCH, start)));
     late.finish();
   }

@@ -3,8 +3,8 @@ package io.flotilla.bench.simulation.mix;
 import io.flotilla.base.check.Check;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.workload.PlainChanges;
 import io.flotilla.bench.simulation.workload.WorkloadClient;
-import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.cut.Cut;
 import io.flotilla.client.feed.Feed;
@@ -13,28 +13,25 @@ import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.shardkv.store.row.Lifetime;
 import io.flotilla.shardkv.store.row.Row;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A consumer that commits at each cut, stops anywhere, and resumes from its last cut. */
 final class JudgedFeed {
   private static final long PAUSE_NANOS_MAX = 3_000_000_000L;
   private static final int STOPS_OF = 30;
-  private static final Pattern GAP = Pattern.compile("shard (\\d+) after version (\\d+)");
 
   private final Run run;
-  private final StoredChanges stored;
+  private final Route route;
   private final FeedSpec spec;
-  private final FlotillaClient client;
+  private final Function<FeedSpec, CompletableFuture<Feed>> opener;
   private final RandomGenerator random;
   private final List<FeedChange> uncommitted = new ArrayList<>();
   private Optional<Cut> committed = Optional.empty();
@@ -42,12 +39,14 @@ final class JudgedFeed {
   private boolean mayStop = true;
   private boolean isOver;
 
-  JudgedFeed(Run run, StoredChanges stored, FeedSpec spec, String name) {
+  JudgedFeed(Run run, Route route, FeedSpec spec, String name) {
     this.run = run;
-    this.stored = stored;
+    this.route = route;
     this.spec = spec;
-    // Longer than the faults last, so no unreachable node excuses a TOO_OLD.
-    this.client = run.cluster.client(name, Duration.ofSeconds(30));
+    this.opener =
+        route == Route.LIBRARY
+            ? run.cluster.client(name, Route.DEADLINE)::feed
+            : new PlainChanges(run.cluster, name)::feed;
     this.random = run.simulation.random(name);
   }
 
@@ -77,7 +76,7 @@ final class JudgedFeed {
   private void resume() {
     uncommitted.clear();
     then(
-        client.feed(committed.map(cut -> spec.from(cut.token())).orElse(spec)),
+        opener.apply(committed.map(cut -> spec.from(cut.token())).orElse(spec)),
         feed -> {
           Check.that(feed.isDurable(), "feed: the nodes deny their history on disk");
           open = Optional.of(feed);
@@ -134,6 +133,7 @@ final class JudgedFeed {
           expected);
     }
     run.reached("change committed from a feed", uncommitted.size());
+    run.reached("change from a plain feed", route == Route.LIBRARY ? 0 : uncommitted.size());
     uncommitted.clear();
     committed = Optional.of(cut);
   }
@@ -150,36 +150,19 @@ final class JudgedFeed {
 
   private void failed(Throwable failure) {
     Code code = WorkloadClient.codeOf(failure);
-    Matcher gap = GAP.matcher(String.valueOf(failure.getMessage()));
-    if (code == Code.TOO_OLD && gap.find()) {
-      requireGone(Integer.parseInt(gap.group(1)), Long.parseLong(gap.group(2)) + 1);
-      run.reached("feed too old", 1);
-      committed = Optional.empty();
-    } else {
+    if (code != Code.TOO_OLD) {
+      // docs/use/feed.md: "A feed needs feature level 4, and its start fails with UNAVAILABLE while
+      // a group is down." A plain feed does not say when it has started.
+      boolean mayBeStarting = open.isEmpty() || route != Route.LIBRARY;
       Check.that(
-          open.isEmpty() && List.of(Code.UNAVAILABLE, Code.UNSUPPORTED, Code.BUSY).contains(code),
+          mayBeStarting && List.of(Code.UNAVAILABLE, Code.UNSUPPORTED, Code.BUSY).contains(code),
           "feed: it has failed: %s",
           failure);
+    } else if (route.isRealGap(failure, run.truth, run.applied)) {
+      run.reached("feed too old", 1);
+      committed = Optional.empty();
     }
     resumeLater();
-  }
-
-  private void requireGone(int shard, long version) {
-    long losses =
-        run.simulation.meter().counted("flotilla_feed_history_drops_total")
-            + run.simulation.meter().counted("flotilla_feed_history_damaged_total");
-    List<Integer> holders =
-        run.truth.controller().orElseThrow().map().groups().values().stream()
-            .flatMap(group -> group.nodeIds().stream())
-            .distinct()
-            .filter(stored.holders(shard, version)::contains)
-            .toList();
-    Check.that(
-        version <= run.applied.ledger().of(shard).size() && (losses > 0 || holders.isEmpty()),
-        "feed: version %d of shard %d is too old, but nodes %s have it",
-        version,
-        shard,
-        holders);
   }
 
   /** Continues in an event of its own, because a future would swallow a failed check. */

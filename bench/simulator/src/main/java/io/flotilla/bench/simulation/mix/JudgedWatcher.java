@@ -5,6 +5,7 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
 import io.flotilla.bench.simulation.model.Ledger.Change;
+import io.flotilla.bench.simulation.workload.PlainChanges;
 import io.flotilla.bench.simulation.workload.WorkloadClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException.Code;
@@ -16,43 +17,60 @@ import io.flotilla.shardkv.store.row.Row;
 import io.flotilla.sim.Simulation;
 import io.flotilla.v1.KeyValue;
 import io.flotilla.v1.ScanRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** An application that scans, watches, pauses and resumes, and checks all that it gets. */
 public final class JudgedWatcher {
   private static final long PAUSE_NANOS_MAX = 2_000_000_000L;
   private static final int RESUMED_OF = 40;
-  private static final Pattern GAP = Pattern.compile("shard (\\d+) after version (\\d+)");
 
   private final Simulation simulation;
   private final String clusterId;
   private final Truth truth;
   private final AppliedChanges applied;
   private final WatchSpec spec;
+  private final Route route;
   private final FlotillaClient client;
+  private final Function<WatchSpec, CompletableFuture<Watch>> opener;
   private final RandomGenerator random;
   private long[] seen;
   private Optional<WatchToken> first = Optional.empty();
+  private Optional<Watch> open = Optional.empty();
+
+  /** Where a plain watch goes on after its stream has ended. */
+  private WatchSpec again;
+
+  private boolean isOver;
   private long delivered;
   private long gaps;
 
   public JudgedWatcher(
       SimCluster cluster, Truth truth, AppliedChanges applied, WatchSpec spec, String name) {
+    this(cluster, truth, applied, spec, name, Route.LIBRARY);
+  }
+
+  JudgedWatcher(
+      SimCluster cluster,
+      Truth truth,
+      AppliedChanges applied,
+      WatchSpec spec,
+      String name,
+      Route route) {
     this.simulation = cluster.simulation();
     this.clusterId = cluster.id();
     this.truth = truth;
     this.applied = applied;
     this.spec = spec;
-    // Longer than the faults last, so no unreachable node excuses a TOO_OLD.
-    this.client = cluster.client(name, Duration.ofSeconds(30));
+    this.again = spec;
+    this.route = route;
+    this.client = cluster.client(name, Route.DEADLINE);
+    this.opener = route == Route.LIBRARY ? client::watch : new PlainChanges(cluster, name)::watch;
     this.random = simulation.random(name);
     this.seen = new long[cluster.config().shards()];
   }
@@ -61,6 +79,7 @@ public final class JudgedWatcher {
   public void start() {
     then(
         client.scan(ScanRequest.newBuilder().setPrefix(spec.key()).setLimit(1_000).build()),
+        failure -> Check.that(false, "watches: a scan has failed: %s", failure),
         page -> {
           watchFrom(WatchToken.parse(page.getWatchToken()));
           page.getRowsList().forEach(this::checkRow);
@@ -72,12 +91,21 @@ public final class JudgedWatcher {
     other.first.ifPresentOrElse(this::watchFrom, this::start);
   }
 
+  void stop() {
+    isOver = true;
+    open.ifPresent(Watch::close);
+  }
+
   public boolean hasSeenAll() {
     return IntStream.range(0, seen.length).allMatch(shard -> expected(shard).isEmpty());
   }
 
   public long delivered() {
     return delivered;
+  }
+
+  boolean isPlain() {
+    return route != Route.LIBRARY;
   }
 
   /** How often it was told that changes are too old. */
@@ -88,7 +116,12 @@ public final class JudgedWatcher {
   private void watchFrom(WatchToken token) {
     first = first.or(() -> Optional.of(token));
     seen = token.positions(clusterId, 0, seen.length);
-    then(client.watch(spec.from(token)), this::read);
+    watch(spec.from(token));
+  }
+
+  private void watch(WatchSpec from) {
+    again = from;
+    then(opener.apply(from), this::failed, this::read);
   }
 
   private Optional<Change> expected(int shard) {
@@ -113,19 +146,44 @@ public final class JudgedWatcher {
   }
 
   private void read(Watch watch) {
+    open = Optional.of(watch);
+    if (isPlain()) {
+      checkToken(watch.token());
+      again = spec.from(watch.token());
+    }
     then(
         watch.next(),
+        this::failed,
         changes -> {
-          for (KeyChange change : changes) {
-            check(change);
-            if (random.nextInt(RESUMED_OF) == 0) {
+          for (int i = 0; i < changes.size(); i++) {
+            check(changes.get(i));
+            boolean hasPosition = !isPlain() || !spec.isPrefix() || i == changes.size() - 1;
+            if (hasPosition && random.nextInt(RESUMED_OF) == 0) {
               watch.close();
-              resumeLater(change);
+              resumeLater(after(changes.get(i)));
               return;
             }
           }
           read(watch);
         });
+  }
+
+  /** A caller without the library may resume from the token of any response. */
+  private void checkToken(WatchToken token) {
+    List<Integer> shards = spec.shards(seen.length);
+    long[] positions = token.positions(clusterId, shards.get(0), shards.size());
+    for (int i = 0; i < positions.length; i++) {
+      int shard = shards.get(i);
+      Optional<Change> next = positions[i] > seen[shard] ? expected(shard) : Optional.empty();
+      Check.that(
+          positions[i] >= seen[shard]
+              && positions[i] < next.map(Change::version).orElse(Long.MAX_VALUE),
+          "watches: a token has shard %d at version %d, after %d and before %s",
+          shard,
+          positions[i],
+          seen[shard],
+          next);
+    }
   }
 
   private void check(KeyChange change) {
@@ -144,44 +202,39 @@ public final class JudgedWatcher {
     delivered++;
   }
 
-  private void resumeLater(KeyChange last) {
-    WatchSpec again =
-        spec.isPrefix()
-            ? spec.from(WatchToken.parse(last.token().toString()))
-            : spec.afterVersion(last.version());
-    simulation.at(
-        random.nextLong(PAUSE_NANOS_MAX), "resume", () -> then(client.watch(again), this::read));
+  private WatchSpec after(KeyChange last) {
+    return spec.isPrefix()
+        ? spec.from(WatchToken.parse(last.token().toString()))
+        : spec.afterVersion(last.version());
   }
 
-  /** A gap must be real: the change exists, and no node of the map has kept it. */
+  private void resumeLater(WatchSpec from) {
+    simulation.at(random.nextLong(PAUSE_NANOS_MAX), "resume", () -> watch(from));
+  }
+
   private void failed(Throwable failure) {
-    Code code = WorkloadClient.codeOf(failure);
-    Matcher gap = GAP.matcher(String.valueOf(failure.getMessage()));
-    Check.that(code == Code.TOO_OLD && gap.find(), "watches: a watch has failed: %s", failure);
-    List<Integer> inMap =
-        truth.controller().orElseThrow().map().groups().values().stream()
-            .flatMap(group -> group.nodeIds().stream())
-            .toList();
-    int shard = Integer.parseInt(gap.group(1));
-    long lost = Long.parseLong(gap.group(2)) + 1;
-    List<Integer> holders = applied.holders(shard, lost);
-    Check.that(
-        lost <= applied.ledger().of(shard).size() && holders.stream().noneMatch(inMap::contains),
-        "watches: nodes %s have the change, but: %s",
-        holders,
-        failure);
-    gaps++;
-    start();
+    if (WorkloadClient.codeOf(failure) != Code.TOO_OLD) {
+      Check.that(route.mustCallAgain(failure), "watches: a watch has failed: %s", failure);
+      resumeLater(again);
+    } else if (route.isRealGap(failure, truth, applied)) {
+      gaps++;
+      start();
+    } else {
+      resumeLater(again);
+    }
   }
 
   /** Continues in an event of its own, because a future would swallow a failed check. */
-  private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
+  private <T> void then(CompletableFuture<T> call, Consumer<Throwable> failed, Consumer<T> next) {
     var unused =
         call.whenComplete(
-            (result, failure) ->
+            (result, failure) -> {
+              if (!isOver) {
                 simulation.at(
                     0,
                     "watcher",
-                    failure == null ? () -> next.accept(result) : () -> failed(failure)));
+                    failure == null ? () -> next.accept(result) : () -> failed.accept(failure));
+              }
+            });
   }
 }

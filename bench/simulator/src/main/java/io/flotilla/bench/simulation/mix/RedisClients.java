@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.mix;
 
-import io.flotilla.bench.simulation.cluster.ClusterNode;
 import io.flotilla.bench.simulation.model.ReferenceModel;
 import io.flotilla.bench.simulation.workload.RedisWorkload;
 import java.util.Optional;

@@ -7,8 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Watchers of a prefix and of one key. At the end, another one reads the prefix from the start. */
+/**
+ * Watchers of a prefix and of one key. At the end, another one reads the prefix from the start.
+ * Some use plain gRPC.
+ */
 final class Watches implements Activity {
+  private static final int PLAIN_OF = 2;
+
   private final RandomGenerator random;
   private final WatchSpec prefix;
   private final List<JudgedWatcher> watchers = new ArrayList<>();
@@ -23,20 +28,24 @@ final class Watches implements Activity {
     MixedKeys keys = run.load.keys;
     ByteString key =
         random.nextBoolean() ? keys.draw(keys.anyTag()) : ByteString.copyFromUtf8("r-hot");
-    add(run, prefix).start();
-    add(run, WatchSpec.key(key)).start();
+    add(run, prefix, Route.PLAIN).start();
+    add(run, WatchSpec.key(key), Route.PLAIN).start();
   }
 
   @Override
   public void finish(Run run) {
     awaitAll(run);
-    add(run, prefix).follow(watchers.get(0));
+    add(run, prefix, Route.PLAIN_IN_CALM).follow(watchers.get(0));
     awaitAll(run);
+    // The run may end with further faults.
+    watchers.stream().filter(JudgedWatcher::isPlain).forEach(JudgedWatcher::stop);
   }
 
-  private JudgedWatcher add(Run run, WatchSpec spec) {
+  private JudgedWatcher add(Run run, WatchSpec spec, Route ifPlain) {
+    Route route = random.nextInt(PLAIN_OF) == 0 ? ifPlain : Route.LIBRARY;
     String name = "watcher" + (watchers.size() + 1);
-    JudgedWatcher watcher = new JudgedWatcher(run.cluster, run.truth, run.applied, spec, name);
+    JudgedWatcher watcher =
+        new JudgedWatcher(run.cluster, run.truth, run.applied, spec, name, route);
     watchers.add(watcher);
     return watcher;
   }
@@ -50,6 +59,9 @@ final class Watches implements Activity {
   @Override
   public void judge(Run run, ReferenceModel model) {
     run.reached("change watched", watchers.stream().mapToLong(JudgedWatcher::delivered).sum());
+    run.reached(
+        "change from a plain watch",
+        watchers.stream().filter(JudgedWatcher::isPlain).mapToLong(JudgedWatcher::delivered).sum());
     run.reached("watch too old", watchers.stream().mapToLong(JudgedWatcher::gaps).sum());
   }
 }

@@ -9,6 +9,7 @@
  * ├ Ranges                                   adds range deletes and ranges in transactions
  * ├ LargeDeletes                             deletes many keys of its own in several steps
  * ├ Watches, JudgedWatcher, Backups          features that read what it has written
+ * ├ Feeds, JudgedFeed, Route                 feeds; library or plain gRPC, and the judge of gaps
  * ├ ListTransactions, TransactIds            transactions on keys of their own
  * ├ RedisClients                             clients of the Redis port, on keys of their own
  * ├ CutTakers, CutFaults                     clients that take cuts; faults in their rounds
@@ -21,6 +22,7 @@
  * ├ MixedClient, MixedKeys                   one process; the keys, values and lifetimes
  * └ PlainRequests, TimedRequests             calls without and with a lifetime
  * AppliedChanges                             tells the model of changes and locks
+ * └ StoredChanges, NodeHistory               which nodes must have a change on disk
  * TimeDoubts, LeaseGraces                    tell it of the outages that allow and require a grace
  * </pre>
  */

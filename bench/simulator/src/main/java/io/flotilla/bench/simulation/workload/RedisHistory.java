@@ -1,6 +1,5 @@
 package io.flotilla.bench.simulation.workload;
 
-import java.util.stream.IntStream;
 import io.flotilla.base.check.Check;
 import io.flotilla.bench.simulation.workload.RedisSteps.Step;
 import io.flotilla.shardkv.redis.resp.Reply;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** What the clients of the Redis port have seen, and its judge. */
 final class RedisHistory {

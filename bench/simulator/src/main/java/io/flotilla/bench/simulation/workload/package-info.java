@@ -15,6 +15,7 @@
  * └ LateSteps                                    their delayed and repeated steps
  * RedisWorkload                                  clients of the Redis port
  * └ RedisLink, RedisSteps, RedisHistory          a connection, its commands and their judge
+ * PlainChanges, PlainResponses                   watches and feeds without the library
  * Mover                                          moves shards and replicas all the time
  * ReadsAtFreeze                                  a frozen shard answers no read
  * </pre>

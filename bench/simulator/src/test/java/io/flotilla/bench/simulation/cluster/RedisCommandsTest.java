@@ -4,9 +4,6 @@ import static io.flotilla.bench.simulation.cluster.RedisScene.MILLI;
 import static io.flotilla.bench.simulation.cluster.RedisScene.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flotilla.v1.Purpose;
-import io.flotilla.client.reserve.ReservedWriter;
-import io.flotilla.client.reserve.Reservations;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.rpc.Access;
 import io.flotilla.base.rpc.CallerMemory;
@@ -15,7 +12,10 @@ import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.client.Lease;
 import io.flotilla.client.PutOptions;
+import io.flotilla.client.reserve.Reservations;
+import io.flotilla.client.reserve.ReservedWriter;
 import io.flotilla.sim.SimNode;
+import io.flotilla.v1.Purpose;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,7 +182,12 @@ class RedisCommandsTest {
 
   @Test
   void watchOfAnAbsentKeySeesItComeAndGo() {
-    for (String pipeline : List.of("SET k v; DEL k", "GET k; INCR k; GETDEL k; GET k", "SET k v; SET l v; RENAME k m; DEL l", "SET k v; PEXPIREAT k 1")) {
+    for (String pipeline :
+        List.of(
+            "SET k v; DEL k",
+            "GET k; INCR k; GETDEL k; GET k",
+            "SET k v; SET l v; RENAME k m; DEL l",
+            "SET k v; PEXPIREAT k 1")) {
       ask("WATCH k");
       redis.ask(other, pipeline);
 
@@ -337,7 +342,13 @@ class RedisCommandsTest {
 
     assertThat(redis.execute("MGET a" + each(200, " k%d"), Access.FULL, memory))
         .hasSizeGreaterThan(60_000);
-    for (String large : List.of("MGET a b" + each(200, " k%d"), "RENAME a b", "KEYS *", "SETBIT c 8000000 1", "SETRANGE c 999999 x")) {
+    for (String large :
+        List.of(
+            "MGET a b" + each(200, " k%d"),
+            "RENAME a b",
+            "KEYS *",
+            "SETBIT c 8000000 1",
+            "SETRANGE c 999999 x")) {
       assertThat(redis.execute(large, Access.FULL, memory))
           .startsWith("TRYAGAIN this node has no more room");
       assertThat(held[0]).isZero();
@@ -352,7 +363,9 @@ class RedisCommandsTest {
     Reservations reservations = redis.library.reservations();
     ReservedWriter mirror =
         redis.scene.await(
-            reservations.look().thenCompose(seen -> reservations.reserve(seen, Purpose.STANDBY, 0)));
+            reservations
+                .look()
+                .thenCompose(seen -> reservations.reserve(seen, Purpose.STANDBY, 0)));
     redis.scene.pass(1_000 * MILLI);
     for (RedisLink each : links) {
       assertThat(redis.ask(each, "HELLO; ROLE; INFO replication"))

@@ -2,8 +2,6 @@ package io.flotilla.bench.simulation.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
 import io.flotilla.raft.host.DiskQuota;
@@ -15,6 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many connections use one key, in virtual time. */
 @Tag("slow")

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flotilla.base.shard.KeySlot;
 import io.flotilla.bench.simulation.workload.RedisLink;
-import io.flotilla.shardkv.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
