@@ -12,14 +12,17 @@ import io.flotilla.bench.simulation.cluster.InterceptedRpc;
 import io.flotilla.bench.simulation.cluster.Liveness;
 import io.flotilla.bench.simulation.cluster.SimCluster;
 import io.flotilla.bench.simulation.judge.Truth;
+import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Transaction;
 import io.flotilla.client.watch.KeyChange;
 import io.flotilla.client.watch.Watch;
 import io.flotilla.client.watch.WatchSpec;
+import io.flotilla.shardctrler.state.ControllerState;
 import io.flotilla.shardkv.rules.ShardState;
 import io.flotilla.sim.Simulation;
+import io.flotilla.v1.ChangeResponse;
 import io.flotilla.v1.GetRequest;
 import io.flotilla.v1.PutRequest;
 import java.time.Duration;
@@ -70,8 +73,11 @@ public final class Demands {
   /** docs/use/expiry.md: with right clocks, keys end "on time, or when the group has a leader". */
   private static final Duration TTL = Duration.ofMillis(500);
 
-  /** A caller without the library has to repeat its calls. These are its habits, not allowances. */
-  private static final long UNARY_NANOS = 2 * SECOND;
+  /**
+   * A unary call and a change of the controller are sent only once, so a dead node uses up their
+   * deadline. This is when the judge sends the next one; it is no allowance.
+   */
+  private static final long TRY_NANOS = 2 * SECOND;
 
   private static final long RETRY_NANOS = 100 * MILLI;
 
@@ -196,26 +202,24 @@ public final class Demands {
   /** A delayed request of the run may start other moves, which this one must wait for. */
   private void requireMove() {
     int shard = map().shardOf(WATCHED);
-    insist(
-        "a move is accepted",
-        0,
-        () -> {
-          int owner = map().shard(shard).owner();
-          return client
-              .admin()
-              .move(
-                  shard,
-                  map().groups().keySet().stream()
-                      .filter(gid -> gid != owner)
-                      .findFirst()
-                      .orElse(owner));
-        });
+    AdminClient admin = cluster.client("demanding operator", Duration.ofNanos(TRY_NANOS)).admin();
+    insist("a move is accepted", 0, () -> moveAway(admin, shard));
     await(
         "the move ends",
         PIECE_NANOS * rows(),
         () ->
             truth.controller().orElseThrow().moves().isEmpty()
                 && map().shard(shard).owner() == map().shard(shard).target());
+  }
+
+  /** A group whose move was cancelled may still be leaving, and takes no shard. */
+  private CompletableFuture<ChangeResponse> moveAway(AdminClient admin, int shard) {
+    ControllerState state = truth.controller().orElseThrow();
+    return state.map().groups().keySet().stream()
+        .filter(gid -> gid != state.map().shard(shard).owner() && !state.leaving().contains(gid))
+        .findFirst()
+        .map(gid -> admin.move(shard, gid))
+        .orElse(CompletableFuture.completedFuture(ChangeResponse.getDefaultInstance()));
   }
 
   /** A piece holds at least one row. */
@@ -247,7 +251,7 @@ public final class Demands {
               ClusterNode.clientAddress(node.id()),
               "flotilla.v1.Kv/" + method,
               request.toByteString(),
-              UNARY_NANOS,
+              TRY_NANOS,
               Replies.of(
                   answer::complete,
                   failure ->
