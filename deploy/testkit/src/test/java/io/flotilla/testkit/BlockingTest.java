@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.KeyValueStore;
 import io.flotilla.client.PutOptions;
 import io.flotilla.client.Range;
 import io.flotilla.client.Transaction;
+import io.flotilla.client.blocking.BlockingFeed;
 import io.flotilla.client.blocking.BlockingStore;
 import io.flotilla.client.blocking.BlockingWatch;
 import io.flotilla.client.blocking.CachedKeys;
@@ -22,16 +24,20 @@ import io.flotilla.client.blocking.Row;
 import io.flotilla.client.blocking.Tuple;
 import io.flotilla.client.blocking.Tx;
 import io.flotilla.client.coordination.HeldLock;
+import io.flotilla.client.feed.FeedEvent;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchSpec;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -86,12 +92,79 @@ class BlockingTest {
             Tuple.of("a\0"),
             Tuple.of("ab"),
             Tuple.of("é"),
-            Tuple.of(0));
+            Tuple.of(0),
+            Tuple.of(new byte[0]),
+            Tuple.of(new byte[] {0}, 1),
+            Tuple.of(new byte[] {0, 0}),
+            Tuple.of(new byte[] {-1}),
+            Tuple.of(new UUID(1, 1)),
+            Tuple.of(new UUID(1, -1)),
+            Tuple.of(new UUID(-1, 0)),
+            Tuple.of(Tuple.tag("a")),
+            Tuple.of(Tuple.tag("a"), 1),
+            Tuple.of(Tuple.tag("ab")),
+            Tuple.of(Tuple.tag(-1)),
+            Tuple.of(Tuple.tag(10)),
+            Tuple.of(Tuple.tag(new UUID(0, 0))));
     sorted.forEach(key -> rows.put(key, new byte[0]));
 
     assertEquals(sorted, keys(rows.scan(Range.all())));
     assertEquals(sorted.subList(1, 7), keys(rows.scan(Range.prefix(Tuple.of("a").bytes()))));
     assertFails(Code.INVALID_ARGUMENT, () -> Tuple.of(1.5));
+  }
+
+  @Test
+  void storedTuplesKeepTheirBytes() {
+    Tuple tuple = Tuple.of(Tuple.tag("}"), "a\0", 1, new byte[] {0}, new UUID(1, 2));
+    assertEquals(
+        "7b30313764303030307d"
+            + "016100ff0000"
+            + "028000000000000001"
+            + "0300ff0000"
+            + "0400000000000000010000000000000002",
+        HexFormat.of().formatHex(tuple.bytes().toByteArray()));
+    assertEquals(
+        List.of("}", ByteString.copyFrom(new byte[1]), new UUID(1, 2)),
+        List.of(tuple.text(0), tuple.binary(3), tuple.uuid(4)));
+  }
+
+  @Test
+  void aTransactionCanScanTheTuplesOfAnyTag() {
+    BlockingStore<Tuple, Long> rows = store.typed("t/", Codec.TUPLE, Codec.LONG);
+    // The bytes of this number end with a pair of braces.
+    for (Object owner : List.of(31_613, "", "{}", new UUID(0, 0))) {
+      Tuple.Tag tag = Tuple.tag(owner);
+      rows.putAll(Map.of(Tuple.of(tag, 31_613), 1L, Tuple.of(tag, "{other}"), 2L));
+      Range owned = Range.prefix(Tuple.of(tag).bytes());
+      assertEquals(List.of(2L, 1L), rows.atomically(tx -> tx.scan(owned).map(Row::value).toList()));
+    }
+    assertFails(Code.INVALID_ARGUMENT, () -> Tuple.of(1, Tuple.tag(1)));
+    assertFails(Code.INVALID_ARGUMENT, () -> Tuple.tag(Tuple.tag(1)));
+  }
+
+  @Test
+  void aFeedIsDecodedByEachStoreBelowItsPrefix() {
+    try (BlockingFeed ofStock = stock.feed(FeedSpec.all());
+        BlockingFeed ofAll = store.feed(FeedSpec.all())) {
+      store.put("other", "text");
+      stock.put("mug", 3L, PutOptions.ttl(LONG_WAIT));
+      fake.advance(FeedSpec.INTERVAL_DEFAULT);
+
+      assertEquals(1, batchOf(ofStock).changes().size());
+      FeedEvent.Changes all = batchOf(ofAll);
+      assertEquals(2, store.decode(all).size());
+      assertEquals(
+          List.of(List.of("mug", Optional.of(3L), true)),
+          stock.decode(all).stream()
+              .map(change -> List.of(change.key(), change.value(), change.deadline().isPresent()))
+              .toList());
+    }
+  }
+
+  private static FeedEvent.Changes batchOf(BlockingFeed feed) {
+    return feed.poll(LONG_WAIT).orElseThrow() instanceof FeedEvent.Changes batch
+        ? batch
+        : batchOf(feed);
   }
 
   @Test

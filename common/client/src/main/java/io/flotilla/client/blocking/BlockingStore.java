@@ -19,6 +19,7 @@ import io.flotilla.client.coordination.HeldLock;
 import io.flotilla.client.coordination.KeptLease;
 import io.flotilla.client.coordination.PrefixCache;
 import io.flotilla.client.feed.Feed;
+import io.flotilla.client.feed.FeedEvent;
 import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.request.RangeRequests;
 import io.flotilla.client.request.Utf8;
@@ -28,6 +29,7 @@ import io.flotilla.v1.ScanRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -259,7 +261,10 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   /** Executes a prepared transaction. It names whole keys, so this store must have no prefix. */
   public TransactionResult transact(Transaction transaction) {
-    requireNoPrefix("transact");
+    if (!layout.prefix().isEmpty()) {
+      throw new FlotillaException(
+          Code.INVALID_ARGUMENT, "transact names whole keys, so it needs a store without a prefix");
+    }
     return waits.write(() -> store.transact(transaction));
   }
 
@@ -269,10 +274,23 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     return new BlockingWatch<>(watch, layout, waits);
   }
 
-  /** Starts a feed of changes and cuts. It names whole keys, so this store must have no prefix. */
+  /**
+   * Starts a feed of changes and cuts, below the prefix of this store. Its events have whole keys
+   * and bytes, which {@link #decode} converts.
+   */
   public BlockingFeed feed(FeedSpec spec) {
-    requireNoPrefix("feed");
-    return new BlockingFeed(waits.open(() -> store.feed(spec), Feed::close), waits);
+    return new BlockingFeed(waits.open(() -> store.feed(layout.spec(spec)), Feed::close), waits);
+  }
+
+  /**
+   * The changes of {@code batch} that are below the prefix of this store, with its types. So one
+   * feed can serve several stores, which then reach each cut together.
+   */
+  public List<DecodedChange<K, V>> decode(FeedEvent.Changes batch) {
+    return batch.changes().stream()
+        .filter(change -> change.key().startsWith(layout.prefix()))
+        .map(change -> new DecodedChange<>(layout, change))
+        .toList();
   }
 
   /** Gives an existing key another lifetime and a new version. The value stays. */
@@ -342,13 +360,6 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
     if (!FunctionRunner.isSameClient(store, other)) {
       throw new FlotillaException(
           Code.INVALID_ARGUMENT, "the " + what + " belongs to another client; nothing was changed");
-    }
-  }
-
-  private void requireNoPrefix(String call) {
-    if (!layout.prefix().isEmpty()) {
-      throw new FlotillaException(
-          Code.INVALID_ARGUMENT, call + " names whole keys, so it needs a store without a prefix");
     }
   }
 

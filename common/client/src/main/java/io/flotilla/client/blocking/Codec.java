@@ -30,7 +30,7 @@ public interface Codec<T> {
   Codec<ByteString> BYTE_STRING = new PairCodec<>(bytes -> bytes, bytes -> bytes);
 
   /** Keys of several parts, which sort part by part. */
-  Codec<Tuple> TUPLE = new PairCodec<>(Tuple::bytes, Tuple::parse);
+  Codec<Tuple> TUPLE = new PairCodec<>(Tuple::bytes, TupleEncoding::read);
 
   /** One direction of a codec. */
   @FunctionalInterface

@@ -5,6 +5,7 @@ import com.google.protobuf.TextFormat;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.FlotillaException.Code;
 import io.flotilla.client.Range;
+import io.flotilla.client.feed.FeedSpec;
 import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.v1.ScanRequest;
 import java.util.Collection;
@@ -59,6 +60,10 @@ record Layout<K, V>(ByteString prefix, Codec<K> keys, Codec<V> values) {
 
   WatchSpec spec(WatchSpec spec) {
     return new WatchSpec(prefix.concat(spec.key()), spec.isPrefix(), spec.version(), spec.token());
+  }
+
+  FeedSpec spec(FeedSpec spec) {
+    return new FeedSpec(prefix.concat(spec.prefix()), spec.start(), spec.interval());
   }
 
   private ByteString bound(ByteString key) {

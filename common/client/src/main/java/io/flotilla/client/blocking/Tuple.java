@@ -1,33 +1,42 @@
 package io.flotilla.client.blocking;
 
 import com.google.protobuf.ByteString;
-import io.flotilla.client.FlotillaException;
-import io.flotilla.client.FlotillaException.Code;
-import io.flotilla.client.request.Utf8;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.flotilla.client.request.Requests;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 
 /**
- * A key of several parts, each text or a number. Tuples sort part by part: numbers by their value,
- * text by its UTF-8 bytes, and text before numbers. Immutable.
+ * A key of several parts. Tuples sort part by part: numbers by their value, text by its UTF-8
+ * bytes, bytes without a sign, and UUIDs as their text does. Parts of different types sort in the
+ * order text, numbers, bytes, UUIDs, tags. Immutable.
  *
  * <pre>{@code scores.scan(Range.prefix(Tuple.of("chess").bytes()).reverse().first(10))}</pre>
  *
- * @param parts each a {@code String} or a {@code Long}. An {@code Integer} becomes a {@code Long}.
+ * @param parts each a {@code String}, {@code Long}, {@code ByteString} or {@code UUID}, and the
+ *     first may be a {@link #tag}. An {@code Integer} becomes a {@code Long}, and a {@code byte[]}
+ *     a {@code ByteString}.
  */
 public record Tuple(List<Object> parts) {
-  private static final byte TEXT = 1;
-  private static final byte NUMBER = 2;
+  /**
+   * A part that selects the shard, as a {@code {tag}} does in text.
+   *
+   * @param value a part of any other type
+   */
+  public record Tag(Object value) {
+    /** Throws INVALID_ARGUMENT for a value of another type. */
+    public Tag {
+      value = normal(value);
+    }
+  }
 
-  /** A zero byte in text is followed by this, and the zero byte that ends it by another zero. */
-  private static final byte ESCAPED = (byte) 0xFF;
-
-  /** Throws INVALID_ARGUMENT for a part of another type. */
+  /** Throws INVALID_ARGUMENT for a part of another type, or a tag that is not the first part. */
   public Tuple {
-    parts = parts.stream().map(Tuple::normal).toList();
+    parts = parts.stream().map(part -> part instanceof Tag ? part : normal(part)).toList();
+    // The bytes of an earlier part could contain a brace, which would then begin the tag.
+    if (parts.stream().skip(1).anyMatch(Tag.class::isInstance)) {
+      throw Requests.invalid("only the first part of a tuple can be a tag");
+    }
   }
 
   /** The tuple of these parts. */
@@ -35,73 +44,55 @@ public record Tuple(List<Object> parts) {
     return new Tuple(Arrays.asList(parts));
   }
 
-  /** The part at {@code index}, which must be text. */
-  public String text(int index) {
-    return (String) parts.get(index);
+  /**
+   * A first part that puts all tuples that begin with it into one shard, so that a transaction can
+   * scan them and a lease can hold them. Tags sort as their values do.
+   */
+  public static Tag tag(Object value) {
+    return new Tag(value);
   }
 
-  /** The part at {@code index}, which must be a number. */
+  /** The part at {@code index}, which must be text or a tag of text. */
+  public String text(int index) {
+    return (String) value(index);
+  }
+
+  /** The part at {@code index}, which must be a number or a tag of one. */
   public long number(int index) {
-    return (Long) parts.get(index);
+    return (Long) value(index);
+  }
+
+  /** The part at {@code index}, which must be bytes or a tag of bytes. */
+  public ByteString binary(int index) {
+    return (ByteString) value(index);
+  }
+
+  /** The part at {@code index}, which must be a UUID or a tag of one. */
+  public UUID uuid(int index) {
+    return (UUID) value(index);
   }
 
   /** The encoding. It is a prefix of exactly those tuples that begin with the same parts. */
   public ByteString bytes() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    for (Object part : parts) {
-      if (part instanceof Long number) {
-        out.write(NUMBER);
-        out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array());
-      } else {
-        out.write(TEXT);
-        for (byte each : Utf8.encode((String) part)) {
-          out.write(each);
-          if (each == 0) {
-            out.write(ESCAPED);
-          }
-        }
-        out.writeBytes(new byte[2]);
-      }
-    }
-    return ByteString.copyFrom(out.toByteArray());
+    return TupleEncoding.write(parts);
   }
 
-  static Tuple parse(ByteString bytes) {
-    ByteBuffer in = bytes.asReadOnlyByteBuffer();
-    List<Object> parts = new ArrayList<>();
-    while (in.hasRemaining()) {
-      switch (in.get()) {
-        case NUMBER -> parts.add(in.getLong() ^ Long.MIN_VALUE);
-        case TEXT -> parts.add(parseText(in));
-        default -> throw new IllegalArgumentException("the bytes are not a tuple");
-      }
-    }
-    return new Tuple(parts);
-  }
-
-  private static String parseText(ByteBuffer in) {
-    ByteString.Output text = ByteString.newOutput();
-    while (true) {
-      byte each = in.get();
-      if (each == 0) {
-        byte mark = in.get();
-        if (mark == 0) {
-          return PairCodec.text(text.toByteString());
-        } else if (mark != ESCAPED) {
-          throw new IllegalArgumentException("the bytes are not a tuple");
-        }
-      }
-      text.write(each);
-    }
+  private Object value(int index) {
+    return parts.get(index) instanceof Tag tag ? tag.value() : parts.get(index);
   }
 
   private static Object normal(Object part) {
     if (part instanceof Integer number) {
       return number.longValue();
-    } else if (part instanceof String || part instanceof Long) {
+    } else if (part instanceof byte[] array) {
+      return ByteString.copyFrom(array);
+    } else if (part instanceof String
+        || part instanceof Long
+        || part instanceof ByteString
+        || part instanceof UUID) {
       return part;
     }
-    throw new FlotillaException(
-        Code.INVALID_ARGUMENT, "a part of a tuple is a String, Long or Integer, but not " + part);
+    throw Requests.invalid(
+        "a part of a tuple is a String, Long, Integer, byte[], ByteString or UUID, but not " + part);
   }
 }

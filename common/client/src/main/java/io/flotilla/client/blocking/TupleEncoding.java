@@ -1,0 +1,121 @@
+package io.flotilla.client.blocking;
+
+import com.google.protobuf.ByteString;
+import io.flotilla.client.request.Utf8;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+
+/** The bytes of a {@link Tuple}. Applications have stored them, so they never change. Pure. */
+final class TupleEncoding {
+  private static final byte TEXT = 1;
+  private static final byte NUMBER = 2;
+  private static final byte BINARY = 3;
+  private static final byte ID = 4;
+
+  /** A tag is the encoding of its value in hexadecimal, which keeps the order and has no brace. */
+  private static final byte TAG = '{';
+
+  private static final byte TAG_END = '}';
+
+  /** A zero byte in text or bytes is followed by this, and the one that ends them by a zero. */
+  private static final byte ESCAPED = (byte) 0xFF;
+
+  private TupleEncoding() {}
+
+  static ByteString write(List<Object> parts) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (Object part : parts) {
+      if (part instanceof Long number) {
+        out.write(NUMBER);
+        writeLong(number ^ Long.MIN_VALUE, out);
+      } else if (part instanceof UUID id) {
+        out.write(ID);
+        writeLong(id.getMostSignificantBits(), out);
+        writeLong(id.getLeastSignificantBits(), out);
+      } else if (part instanceof Tuple.Tag tag) {
+        out.write(TAG);
+        HexFormat.of().formatHex(write(List.of(tag.value())).toByteArray()).chars().forEach(out::write);
+        out.write(TAG_END);
+      } else if (part instanceof ByteString bytes) {
+        out.write(BINARY);
+        writeEscaped(bytes, out);
+      } else {
+        out.write(TEXT);
+        writeEscaped(Utf8.encode((String) part), out);
+      }
+    }
+    return ByteString.copyFrom(out.toByteArray());
+  }
+
+  private static void writeLong(long bits, ByteArrayOutputStream out) {
+    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(bits).array());
+  }
+
+  private static void writeEscaped(ByteString bytes, ByteArrayOutputStream out) {
+    for (byte each : bytes) {
+      out.write(each);
+      if (each == 0) {
+        out.write(ESCAPED);
+      }
+    }
+    out.writeBytes(new byte[2]);
+  }
+
+  /** Throws if the bytes are not a tuple. */
+  static Tuple read(ByteString bytes) {
+    ByteBuffer in = bytes.asReadOnlyByteBuffer();
+    List<Object> parts = new ArrayList<>();
+    while (in.hasRemaining()) {
+      parts.add(readPart(in));
+    }
+    return new Tuple(parts);
+  }
+
+  private static Object readPart(ByteBuffer in) {
+    return switch (in.get()) {
+      case TEXT -> PairCodec.text(readEscaped(in));
+      case NUMBER -> in.getLong() ^ Long.MIN_VALUE;
+      case BINARY -> readEscaped(in);
+      case ID -> new UUID(in.getLong(), in.getLong());
+      case TAG -> readTag(in);
+      default -> throw malformed();
+    };
+  }
+
+  private static Tuple.Tag readTag(ByteBuffer in) {
+    StringBuilder digits = new StringBuilder();
+    for (byte each = in.get(); each != TAG_END; each = in.get()) {
+      digits.append((char) each);
+    }
+    ByteBuffer value = ByteBuffer.wrap(HexFormat.of().parseHex(digits));
+    Tuple.Tag tag = Tuple.tag(readPart(value));
+    if (value.hasRemaining()) {
+      throw malformed();
+    }
+    return tag;
+  }
+
+  private static ByteString readEscaped(ByteBuffer in) {
+    ByteString.Output bytes = ByteString.newOutput();
+    while (true) {
+      byte each = in.get();
+      if (each == 0) {
+        byte mark = in.get();
+        if (mark == 0) {
+          return bytes.toByteString();
+        } else if (mark != ESCAPED) {
+          throw malformed();
+        }
+      }
+      bytes.write(each);
+    }
+  }
+
+  private static IllegalArgumentException malformed() {
+    return new IllegalArgumentException("the bytes are not a tuple");
+  }
+}
