@@ -54,7 +54,7 @@ public abstract class FunctionRunner {
 
   /** False if two stores belong to different clients. Two of an unknown kind count as the same. */
   public static boolean isSameClient(KeyValueStore first, KeyValueStore second) {
-    return clientOf(first).equals(clientOf(second));
+    return first.equals(second) || clientOf(first).equals(clientOf(second));
   }
 
   /** Whether a store should answer {@code operation} with {@link #asAnswer}. */

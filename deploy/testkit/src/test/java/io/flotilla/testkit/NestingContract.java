@@ -169,7 +169,7 @@ interface NestingContract {
               () -> own.runAtomically(tx -> tx.on(foreign).put("own/k", "1")),
               () -> own.runAtomically(tx -> tx.fence(foreignLock)),
               () -> view.on(foreign),
-              () -> own.on(foreign))
+              () -> new Wrapper(store()).blocking().on(new Wrapper(new FakeFlotilla()).blocking()))
           .forEach(call -> assertThatThrownBy(call::run).hasMessageContaining("another client"));
       own.runAtomically(
           tx -> {

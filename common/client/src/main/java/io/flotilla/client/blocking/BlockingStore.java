@@ -83,10 +83,7 @@ public final class BlockingStore<K, V> implements Keyspace<K, V> {
 
   @Override
   public <L, W> BlockingStore<L, W> on(BlockingStore<L, W> other) {
-    // Stores that were derived from each other share their waits.
-    if (!other.waits.equals(waits)) {
-      requireOwn(other.store, "store");
-    }
+    requireOwn(other.store, "store");
     return other;
   }
 

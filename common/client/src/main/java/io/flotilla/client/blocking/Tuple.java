@@ -93,6 +93,7 @@ public record Tuple(List<Object> parts) {
       return part;
     }
     throw Requests.invalid(
-        "a part of a tuple is a String, Long, Integer, byte[], ByteString or UUID, but not " + part);
+        "a part of a tuple is a String, Long, Integer, byte[], ByteString or UUID, but not "
+            + part);
   }
 }

@@ -38,7 +38,10 @@ final class TupleEncoding {
         writeLong(id.getLeastSignificantBits(), out);
       } else if (part instanceof Tuple.Tag tag) {
         out.write(TAG);
-        HexFormat.of().formatHex(write(List.of(tag.value())).toByteArray()).chars().forEach(out::write);
+        HexFormat.of()
+            .formatHex(write(List.of(tag.value())).toByteArray())
+            .chars()
+            .forEach(out::write);
         out.write(TAG_END);
       } else if (part instanceof ByteString bytes) {
         out.write(BINARY);

@@ -59,6 +59,7 @@ final class ExpiryCommandsTest {
     assertThat(node.run("put", "lock", "you", "--if-version", "0", "--lease", other).exit())
         .isEqualTo(1);
     node.run("put", "lock", "you", "--lease", other).refused("another lease");
+    node.run("put", "lock", "still me", "--keep-ttl").succeeded();
     node.run("lease", "keep-alive", mine).succeeded();
     node.run("lease", "revoke", mine).succeeded();
     assertThat(node.run("lease", "keep-alive", mine, "--every", "1s").exit()).isEqualTo(1);
@@ -73,6 +74,7 @@ final class ExpiryCommandsTest {
     node.run("put", "bad", "v", "--ttl", "99999h").refused("1 ms to 10 years");
     node.run("put", "bad", "v", "--ttl", "-5s").refused("not a duration");
     node.run("put", "bad", "v", "--ttl", "1s", "--lease", "1@bad").refused("not both");
+    node.run("put", "bad", "v", "--ttl", "1s", "--keep-ttl").refused("neither --ttl nor --lease");
     node.run("put", "bad", "v", "--lease", "7").refused("ID@KEY");
     node.run("put", "bad", "v", "--lease", grant("far")).refused("same {tag}");
     node.run("touch", "bad").refused("--ttl");
