@@ -22,7 +22,7 @@ public final class ClockDoubts {
   /** "It does not notice a step of up to 50 ms in one of its own clocks." Rounding adds to that. */
   private static final long UNNOTICED_MILLIS = 52;
 
-  /** "Within 3 s after the clocks agree or the replica is back, the leader starts ... again." */
+  /** "Within 3 s after it has read a corrected clock or the third one", TTLs start again. */
   private static final long RESTART_MILLIS = 3_000;
 
   private record Span(long fromMillis, long toMillis, long millis) {
