@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 final class WrongClock implements Activity {
   private static final long STAY_NANOS_MAX = 4_000_000_000L;
   private static final long IGNORED_STEP_MILLIS_MIN = 59_000;
-  private static final long[] ERRORS_MILLIS_MAX = {200, 3_000, 25_000, 86_400_000};
+  private static final long[] ERRORS_MILLIS_MAX = {200, 3_000, 25_000, 25_000, 86_400_000};
 
   /** One in this many settings comes with the death of another node. */
   private static final int DEATH_OF = 3;
