@@ -166,9 +166,10 @@ final class Reads {
     long arrivals = rows.arrivals();
     Consumer<Outcome> answer =
         found -> {
-          // A shard that has arrived meanwhile may have brought locks that the scan has not waited
-          // for.
-          if (group.machine().transactions() == rows && rows.arrivals() == arrivals) {
+          boolean hasSameShards =
+              group.machine().transactions() == rows && rows.arrivals() == arrivals;
+          // SAFETY scans-await-arrived-locks: a shard may bring the lock of an acknowledged write
+          if (hasSameShards) {
             recheck(group, operation, false, found);
           } else {
             readByIndex(group, operation);

@@ -3,6 +3,8 @@ package io.flotilla.bench.simulation.cluster;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.A;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.B;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.C;
+import static io.flotilla.bench.simulation.cluster.TransactionScene.D;
+import static io.flotilla.bench.simulation.cluster.TransactionScene.LEFT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.RIGHT;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.SECOND;
 import static io.flotilla.bench.simulation.cluster.TransactionScene.appendTo;
@@ -16,6 +18,7 @@ import io.flotilla.base.rpc.RpcReply;
 import io.flotilla.base.rpc.RpcStream;
 import io.flotilla.bench.simulation.seed.Scene;
 import io.flotilla.client.FlotillaClient;
+import io.flotilla.client.Range;
 import io.flotilla.client.TransactionResult;
 import io.flotilla.v1.Operation;
 import java.time.Duration;
@@ -96,6 +99,27 @@ final class TransactionStepsTest {
 
     scene.await(blocked);
     assertThat(world.text(A)).isEqualTo("xy");
+  }
+
+  /** The group cannot know whether the write of such a lock has already been acknowledged. */
+  @Test
+  void aWaitingScanAlsoWaitsForALockThatArrivesWithItsShard() {
+    isHeld = Operation::hasDecide;
+    var unusedFirst = client.transact(appendTo("x", A, D));
+    awaitHeld();
+    CompletableFuture<?> scan = world.client.scan(Range.all().request());
+    scene.pass(SECOND / 20);
+    var unusedSecond = client.transact(appendTo("y", B, C));
+    scene.until("both decides are held", () -> held.size() == 2);
+    scene.moveTo(1, LEFT);
+
+    held.remove(0).run();
+    scene.pass(SECOND / 10);
+
+    assertThat(world.text(A)).isEqualTo("x");
+    assertThat(scan).isNotDone();
+    release();
+    scene.await(scan);
   }
 
   private void intercept(Operation operation, Consumer<Operation> send) {
