@@ -71,6 +71,10 @@ final class TestRuns {
     return root;
   }
 
+  String classPath() {
+    return classPath;
+  }
+
   /** An empty directory for the sources and classes of one mutant. */
   Path newMutant() throws IOException {
     return Files.createTempDirectory(work, "mutant");
@@ -130,10 +134,19 @@ final class TestRuns {
 
   private Optional<Red> run(String module, String path, List<String> killers, double limit)
       throws IOException, InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of("-cp", path, "Killers"));
+    arguments.addAll(killers);
+    return java(module, arguments, limit);
+  }
+
+  /** Runs Java in the directory of a module, for at most {@code limit} seconds of CPU time. */
+  Optional<Red> java(String module, List<String> arguments, double limit)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.addAll(List.of("java", "-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-Dflotilla.lab.seeds=1", "-cp", path, "Killers"));
-    command.addAll(killers);
+    command.addAll(List.of("-XX:NewSize=256m", "-XX:ReservedCodeCacheSize=240m"));
+    command.add("-Dflotilla.lab.seeds=1");
+    command.addAll(arguments);
     Path log = work.resolve("killers.log");
     Process process =
         new ProcessBuilder(command)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The shared part of ./run and ./marks, which set $program and $seconds. It compiles the checkout and
-# starts the program on a copy of what came out. MVN names the Maven to use (default: mvn), and
-# MAVEN_OPTS is passed on as it is.
+# The shared part of ./run, ./marks and ./unseen, which set $program and $seconds. It compiles the
+# checkout and starts the program on a copy of what came out. MVN names the Maven to use (default:
+# mvn), and MAVEN_OPTS is passed on as it is.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -21,13 +21,17 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 mkdir "$copy/checkout" "$copy/work" "$copy/tool"
 cd "$root"
-goals=(-q -pl bench/simulator -am test-compile dependency:build-classpath -Dmdep.outputFile=target/class-path)
-if ! "${maven[@]}" -o "${goals[@]}" >"$copy/log" 2>&1 && ! "${maven[@]}" "${goals[@]}" >"$copy/log" 2>&1
-then
-  tail -n 30 "$copy/log"
-  echo "ERROR: the build fails" >&2
-  exit 2
-fi
+
+# Maven goes to the network only if something is missing.
+build() {
+  if ! "${maven[@]}" -q -o "$@" >"$copy/log" 2>&1 && ! "${maven[@]}" -q "$@" >"$copy/log" 2>&1; then
+    tail -n 30 "$copy/log"
+    echo "ERROR: the build fails" >&2
+    exit 2
+  fi
+}
+build -pl bench/simulator -am test-compile dependency:build-classpath -Dmdep.outputFile=target/class-path
+build -f "$here/pom.xml" dependency:build-classpath "-Dmdep.outputFile=$copy/libraries"
 
 # Work on a copy, so that edits and builds in the checkout do not disturb the run.
 modules=(common/base common/client common/sim raft shardkv shardctrler bench/simulator)
@@ -49,7 +53,7 @@ path=$copy/tool
 for module in "${modules[@]}"; do
   path+=:$copy/checkout/$module/target/classes:$copy/checkout/$module/target/test-classes
 done
-path+=:$jars:$launcher
+path+=:$jars:$launcher:$(cat "$copy/libraries")
 javac -proc:none -d "$copy/tool" -cp "$path" "$here"/*.java
-java -XX:TieredStopAtLevel=1 -cp "$copy/tool" "${program:?}" "$copy/checkout" "$copy/work" "$path" \
+java -XX:TieredStopAtLevel=1 -cp "$path" "${program:?}" "$copy/checkout" "$copy/work" "$path" \
   "$seconds" "$here" ${names[@]+"${names[@]}"}
