@@ -28,6 +28,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Replies;
+import io.flotilla.client.Transaction;
+import io.flotilla.v1.TransactResponse;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -123,6 +128,44 @@ final class LabProcessesTest {
         });
     calls.forEach(CompletableFuture::join);
     assertThat(lab.strokes("alone")).isEqualTo(20);
+  }
+
+  /** Each node takes cuts and runs a transaction over all groups, whoever leads them. */
+  @Test
+  void oneDeadLinkStopsNothing() {
+    List<Integer> gids = List.copyOf(lab.map().groups().keySet());
+    for (int node = 1; node <= 2; node++) {
+      int leader = node;
+      lab.insist(admin -> admin.transferLeader(gids.get(leader - 1), leader));
+    }
+    Transaction spread =
+        Transaction.always()
+            .then(
+                IntStream.range(0, 30)
+                    .mapToObj(number -> Transaction.put(bytes("link-" + number), bytes("")))
+                    .toList());
+    lab.ground().cut(1, 2);
+    lab.ground().cut(2, 1);
+    try (GrpcRpc rpc = new GrpcRpc(RpcLimits.DEFAULT)) {
+      for (String node : lab.ground().endpoints()) {
+        LabServers.until(() -> transacts(rpc, node, spread));
+        assertThat(lab.client().cut().join()).isNotNull();
+      }
+      assertThat(lab.counted(1, "flotilla_raft_detoured_calls_total")).isPositive();
+    } finally {
+      lab.ground().heal();
+    }
+  }
+
+  private static boolean transacts(GrpcRpc rpc, String node, Transaction transaction) {
+    ByteString request = transaction.request().toByteString();
+    long nanos = TimeUnit.SECONDS.toNanos(10);
+    return Replies.future(
+            TransactResponse.parser(),
+            reply -> rpc.ask(node, "flotilla.v1.Kv/Transact", request, nanos, reply))
+        .join()
+        .response()
+        .isPresent();
   }
 
   // --- lab 4 ---
