@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.flotilla.base.grpc.GrpcRpc;
+import io.flotilla.base.grpc.RpcLimits;
+import io.flotilla.base.rpc.Replies;
 import io.flotilla.base.shard.ShardMap;
 import io.flotilla.client.AdminClient;
 import io.flotilla.client.FlotillaClient;
 import io.flotilla.client.FlotillaException;
 import io.flotilla.client.PutResult;
+import io.flotilla.client.Transaction;
 import io.flotilla.client.VersionedValue;
+import io.flotilla.v1.TransactResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,11 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
-import io.flotilla.base.grpc.GrpcRpc;
-import io.flotilla.base.grpc.RpcLimits;
-import io.flotilla.base.rpc.Replies;
-import io.flotilla.client.Transaction;
-import io.flotilla.v1.TransactResponse;
 import org.junit.jupiter.api.io.TempDir;
 
 /**

@@ -60,6 +60,11 @@ public final class SeedRun {
   private static final long OPERATIONS_MIN = 680;
   private static final long OPERATIONS_BESIDE_TRANSACTIONS_MIN = 200;
   private static final int COLD_KEYS_PER_STYLE = 14;
+
+  /**
+   * docs/understand/raft.md: a group "serves its shards within ten" election timeouts, which are 8
+   * s. The rest is for the first moves, which copy nothing.
+   */
   private static final long BOOTSTRAP_NANOS_MAX = 10 * SECOND;
 
   /**
@@ -74,7 +79,10 @@ public final class SeedRun {
    */
   private static final long HEAL_NANOS_MAX = 30 * SECOND;
 
-  /** Longer than a leader needs to remove the keys that are due. */
+  /**
+   * docs/use/expiry.md: "The leader removes due keys in the background", by clocks that it reads
+   * "once a second".
+   */
   private static final long REAPED_NANOS = 2 * SECOND;
 
   private final Map<Feature, Activity> activities;
