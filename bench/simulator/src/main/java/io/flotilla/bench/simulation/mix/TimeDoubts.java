@@ -187,16 +187,54 @@ public final class TimeDoubts implements Judge {
     }
   }
 
+  /** One node's wait for one other clock. The times are on its monotonic clock. */
+  private static final class Wait {
+    /** A reading that a jump has voided is repeated within this time, and the wait goes on. */
+    private static final long REPEAT_MILLIS = 60;
+
+    private long sinceMillis;
+    private long answeredMillis = Long.MIN_VALUE / 2;
+    private long failedMillis = Long.MIN_VALUE / 2;
+    private boolean isAnswered = true;
+    private boolean isAsking;
+
+    void asked(long now) {
+      if (isAnswered && now - answeredMillis > REPEAT_MILLIS) {
+        sinceMillis = now;
+      }
+      isAnswered = false;
+      isAsking = true;
+    }
+
+    void answered(long now) {
+      answeredMillis = now;
+      failedMillis = Long.MIN_VALUE / 2;
+      isAnswered = true;
+      isAsking = false;
+    }
+
+    void failed(long now) {
+      failedMillis = now;
+      isAsking = false;
+    }
+
+    boolean isLong(long now) {
+      return !isAnswered && now - sinceMillis > WAIT_MILLIS_MAX;
+    }
+
+    /** Whether calls may have waited long for this clock until now. */
+    boolean holdsUp(long now) {
+      return isAsking && isLong(now) && now - failedMillis > UNREACHABLE_MILLIS;
+    }
+  }
+
   /** Measures each reading of a clock, until the asking node's loop has the answer. */
   private final class TimedReads implements Rpc {
     private final ClusterNode node;
     private final Rpc rpc;
     private final EventLoop loop;
 
-    /** For each address, when the first of its unanswered readings began, by the node's clock. */
-    private final TreeMap<String, Long> missedSince = new TreeMap<>();
-
-    private final TreeMap<String, Long> failedMillis = new TreeMap<>();
+    private final TreeMap<String, Wait> waitsByAddress = new TreeMap<>();
 
     TimedReads(ClusterNode node, Rpc rpc, EventLoop loop) {
       this.node = node;
@@ -217,45 +255,43 @@ public final class TimeDoubts implements Judge {
 
     private RpcReply timed(String address, RpcReply reply) {
       long asked = cluster.trueMillis();
-      missedSince.putIfAbsent(address, localMillis());
+      Wait wait = waitsByAddress.computeIfAbsent(address, first -> new Wait());
+      wait.asked(localMillis());
       return Replies.of(
           answer -> {
             reply.answer(answer);
-            loop.execute(() -> answered(address, asked));
+            loop.execute(() -> answered(wait, asked));
           },
           failure -> {
             reply.fail(failure);
-            loop.execute(() -> failed(address));
+            loop.execute(() -> failed(wait));
           });
     }
 
-    private void answered(String address, long askedMillis) {
+    /** The answer also ends the wait for a silent clock, if it agrees with this node's. */
+    private void answered(Wait wait, long askedMillis) {
+      long now = localMillis();
       allowances.clocks().read(askedMillis, cluster.trueMillis());
-      waitEnds(address);
-      missedSince.remove(address);
-      failedMillis.remove(address);
+      waitEnds(
+          wait.isLong(now) || waitsByAddress.values().stream().anyMatch(any -> any.holdsUp(now)));
+      wait.answered(now);
     }
 
-    private void failed(String address) {
+    private void failed(Wait wait) {
       int level = node.operations().map(Operations::level).orElse(0);
       allowances.clocks().missed(cluster.trueMillis(), level >= FeatureLevel.FIFTH);
-      Long before = failedMillis.put(address, localMillis());
-      if (before == null || localMillis() - before > UNREACHABLE_MILLIS) {
-        waitEnds(address);
-      }
+      waitEnds(wait.holdsUp(localMillis()));
+      wait.failed(localMillis());
     }
 
-    private void waitEnds(String address) {
-      long now = localMillis();
-      if (now - missedSince.getOrDefault(address, now) > WAIT_MILLIS_MAX
-          || starved.contains(node.process().toString())) {
+    private void waitEnds(boolean wasLong) {
+      if (wasLong || starved.contains(node.process().toString())) {
         led().forEach(gid -> outageEnds(gid, cluster.trueMillis()));
       }
     }
 
     boolean missesAClock() {
-      long now = localMillis();
-      return missedSince.values().stream().anyMatch(since -> now - since > WAIT_MILLIS_MAX);
+      return waitsByAddress.values().stream().anyMatch(wait -> wait.isLong(localMillis()));
     }
 
     private long localMillis() {
