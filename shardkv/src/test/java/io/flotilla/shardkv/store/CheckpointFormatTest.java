@@ -86,6 +86,7 @@ final class CheckpointFormatTest {
 
   @Test
   void aNewerVersionIsRefusedByNameAndLeftAlone() throws Exception {
+    world.level = FeatureLevel.FOURTH;
     restoreGolden();
     byte[] manifest = golden("MANIFEST");
     int newer = ManifestCodec.VERSION + 1;
