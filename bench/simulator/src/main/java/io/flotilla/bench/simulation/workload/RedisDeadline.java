@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * One key with a TTL, which is rewritten and renamed until it is gone. Whatever the clocks do, it
- * must keep its deadline, have one name at a time, and never return.
+ * must never get a later deadline, have one name at a time, and never return.
  */
 final class RedisDeadline {
   private static final Reply ABSENT = Reply.of(-2);
@@ -63,8 +63,11 @@ final class RedisDeadline {
     }
     long millis = ((Reply.Int) present.get(0)).value();
     Check.that(absences == 0, "redis: %s has returned after its expiry", names);
+    // docs/use/expiry.md: the leader starts a provisional TTL "again that would otherwise start in
+    // the future", which makes it end sooner. "A fixed deadline never changes."
+    boolean isKept = given.isPresent() ? millis == given.getAsLong() : millis <= deadline.orElse(millis);
     Check.that(
-        present.size() == 1 && millis > 0 && millis == deadline.orElse(given.orElse(millis)),
+        present.size() == 1 && millis > 0 && isKept,
         "redis: %s had the deadline %s, and has %s now",
         names,
         deadline,
