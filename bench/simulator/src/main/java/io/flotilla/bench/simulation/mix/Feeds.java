@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Nodes keep their history on disk, sometimes too little of it or too briefly, and a {@link
- * JudgedFeed} follows it. After the repair, another feed reads everything from the start. One of
- * the two uses plain gRPC.
+ * JudgedFeed} follows it. After the repair, other feeds read all that is left. Either the first
+ * feed or the others use plain gRPC.
  */
 final class Feeds implements Activity {
   private final RandomGenerator random;
@@ -49,11 +51,29 @@ final class Feeds implements Activity {
   public void finish(Run run) {
     run.cluster.awaitLatestLevel();
     running.orElseThrow().finish();
-    long[] start = new long[run.cluster.config().shards()];
+    int shards = run.cluster.config().shards();
+    readFrom(run, "late feed", new long[shards]);
+    long[] kept = IntStream.range(0, shards).mapToLong(shard -> keptAfter(run, shard)).toArray();
+    // The first gap has ended that feed before it came to what the nodes have kept.
+    if (LongStream.of(kept).anyMatch(position -> position > 0)) {
+      readFrom(run, "last feed", kept);
+    }
+  }
+
+  private void readFrom(Run run, String name, long[] positions) {
     JudgedFeed late =
-        new JudgedFeed(run, isFirstPlain ? Route.LIBRARY : Route.PLAIN_IN_CALM, spec, "late feed");
-    late.start(Optional.of(Cut.of(run.cluster.id(), Instant.EPOCH, start)));
+        new JudgedFeed(run, isFirstPlain ? Route.LIBRARY : Route.PLAIN_IN_CALM, spec, name);
+    late.start(Optional.of(Cut.of(run.cluster.id(), Instant.EPOCH, positions)));
     late.finish();
+  }
+
+  /** The position after which some node must have each change of the shard. */
+  private static long keptAfter(Run run, int shard) {
+    long position = run.applied.ledger().of(shard).size();
+    while (position > 0 && !run.applied.holders(shard, position).isEmpty()) {
+      position--;
+    }
+    return position;
   }
 
   @Override

@@ -65,7 +65,8 @@ final class RedisDeadline {
     Check.that(absences == 0, "redis: %s has returned after its expiry", names);
     // docs/use/expiry.md: the leader starts a provisional TTL "again that would otherwise start in
     // the future", which makes it end sooner. "A fixed deadline never changes."
-    boolean isKept = given.isPresent() ? millis == given.getAsLong() : millis <= deadline.orElse(millis);
+    boolean isKept =
+        given.isPresent() ? millis == given.getAsLong() : millis <= deadline.orElse(millis);
     Check.that(
         present.size() == 1 && millis > 0 && isKept,
         "redis: %s had the deadline %s, and has %s now",
