@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pitest.classinfo.ClassName;
@@ -25,8 +26,11 @@ final class Sample {
   private static final List<String> SPARED_METHODS =
       List.of("<clinit>", "toString", "hashCode", "equals");
 
-  /** Removing an assertion or a line of the log changes no result. */
-  private static final Pattern SPARED_CALLS = Pattern.compile("call to .*/(Check|Logger)::");
+  /** Removing an assertion, a metric or a line of the log changes no result. */
+  private static final Pattern SPARED_CALLS = Pattern.compile("call to .*/(Check|Meter|Logger)::");
+
+  private static final Pattern CONSTANT_RESULT =
+      Pattern.compile(" *return (true|false|0|Optional.empty)(\\(\\))?;");
 
   private static final GregorMutater PIT =
       new GregorMutater(
@@ -68,20 +72,34 @@ final class Sample {
     for (String module : Mark.MODULES) {
       Path classes = root.resolve(module).resolve("target/classes");
       try (Stream<Path> files = Files.walk(classes)) {
-        files
-            .filter(file -> CHOSEN.matcher(classes.relativize(file).toString()).matches())
-            .forEach(file -> all.addAll(mutantsOf(classes, file)));
+        for (Path file : files.toList()) {
+          if (CHOSEN.matcher(classes.relativize(file).toString()).matches()) {
+            all.addAll(mutantsOf(root.resolve(module), classes.relativize(file)));
+          }
+        }
       }
     }
     all.sort(Comparator.comparingLong(Mutant::rank));
     return all;
   }
 
-  private static List<Mutant> mutantsOf(Path classes, Path file) {
-    String name = classes.relativize(file).toString().replace(".class", "");
-    return PIT.findMutations(ClassName.fromString(name)).stream()
-        .filter(change -> !SPARED_CALLS.matcher(change.getDescription()).find())
-        .map(change -> new Mutant(file, change))
-        .toList();
+  private static List<Mutant> mutantsOf(Path module, Path file) throws IOException {
+    List<Mutant> found = new ArrayList<>();
+    for (MutationDetails change :
+        PIT.findMutations(ClassName.fromString(file.toString().replace(".class", "")))) {
+      Path source =
+          module.resolve("src/main/java").resolve(file.resolveSibling(change.getFilename()));
+      String line = Files.readAllLines(source).get(change.getLineNumber() - 1);
+      if (!SPARED_CALLS.matcher(change.getDescription()).find() && !isSame(change, line)) {
+        found.add(new Mutant(module.resolve("target/classes").resolve(file), change));
+      }
+    }
+    return found;
+  }
+
+  /** Whether it replaces a constant with itself. */
+  private static boolean isSame(MutationDetails change, String line) {
+    Matcher constant = CONSTANT_RESULT.matcher(line);
+    return constant.matches() && change.getDescription().contains("with " + constant.group(1));
   }
 }

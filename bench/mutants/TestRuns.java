@@ -71,6 +71,10 @@ final class TestRuns {
     return root;
   }
 
+  double seconds() {
+    return seconds;
+  }
+
   String classPath() {
     return classPath;
   }
