@@ -30,7 +30,11 @@ final class ClockQuorum {
    */
   static boolean disagree(List<Now> readings, int voters) {
     List<Now> closest =
-        readings.stream().map(reading -> new Now(reading.latest(), reading.earliest())).toList();
+        readings.stream()
+            .map(
+                reading ->
+                    new Now(/* earliest= */ reading.latest(), /* latest= */ reading.earliest()))
+            .toList();
     return median(closest, voters).map(now -> now.earliest() < now.latest()).orElse(true);
   }
 
