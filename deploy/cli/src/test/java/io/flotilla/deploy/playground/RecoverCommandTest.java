@@ -40,7 +40,7 @@ final class RecoverCommandTest {
       servers.kill(4);
       servers.kill(5);
       Path good = Files.writeString(temp.resolve("good.jsonl"), before);
-      expect(1, "export", "--timeout", "2s", "--file", good.toString());
+      expect(3, "export", "--timeout", "2s", "--file", good.toString());
       assertThat(err.toString(StandardCharsets.UTF_8)).contains("no cut", "group");
       assertThat(good).hasContent(before);
       String save = temp.resolve("save").toString();

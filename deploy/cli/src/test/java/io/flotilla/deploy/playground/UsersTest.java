@@ -27,6 +27,8 @@ import io.flotilla.client.watch.WatchSpec;
 import io.flotilla.deploy.certs.CertificateDirectory;
 import io.flotilla.deploy.cli.CommandResult;
 import io.flotilla.deploy.command.Shell;
+import io.flotilla.internal.v1.RelayRequest;
+import io.flotilla.raft.detour.Relay;
 import io.flotilla.shardctrler.access.KeyRights;
 import io.flotilla.shardctrler.access.MethodRights;
 import io.flotilla.shardctrler.users.RequestRates;
@@ -316,6 +318,13 @@ final class UsersTest {
                   ask(anonymous, method, ByteString.EMPTY) == RpcFailure.Code.UNAUTHENTICATED);
       assertThat(ask(anonymous, "grpc.health.v1.Health/Check", ByteString.EMPTY))
           .isInstanceOf(ByteString.class);
+      // The port refuses these before it looks at roles. The relay would answer UNAVAILABLE here.
+      List<String> ofNodes = List.of(Relay.CALL, Relay.STREAM);
+      ByteString relayed =
+          RelayRequest.newBuilder().setMethod("flotilla.v1.Kv/Get").build().toByteString();
+      assertThat(ofNodes)
+          .allMatch(method -> ask(flo, method, relayed) == RpcFailure.Code.INVALID_ARGUMENT);
+      methods.removeAll(ofNodes);
       // These name no key when they are empty, or have a test of their own.
       methods.removeIf(
           method ->
