@@ -65,7 +65,7 @@ final class SimCommandTest {
   void transactionsRunOnRequest() {
     assertThat(run("sim --transactions --seed 3 --trace --clients 1")).isZero();
 
-    assertThat(lines()).anyMatch(line -> line.contains("txn1.") && line.contains("appends"));
+    assertThat(lines()).anyMatch(line -> line.contains("txn-last.") && line.contains("appends"));
   }
 
   @Test
