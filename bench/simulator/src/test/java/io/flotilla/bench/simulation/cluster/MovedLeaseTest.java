@@ -13,6 +13,7 @@ import io.flotilla.sim.SimNode;
 import io.flotilla.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +59,29 @@ final class MovedLeaseTest {
     scene.pass(18 * SECOND);
     scene.simulation().network().heal();
     scene.settle();
+
+    scene.pass(8 * SECOND);
+    assertThat(isRegistered()).isTrue();
+    scene.pass(8 * SECOND);
+    assertThat(isRegistered()).isFalse();
+  }
+
+  @Test
+  void frozenShardThatStaysAfterACancelHasHadAnOutage() {
+    var unused = scene.operator().admin().move(shard, 1);
+    scene.until("the shard is frozen", () -> scene.phase(4, shard) == Phase.FROZEN);
+    scene.simulation().network().partition(scene.nodes(4, 6), scene.nodes(1, 3));
+    scene.pass(18 * SECOND);
+    long move = scene.truth().controller().orElseThrow().moves().iterator().next().id();
+    // A node behind the partition gives no answer, and the next try goes to another.
+    for (int node = 1; node <= scene.cluster().nodes().size(); node++) {
+      CompletableFuture<?> cancel = scene.operator().admin().cancel(move);
+      if (scene.await(cancel.handle((done, failure) -> failure == null))) {
+        break;
+      }
+    }
+    scene.simulation().network().heal();
+    scene.until("the shard is served again", () -> scene.phase(4, shard) == Phase.SERVING);
 
     scene.pass(8 * SECOND);
     assertThat(isRegistered()).isTrue();
