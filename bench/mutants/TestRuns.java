@@ -71,10 +71,6 @@ final class TestRuns {
     return root;
   }
 
-  double seconds() {
-    return seconds;
-  }
-
   String classPath() {
     return classPath;
   }

@@ -1,13 +1,11 @@
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jacoco.core.analysis.IClassCoverage;
-import org.jacoco.core.analysis.ILine;
 import org.junit.jupiter.api.Tag;
 
 /**
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 final class Unseen {
   private static final int SEEDS = 200;
   private static final int MUTANTS = 100;
-  private static final long QUICK_NANOS = 300_000_000;
 
   /** Tests read their files from the directory of this module. */
   private static final String DIRECTORY = "shardkv";
@@ -88,7 +85,12 @@ final class Unseen {
   }
 
   private void judge(Sample.Mutant mutant) throws IOException, InterruptedException {
-    List<String> killers = killersOf(mutant);
+    List<String> killers = new ArrayList<>();
+    for (Reach each : reached) {
+      if (reaches(each, mutant)) {
+        killers.add(each.killer());
+      }
+    }
     if (killers.isEmpty()) {
       unreached++;
       System.out.println("UNREACHED " + mutant);
@@ -105,28 +107,14 @@ final class Unseen {
     }
   }
 
-  /**
-   * Those that reach the mutant's line. Its time suffices for only a few, so the quick tests come
-   * first, and then those that execute most of its class.
-   */
-  private List<String> killersOf(Sample.Mutant mutant) throws IOException {
-    record Candidate(Reach reach, int instructions) {}
-    List<Candidate> found = new ArrayList<>();
-    for (Reach each : reached) {
-      for (IClassCoverage type :
-          Reach.coverage(List.of(each), List.of(mutant.original())).getClasses()) {
-        ILine line = type.getLine(mutant.change().getLineNumber());
-        if (line.getInstructionCounter().getCoveredCount() > 0) {
-          found.add(new Candidate(each, type.getInstructionCounter().getCoveredCount()));
-        }
+  private static boolean reaches(Reach test, Sample.Mutant mutant) throws IOException {
+    for (IClassCoverage type :
+        Reach.coverage(List.of(test), List.of(mutant.original())).getClasses()) {
+      if (type.getLine(mutant.change().getLineNumber()).getInstructionCounter().getCoveredCount()
+          > 0) {
+        return true;
       }
     }
-    return found.stream()
-        .sorted(
-            Comparator.comparing((Candidate each) -> each.reach().nanos() > QUICK_NANOS)
-                .thenComparing(each -> each.reach().nanos() > runs.seconds() * 1e9)
-                .thenComparing(each -> -each.instructions()))
-        .map(each -> each.reach().killer())
-        .toList();
+    return false;
   }
 }
