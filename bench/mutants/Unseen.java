@@ -3,6 +3,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jacoco.core.analysis.IClassCoverage;
@@ -22,6 +23,11 @@ final class Unseen {
 
   /** The tags of tests that take longer than a mutant has. */
   private static final List<String> TOO_LONG = List.of("seeds", "process");
+
+  /** These tests take minutes in all, and their subjects lie outside the sampled packages. */
+  private static final Pattern OFF_THE_SUBJECT =
+      Pattern.compile(
+          "\\.(store|lab|fleet)\\.|\\.(MoveModel|RecoveryKill|LostController|CountedCost)Test");
 
   private final TestRuns runs;
   private final List<Reach> reached;
@@ -61,7 +67,7 @@ final class Unseen {
             IntStream.rangeClosed(1, SEEDS).mapToObj(seed -> seed + "-" + seed),
             Stream.of("shardkv", "common/client", TestRuns.SIMULATOR)
                 .flatMap(runs::testsOf)
-                .filter(test -> !test.contains(".store.") && !isTooLong(test)))
+                .filter(test -> !OFF_THE_SUBJECT.matcher(test).find() && !isTooLong(test)))
         .toList();
   }
 
