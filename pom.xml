@@ -24,7 +24,10 @@
     <module>common/sim</module>
     <module>raft</module>
     <module>shardctrler</module>
+    <module>shardkv/store</module>
     <module>shardkv</module>
+    <module>shardkv/redis</module>
+    <module>deploy/copies</module>
     <module>deploy/server</module>
     <module>bench/simulator</module>
     <module>bench/load</module>
@@ -127,7 +130,22 @@
       </dependency>
       <dependency>
         <groupId>io.flotilla</groupId>
+        <artifactId>flotilla-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flotilla</groupId>
         <artifactId>flotilla-shardkv</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flotilla</groupId>
+        <artifactId>flotilla-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flotilla</groupId>
+        <artifactId>flotilla-copies</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

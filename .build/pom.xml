@@ -152,7 +152,10 @@
                 <root>${project.basedir}/../common/sim/src/main/java</root>
                 <root>${project.basedir}/../raft/src/main/java</root>
                 <root>${project.basedir}/../shardctrler/src/main/java</root>
+                <root>${project.basedir}/../shardkv/store/src/main/java</root>
                 <root>${project.basedir}/../shardkv/src/main/java</root>
+                <root>${project.basedir}/../shardkv/redis/src/main/java</root>
+                <root>${project.basedir}/../deploy/copies/src/main/java</root>
                 <root>${project.basedir}/../deploy/server/src/main/java</root>
                 <root>${project.basedir}/../deploy/cli/src/main/java</root>
                 <root>${project.basedir}/../deploy/testkit/src/main/java</root>

@@ -18,7 +18,15 @@ import java.util.stream.Stream;
  */
 record Mark(String rule, String module, Path file, int line) {
   static final String SOURCES = "src/main/java";
-  static final List<String> MODULES = List.of("raft", "shardkv", "shardctrler", "common/client");
+  static final List<String> MODULES =
+      List.of(
+          "raft",
+          "shardkv/store",
+          "shardkv",
+          "shardkv/redis",
+          "shardctrler",
+          "common/client",
+          "deploy/copies");
 
   private static final Pattern COMMENT = Pattern.compile("\\s*// SAFETY ([a-z0-9-]+): .*");
   private static final Pattern CONDITION =

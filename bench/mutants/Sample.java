@@ -19,7 +19,7 @@ import org.pitest.mutationtest.engine.gregor.config.Mutator;
 final class Sample {
   private static final Pattern CHOSEN =
       Pattern.compile(
-          "io/flotilla/(shardkv/(rules|cut|watch|history|expiry|mirror)"
+          "io/flotilla/(shardkv/(rules|cut|watch|history|expiry)|copies/mirror"
               + "|client/(cut|watch|feed|coordination))/.*\\.class");
 
   /** Static initializers run once in a process, so JaCoCo cannot tell which tests need them. */

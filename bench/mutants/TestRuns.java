@@ -57,6 +57,7 @@ final class TestRuns {
     this.seconds = Double.parseDouble(arguments[3]);
     for (String module : Stream.concat(Mark.MODULES.stream(), Stream.of(SIMULATOR)).toList()) {
       Path classes = root.resolve(module).resolve("target/test-classes");
+      Files.createDirectories(classes);
       try (Stream<Path> found = Files.walk(classes)) {
         found
             .map(file -> classes.relativize(file).toString())

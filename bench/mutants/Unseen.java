@@ -27,7 +27,7 @@ final class Unseen {
   /** These tests take minutes in all, and their subjects lie outside the sampled packages. */
   private static final Pattern OFF_THE_SUBJECT =
       Pattern.compile(
-          "\\.(store|lab|fleet)\\.|\\.(MoveModel|RecoveryKill|LostController|CountedCost)Test");
+          "\\.(lab|fleet)\\.|\\.(MoveModel|RecoveryKill|LostController|CountedCost)Test");
 
   private final TestRuns runs;
   private final List<Reach> reached;

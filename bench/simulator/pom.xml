@@ -33,5 +33,13 @@
       <groupId>io.flotilla</groupId>
       <artifactId>flotilla-shardkv</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-copies</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-copies</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.flotilla</groupId>
       <artifactId>flotilla-simulator</artifactId>
     </dependency>
     <dependency>

@@ -29,6 +29,10 @@
       <artifactId>flotilla-shardkv</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-redis</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

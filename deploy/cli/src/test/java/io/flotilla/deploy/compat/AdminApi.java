@@ -29,7 +29,14 @@ final class AdminApi {
           "/api/map",
           "/api/moves");
   private static final List<String> SERVER_MODULES =
-      List.of("common/base", "raft", "shardctrler", "shardkv", "deploy/server");
+      List.of(
+          "common/base",
+          "raft",
+          "shardctrler",
+          "shardkv",
+          "shardkv/store",
+          "shardkv/redis",
+          "deploy/server");
   private static final Pattern METRIC = Pattern.compile("\"(flotilla_\\w+)\"");
   private static final Pattern SUFFIX = Pattern.compile("\\+ \"(_\\w+)\"");
   private static final int ATTEMPTS_MAX = 300;

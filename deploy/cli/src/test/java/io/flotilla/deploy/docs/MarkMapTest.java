@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /** The rules and tests in bench/mutants/marks.md exist. */
 final class MarkMapTest {
-  private static final String MARKED = "(common/client|raft|shardkv|shardctrler)/src/main/java/.*";
+  private static final String MARKED =
+      "(common/client|raft|shardkv(/\\w+)?|shardctrler|deploy/copies)/src/main/java/.*";
 
   private final List<Row> rows = Page.of("bench/mutants/marks.md").rows();
 

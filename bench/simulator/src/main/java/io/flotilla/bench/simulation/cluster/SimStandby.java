@@ -1,10 +1,10 @@
 package io.flotilla.bench.simulation.cluster;
 
 import io.flotilla.client.FlotillaClient;
-import io.flotilla.shardkv.mirror.Mirror;
-import io.flotilla.shardkv.mirror.MirrorListener;
-import io.flotilla.shardkv.mirror.MirrorSetting;
-import io.flotilla.shardkv.mirror.Promotion;
+import io.flotilla.copies.mirror.Mirror;
+import io.flotilla.copies.mirror.MirrorListener;
+import io.flotilla.copies.mirror.MirrorSetting;
+import io.flotilla.copies.mirror.Promotion;
 import io.flotilla.sim.SimNode;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.mirror;
+package io.flotilla.copies.mirror;
 
 import io.flotilla.client.cut.Cut;
 

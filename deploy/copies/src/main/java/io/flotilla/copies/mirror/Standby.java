@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.mirror;
+package io.flotilla.copies.mirror;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.mirror;
+package io.flotilla.copies.mirror;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;

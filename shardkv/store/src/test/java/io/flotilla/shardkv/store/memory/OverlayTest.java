@@ -3,9 +3,9 @@ package io.flotilla.shardkv.store.memory;
 import static io.flotilla.shardkv.store.StoreWorld.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.flotilla.base.shard.KeyOrder;
-import io.flotilla.shardkv.rules.SessionRows;
 import io.flotilla.shardkv.store.row.Direction;
 import io.flotilla.shardkv.store.row.Namespace;
 import io.flotilla.shardkv.store.row.Row;
@@ -68,7 +68,7 @@ final class OverlayTest {
     Overlay scanned = new Overlay(MEMORY);
     Overlay plain = new Overlay(MEMORY);
     for (int i = 0; i < KEYS; i++) {
-      ByteString key = SessionRows.key(KEYS - i);
+      ByteString key = sessionKey(KEYS - i);
       scanned.put(WALKED, RowKind.SESSION, key, Slot.of(Row.of(key, 0)));
       plain.put(WALKED, RowKind.SESSION, key, Slot.of(Row.of(key, 0)));
       LayerWalk walk = scanned.walk(WALKED, RowKind.SESSION, ByteString.EMPTY, Direction.FORWARD);
@@ -83,10 +83,14 @@ final class OverlayTest {
     int sessions = 100_000;
     assertThat(
             IntStream.range(0, sessions)
-                .map(i -> KeyIndex.hash(WALKED, RowKind.SESSION, SessionRows.key(i)))
+                .map(i -> KeyIndex.hash(WALKED, RowKind.SESSION, sessionKey(i)))
                 .distinct()
                 .count())
         .isGreaterThan(sessions - 10);
+  }
+
+  private static ByteString sessionKey(long session) {
+    return ByteString.copyFrom(Longs.toByteArray(session));
   }
 
   private static void fill(Overlay layer) {

@@ -1,4 +1,4 @@
-package io.flotilla.shardkv.mirror;
+package io.flotilla.copies.mirror;
 
 /** Why a cluster cannot be mirrored to or promoted. Trying again does not help. */
 public final class StandbyRefusal extends RuntimeException {

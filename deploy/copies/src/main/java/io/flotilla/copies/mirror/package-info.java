@@ -11,4 +11,4 @@
  * StandbyRefusal, Steps                  why a cluster does not fit; asynchronous loops
  * </pre>
  */
-package io.flotilla.shardkv.mirror;
+package io.flotilla.copies.mirror;

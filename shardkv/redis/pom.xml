@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.flotilla</groupId>
+    <artifactId>flotilla</artifactId>
+    <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>flotilla-redis</artifactId>
+  <name>Flotilla Redis port</name>
+  <description>The Redis protocol on a data node, served through a client inside that node.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.flotilla</groupId>
+      <artifactId>flotilla-shardkv</artifactId>
+    </dependency>
+  </dependencies>
+</project>
